@@ -1,12 +1,8 @@
 package org.lockstep.log;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.UUID;
 import org.lockstep.log.DataDirectoryException.Kind;
 import org.slf4j.Logger;
@@ -20,10 +16,8 @@ import org.slf4j.LoggerFactory;
  * <p>It is made under another name and renamed when it is whole, so a directory of that name has always been complete once: a
  * missing file is damage, never a reason to start afresh. The random disk id is made with it; every file carries it.
  */
-public final class DataDirectory implements AutoCloseable {
+public final class DataDirectory implements DataFiles, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
-    static final String LOG_FILE = "log.mdb";
-    static final String STATE_FILE = "state.mdb";
     /** Marks a state that was found damaged while it was read. */
     private static final String CONDEMNED_MARK = "STATE-IS-DAMAGED";
     /** Marks a disk whose log was found to be an older copy. */
@@ -95,7 +89,7 @@ public final class DataDirectory implements AutoCloseable {
             }
             new DirectoryMaker(lock.directory(), logLock.directory(), systemBootId(), options).make(founding);
         } catch (IOException e) {
-            throw unusable("dataDir", dataDir, "cannot make a data directory in " + dataDir, e);
+            throw DataDirectoryException.unusable("dataDir", dataDir, "cannot make a data directory in " + dataDir, e);
         } finally {
             release(lock, logLock);
         }
@@ -127,7 +121,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             return Files.isDirectory(dataLogDir) && dataLogDir.toRealPath().equals(dataDir);
         } catch (IOException e) {
-            throw unusable("dataLogDir", dataLogDir, "cannot read dataLogDir " + dataLogDir, e);
+            throw DataDirectoryException.unusable("dataLogDir", dataLogDir, "cannot read dataLogDir " + dataLogDir, e);
         }
     }
 
@@ -269,89 +263,41 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** The random name of this disk, made when the directory was. */
+    @Override
     public String diskId() {
         return diskId;
     }
 
-    /** The directory that holds the state, and the log too unless it has one of its own. */
+    @Override
     public Path path() {
         return directory;
     }
 
-    /** The directory that holds the log. */
+    @Override
     public Path logPath() {
         return logDirectory;
     }
 
-    /** The disk's id in short, for records that carry it. */
-    long shortDiskId() {
-        return UUID.fromString(diskId).getMostSignificantBits();
-    }
-
-    /** Names the time since the machine was started. */
+    @Override
     public String bootId() {
         return bootId;
     }
 
-    /** The main log: for messages that name it. */
-    public Path logFile() {
-        return logDirectory.resolve(LOG_FILE);
-    }
-
-    /** One of the tail's two files, 0 or 1. */
-    Path tailFile(int number) {
-        return logDirectory.resolve("tail." + number);
-    }
-
-    Path tailBootFile() {
-        return logDirectory.resolve("tail.boot");
-    }
-
-    Path stateFile() {
-        return directory.resolve(STATE_FILE);
-    }
-
-    void stateOpened() {
+    @Override
+    public void stateOpened() {
         stateOpen = true;
     }
 
-    void stateClosed() {
+    @Override
+    public void stateClosed() {
         stateOpen = false;
     }
 
-    /** Two environments of one name in a process would share a lock file. */
-    void requireStateClosed() {
+    @Override
+    public void requireStateClosed() {
         if (stateOpen) {
             throw new IllegalStateException(stateFile() + " is open");
         }
-    }
-
-    DataDirectoryException unusable(String doing, IOException e) {
-        return unusable("dataDir", held, doing, e);
-    }
-
-    static DataDirectoryException unusable(String key, Path directory, String doing, IOException e) {
-        if (LmdbEnv.isSpaceLow(directory)) {
-            return new DataDirectoryException(Kind.DISK_FULL, doing + ": " + LmdbEnv.fullDisk(directory), e);
-        }
-        return new DataDirectoryException(Kind.UNUSABLE, doing + ": " + reason(e)
-                + "; give this server's user the right to write there, or set " + key + " to another directory", e);
-    }
-
-    private static String reason(IOException e) {
-        if (e instanceof AccessDeniedException) {
-            return "permission denied";
-        }
-        if (e instanceof FileAlreadyExistsException) {
-            return "there is a file where a directory must be";
-        }
-        return e instanceof FileSystemException known && known.getReason() != null ? known.getReason() : e.toString();
-    }
-
-    static DataDirectoryException foreignFile(Path file) {
-        return new DataDirectoryException(Kind.FOREIGN_FILE, file + " belongs to another data directory than the FORMAT file"
-                + " next to it; nothing was changed: restore the whole directory from one backup");
     }
 
     @Override

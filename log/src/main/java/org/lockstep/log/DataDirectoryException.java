@@ -1,5 +1,11 @@
 package org.lockstep.log;
 
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+
 /** The data directory cannot be used. The message is one line that names the thing and says what to do. */
 public final class DataDirectoryException extends RuntimeException {
     /** Why, for the exit code. */
@@ -28,6 +34,31 @@ public final class DataDirectoryException extends RuntimeException {
     public DataDirectoryException(Kind kind, String message, Throwable cause) {
         super(message, cause);
         this.kind = kind;
+    }
+
+    /** For when {@code doing} has failed in {@code directory}, which the setting {@code key} names. */
+    static DataDirectoryException unusable(String key, Path directory, String doing, IOException e) {
+        if (LmdbEnv.isSpaceLow(directory)) {
+            return new DataDirectoryException(Kind.DISK_FULL, doing + ": " + LmdbEnv.fullDisk(directory), e);
+        }
+        return new DataDirectoryException(Kind.UNUSABLE, doing + ": " + reason(e)
+                + "; give this server's user the right to write there, or set " + key + " to another directory", e);
+    }
+
+    private static String reason(IOException e) {
+        if (e instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        if (e instanceof FileAlreadyExistsException) {
+            return "there is a file where a directory must be";
+        }
+        return e instanceof FileSystemException known && known.getReason() != null ? known.getReason() : e.toString();
+    }
+
+    /** For a file that carries another disk's id. */
+    static DataDirectoryException foreignFile(Path file) {
+        return new DataDirectoryException(Kind.FOREIGN_FILE, file + " belongs to another data directory than the FORMAT file"
+                + " next to it; nothing was changed: restore the whole directory from one backup");
     }
 
     public Kind kind() {

@@ -52,7 +52,7 @@ final class DirectoryFormat {
         } catch (NotDirectoryException | NoSuchFileException e) {
             return false;
         } catch (IOException e) {
-            throw DataDirectory.unusable("dataDir", held, "cannot read dataDir " + held, e);
+            throw DataDirectoryException.unusable("dataDir", held, "cannot read dataDir " + held, e);
         }
     }
 
@@ -68,7 +68,7 @@ final class DirectoryFormat {
                 }
             }
         } catch (IOException e) {
-            throw DataDirectory.unusable("dataDir", held, "cannot read dataDir " + held, e);
+            throw DataDirectoryException.unusable("dataDir", held, "cannot read dataDir " + held, e);
         }
     }
 

@@ -38,7 +38,7 @@ final class DirectoryLock implements AutoCloseable {
             Files.createDirectories(directory);
             real = directory.toRealPath();
         } catch (IOException e) {
-            throw DataDirectory.unusable(key, directory, "cannot create " + key + " " + directory, e);
+            throw DataDirectoryException.unusable(key, directory, "cannot create " + key + " " + directory, e);
         }
         if (!HELD.add(real)) {
             throw inUse(key, real, "this process (pid " + ProcessHandle.current().pid() + ")");
@@ -71,7 +71,7 @@ final class DirectoryLock implements AutoCloseable {
             return channel;
         } catch (IOException e) {
             release(channel, file);
-            throw DataDirectory.unusable(key, directory, "cannot lock " + file, e);
+            throw DataDirectoryException.unusable(key, directory, "cannot lock " + file, e);
         } catch (RuntimeException e) {
             release(channel, file);
             throw e;

@@ -53,7 +53,7 @@ final class DirectoryMaker {
         } else {
             fillLog(draft, founding);
         }
-        Path state = draft.resolve(DataDirectory.STATE_FILE);
+        Path state = draft.resolve(DataFiles.STATE_FILE);
         LmdbState.format(state, id, options);
         if (founding.content() != null) {
             try (StateBuild build = StateBuild.open(state, options)) {
@@ -81,7 +81,7 @@ final class DirectoryMaker {
     }
 
     private void fillLog(Path draft, Founding founding) throws IOException {
-        DiskLog.format(draft.resolve(DataDirectory.LOG_FILE), founding, bootId, options);
+        DiskLog.format(draft.resolve(DataFiles.LOG_FILE), founding.diskId(), founding.past(), bootId, options);
         Tail.format(draft);
     }
 

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
@@ -14,7 +15,10 @@ import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogFailedException;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.log.DataDirectoryException.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,17 +56,19 @@ final class DiskLog implements AutoCloseable {
         this.metrics = metrics;
     }
 
-    /** Makes the file of an empty log, which begins behind the state of {@code founding} if there is one. */
-    static void format(Path file, Founding founding, String bootId, StorageOptions options) {
+    /** What lies before an empty log: {@code view}, in which this disk was the member {@code as}, up to {@code end}. */
+    record Past(ViewRecord view, MemberId as, Position end) {}
+
+    /** Makes the file of an empty log, which begins behind {@code past}; from nothing where that is null. */
+    static void format(Path file, UUID diskId, Past past, String bootId, StorageOptions options) {
         try (LmdbEnv env = LmdbEnv.create(file, options.logMapBytes(), SlotTable.NAME,
                 SlotTable.OTHER_NAME, RecordTable.NAME)) {
             RecordTable records = new RecordTable(env);
             try (Txn<ByteBuffer> txn = env.write()) {
-                records.put(txn, DISK_RECORD, founding.diskId().toString().getBytes(StandardCharsets.UTF_8));
-                if (founding.view() != null) {
-                    records.putAll(txn, MemberRecords.founded(founding.view(), founding.as(), bootId));
-                    records.put(txn, SlotArea.floorRecord(SlotTable.NAME),
-                            new Floor(Founding.place(founding.view()), new long[1]).encode());
+                records.put(txn, DISK_RECORD, diskId.toString().getBytes(StandardCharsets.UTF_8));
+                if (past != null) {
+                    records.putAll(txn, MemberRecords.founded(past.view(), past.as(), bootId));
+                    records.put(txn, SlotArea.floorRecord(SlotTable.NAME), new Floor(past.end(), new long[1]).encode());
                 }
                 txn.commit();
             }
@@ -97,7 +103,7 @@ final class DiskLog implements AutoCloseable {
             records.load(txn);
             byte[] disk = records.get(DISK_RECORD);
             if (disk == null || !diskId.equals(new String(disk, StandardCharsets.UTF_8))) {
-                throw DataDirectory.foreignFile(env.file());
+                throw DataDirectoryException.foreignFile(env.file());
             }
             member.load();
             live = member.table();

@@ -39,6 +39,11 @@ public record Founding(UUID diskId, ViewRecord view, MemberId as, Content conten
         return new Founding(diskId, null, null, null, true);
     }
 
+    /** Null for a blank disk. */
+    DiskLog.Past past() {
+        return view == null ? null : new DiskLog.Past(view, as, place(view));
+    }
+
     static Founding blank() {
         return new Founding(UUID.randomUUID(), null, null, null, false);
     }

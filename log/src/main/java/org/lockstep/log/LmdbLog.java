@@ -64,7 +64,7 @@ public final class LmdbLog implements MemberLog {
      * @throws DataDirectoryException when a file is missing or foreign, a page is damaged, or the disk is full
      * @throws LogDamagedException when a slot fails its checks
      */
-    public static LmdbLog open(DataDirectory directory, FsyncPolicy policy, StorageOptions options, MetricRegistry registry) {
+    public static LmdbLog open(DataFiles directory, FsyncPolicy policy, StorageOptions options, MetricRegistry registry) {
         return open(directory, policy, options, registry, TailMedium.MACHINE, false);
     }
 
@@ -72,18 +72,18 @@ public final class LmdbLog implements MemberLog {
      * As {@link #open}, for a member of an ensemble: a slot that fails its checks is told by {@link Recovered#damaged}. Records
      * can be used then, and a copy be made and installed; reading the order is refused until that is done.
      */
-    public static LmdbLog openMember(DataDirectory directory, FsyncPolicy policy, StorageOptions options,
+    public static LmdbLog openMember(DataFiles directory, FsyncPolicy policy, StorageOptions options,
             MetricRegistry registry) {
         return openMember(directory, policy, options, registry, TailMedium.MACHINE);
     }
 
     /** As {@link #openMember}, with a medium of the caller's. */
-    public static LmdbLog openMember(DataDirectory directory, FsyncPolicy policy, StorageOptions options,
+    public static LmdbLog openMember(DataFiles directory, FsyncPolicy policy, StorageOptions options,
             MetricRegistry registry, TailMedium medium) {
         return open(directory, policy, options, registry, medium, true);
     }
 
-    private static LmdbLog open(DataDirectory directory, FsyncPolicy policy, StorageOptions options, MetricRegistry registry,
+    private static LmdbLog open(DataFiles directory, FsyncPolicy policy, StorageOptions options, MetricRegistry registry,
             TailMedium medium, boolean toleratesDamage) {
         LogMetrics metrics = new LogMetrics(registry);
         DiskLog disk = DiskLog.open(directory.logFile(), directory.diskId(), options, toleratesDamage, metrics);

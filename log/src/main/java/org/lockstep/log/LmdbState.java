@@ -36,7 +36,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private static final byte[] DISK = "disk".getBytes(StandardCharsets.UTF_8);
 
     private final LmdbEnv env;
-    private final DataDirectory directory;
+    private final DataFiles directory;
     private final Dbi<ByteBuffer> nodes;
     private final EntryTable system;
     private final Map<Table, EntryTable> tables = new EnumMap<>(Table.class);
@@ -55,7 +55,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private Txn<ByteBuffer> readTxn;
     private boolean readTxnActive;
 
-    private LmdbState(LmdbEnv env, DataDirectory directory, MetricRegistry registry) {
+    private LmdbState(LmdbEnv env, DataFiles directory, MetricRegistry registry) {
         this.env = env;
         this.directory = directory;
         this.nodes = env.table(NODES);
@@ -118,7 +118,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
      *
      * @throws DataDirectoryException when the file is missing, foreign or damaged
      */
-    public static LmdbState open(DataDirectory directory, StorageOptions options, MetricRegistry registry) {
+    public static LmdbState open(DataFiles directory, StorageOptions options, MetricRegistry registry) {
         MetaPages.requirePresent(directory.stateFile());
         MetaPages meta = MetaPages.read(directory.stateFile());
         boolean small = meta.usedBytes() <= CHECKED_BYTES_MAX;
@@ -130,7 +130,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             LmdbState state = new LmdbState(env, directory, registry);
             byte[] disk = state.systemEntry(DISK);
             if (disk == null || !directory.diskId().equals(new String(disk, StandardCharsets.UTF_8))) {
-                throw DataDirectory.foreignFile(directory.stateFile());
+                throw DataDirectoryException.foreignFile(directory.stateFile());
             }
             if (small) {
                 state.verify();

@@ -31,7 +31,7 @@ public final class StateImport implements IncomingState {
     private static final byte[] PROGRESS = "import.progress".getBytes(StandardCharsets.UTF_8);
     private static final byte[] WHOLE = "import.whole".getBytes(StandardCharsets.UTF_8);
 
-    private final DataDirectory directory;
+    private final DataFiles directory;
     private final Path file;
     private final StateChunks.Header header;
     private final LmdbEnv env;
@@ -46,7 +46,7 @@ public final class StateImport implements IncomingState {
     private final ByteBuffer keyBuffer = ByteBuffer.allocateDirect(NodeKeys.KEY_BYTES_MAX);
     private ByteBuffer valueBuffer = ByteBuffer.allocateDirect(4096);
 
-    private StateImport(DataDirectory directory, Path file, StateChunks.Header header, LmdbEnv env) {
+    private StateImport(DataFiles directory, Path file, StateChunks.Header header, LmdbEnv env) {
         this.directory = directory;
         this.file = file;
         this.header = header;
@@ -63,7 +63,7 @@ public final class StateImport implements IncomingState {
      * @throws StateTransferException when {@code headerBytes} is no header of this version
      * @throws DataDirectoryException when the file cannot be made
      */
-    public static StateImport open(DataDirectory directory, StorageOptions options, byte[] headerBytes) {
+    public static StateImport open(DataFiles directory, StorageOptions options, byte[] headerBytes) {
         StateChunks.Header header = StateChunks.Header.decode(headerBytes);
         Path file = importFile(directory);
         StateImport going = Files.exists(file) ? goOn(directory, file, options, headerBytes, header) : null;
@@ -82,7 +82,7 @@ public final class StateImport implements IncomingState {
      * The import that an earlier process has brought to its end and not put in the state's place, or null. Whether it is to be
      * put there is told by the log: its floor stands at the mark of the state that belongs to it.
      */
-    public static StateImport whole(DataDirectory directory, StorageOptions options) {
+    public static StateImport whole(DataFiles directory, StorageOptions options) {
         Path file = importFile(directory);
         byte[] headerBytes = Files.exists(file) ? headerOf(file, options) : null;
         StateImport found = headerBytes == null ? null
@@ -105,7 +105,7 @@ public final class StateImport implements IncomingState {
         }
     }
 
-    private static StateImport goOn(DataDirectory directory, Path file, StorageOptions options, byte[] headerBytes,
+    private static StateImport goOn(DataFiles directory, Path file, StorageOptions options, byte[] headerBytes,
             StateChunks.Header header) {
         LmdbEnv env = null;
         try {
@@ -139,13 +139,13 @@ public final class StateImport implements IncomingState {
         }
     }
 
-    private static Path importFile(DataDirectory directory) {
+    private static Path importFile(DataFiles directory) {
         Path state = directory.stateFile();
         return state.resolveSibling(state.getFileName() + ".import");
     }
 
     /** Removes an import that was begun and is not wanted any more. */
-    public static void discard(DataDirectory directory) {
+    public static void discard(DataFiles directory) {
         Path file = importFile(directory);
         try {
             Files.deleteIfExists(file);

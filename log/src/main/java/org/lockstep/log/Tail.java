@@ -36,7 +36,7 @@ final class Tail implements AutoCloseable {
     /** A file that got longer than so many others, since folding fell behind, is cut when its turn comes. */
     private static final int LONG_FILES = 8;
 
-    private final DataDirectory directory;
+    private final DataFiles directory;
     private final boolean flushes;
     private final int fileBytes;
     private final TailFile[] files;
@@ -48,7 +48,7 @@ final class Tail implements AutoCloseable {
     private volatile long appended;
     private volatile long folded;
 
-    private Tail(DataDirectory directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
+    private Tail(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
         this.directory = directory;
         this.flushes = flushes;
         this.fileBytes = flushes ? Math.min(FLUSHED_FILE_BYTES, options.tailFileBytes()) : options.tailFileBytes();
@@ -76,26 +76,26 @@ final class Tail implements AutoCloseable {
      *
      * @param flushes whether {@link #sync} puts on the medium what is appended
      */
-    static Tail open(DataDirectory directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
+    static Tail open(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
         return new Tail(directory, flushes, options, medium);
     }
 
     /** True when a lazy policy has begun a tail before the machine rebooted: what it held unflushed is lost. */
-    static boolean isLost(DataDirectory directory) throws IOException {
+    static boolean isLost(DataFiles directory) throws IOException {
         return isLazy(directory) && !isOfThisBoot(directory);
     }
 
     /** True when what a lazy policy has written here can be believed. */
-    static boolean isWritten(DataDirectory directory) throws IOException {
+    static boolean isWritten(DataFiles directory) throws IOException {
         return isLazy(directory) && isOfThisBoot(directory);
     }
 
     /** True when a lazy policy writes here, or did so last. */
-    static boolean isLazy(DataDirectory directory) {
+    static boolean isLazy(DataFiles directory) {
         return Files.isRegularFile(directory.tailBootFile());
     }
 
-    private static boolean isOfThisBoot(DataDirectory directory) throws IOException {
+    private static boolean isOfThisBoot(DataFiles directory) throws IOException {
         byte[] bootId = Files.readAllBytes(directory.tailBootFile());
         return directory.bootId().equals(new String(bootId, StandardCharsets.UTF_8).trim());
     }
@@ -108,7 +108,7 @@ final class Tail implements AutoCloseable {
     }
 
     /** Refuses a log whose tail is missing, unless that may be the work of {@link #discard}. */
-    static void requirePresent(DataDirectory directory) throws IOException {
+    static void requirePresent(DataFiles directory) throws IOException {
         if (!isLost(directory)) {
             MetaPages.requirePresent(directory.tailFile(0));
             MetaPages.requirePresent(directory.tailFile(1));
@@ -116,7 +116,7 @@ final class Tail implements AutoCloseable {
     }
 
     /** Deletes what the files hold, unseen. */
-    static void discard(DataDirectory directory) throws IOException {
+    static void discard(DataFiles directory) throws IOException {
         Files.deleteIfExists(directory.tailFile(0));
         Files.deleteIfExists(directory.tailFile(1));
     }

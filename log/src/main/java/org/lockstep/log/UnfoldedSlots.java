@@ -69,7 +69,7 @@ final class UnfoldedSlots implements AutoCloseable {
     }
 
     /** Opens the tail and takes over what is to be believed of it. */
-    void open(DataDirectory directory, StorageOptions options, boolean toleratesDamage) throws IOException {
+    void open(DataFiles directory, StorageOptions options, boolean toleratesDamage) throws IOException {
         boolean written = Tail.isWritten(directory);
         if (Tail.isLost(directory)) {
             noteLoss(directory); // before the files go: who dies in between must not come back believing that nothing was lost
@@ -96,7 +96,7 @@ final class UnfoldedSlots implements AutoCloseable {
     }
 
     /** Returns whether there are records that do not count behind those that do. */
-    private boolean read(DataDirectory directory, boolean written, boolean toleratesDamage) throws IOException {
+    private boolean read(DataFiles directory, boolean written, boolean toleratesDamage) throws IOException {
         boolean broken = false;
         try {
             SlotChain chain = disk.order().chain();
@@ -138,7 +138,7 @@ final class UnfoldedSlots implements AutoCloseable {
         }
     }
 
-    private void noteLoss(DataDirectory directory) {
+    private void noteLoss(DataFiles directory) {
         discarded = true;
         LOG.warn("the machine has rebooted (or {} is missing): discarding {} and {}, what they held unflushed is lost",
                 directory.tailBootFile().getFileName(), directory.tailFile(0), directory.tailFile(1).getFileName());

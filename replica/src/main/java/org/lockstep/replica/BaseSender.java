@@ -19,7 +19,7 @@ final class BaseSender implements BulkSender.Listener {
 
     private final MainLoop loop;
     private final LogSide log;
-    private final HeldRequest held;
+    private final LeftOutRequests leftOut;
     private final int joinerId;
     private final Message.Transfer transfer;
     private final Runnable tooShort;
@@ -31,14 +31,14 @@ final class BaseSender implements BulkSender.Listener {
     private boolean over;
 
     /**
-     * @param held knows what is left out
+     * @param leftOut knows what is left out
      * @param tooShort runs when the log does not reach back so far
      */
-    BaseSender(MainLoop loop, LogSide log, HeldRequest held, int joinerId, Message.Transfer transfer, Position from,
+    BaseSender(MainLoop loop, LogSide log, LeftOutRequests leftOut, int joinerId, Message.Transfer transfer, Position from,
             Runnable tooShort) {
         this.loop = loop;
         this.log = log;
-        this.held = held;
+        this.leftOut = leftOut;
         this.joinerId = joinerId;
         this.transfer = transfer;
         this.sentUpTo = from;
@@ -85,7 +85,7 @@ final class BaseSender implements BulkSender.Listener {
         whole = part.slots().isEmpty();
         if (!part.isEmpty()) {
             sentUpTo = part.end();
-            chunks.add(new LogRange(part.after(), part.views(), held.mark(part.slots())));
+            chunks.add(new LogRange(part.after(), part.views(), leftOut.mark(part.slots())));
         }
         onRoom();
     }

@@ -35,7 +35,7 @@ final class BaseTransfers {
     private final int slotBytesMax;
     private final boolean lazy;
     private final StateTransfers states;
-    private final HeldRequest held;
+    private final LeftOutRequests leftOut;
     private final Notes notes;
     private final Runnable turn;
     private Transport transport;
@@ -53,12 +53,12 @@ final class BaseTransfers {
      * @param slotBytesMax the largest payload of a slot
      * @param lazy whether a restart may forget a tail
      * @param states whole states
-     * @param held hears what others say of a request that ends servers
+     * @param leftOut hears what others say of a request that ends servers
      * @param notes hears what servers tell each other for people
      * @param turn to be called when the core was told something
      */
     BaseTransfers(MainLoop loop, EnsembleMember core, LogSide log, Supplier<Position> durableState, int slotBytesMax,
-            boolean lazy, StateTransfers states, HeldRequest held, Notes notes, Runnable turn) {
+            boolean lazy, StateTransfers states, LeftOutRequests leftOut, Notes notes, Runnable turn) {
         this.loop = loop;
         this.core = core;
         this.log = log;
@@ -66,7 +66,7 @@ final class BaseTransfers {
         this.slotBytesMax = slotBytesMax;
         this.lazy = lazy;
         this.states = states;
-        this.held = held;
+        this.leftOut = leftOut;
         this.notes = notes;
         this.turn = turn;
     }
@@ -74,19 +74,19 @@ final class BaseTransfers {
     void start(Transport connections) {
         transport = connections;
         states.start(connections);
-        held.begin(connections, states);
+        leftOut.begin(connections, states);
         notes.begin(connections);
     }
 
     /** A server can be reached now. */
     void connected(int serverId) {
-        held.connected(serverId);
+        leftOut.connected(serverId);
     }
 
     /** What {@code message}, which goes to another server, is to say: of slots from the log, also what is left out of them. */
     Message outgoing(Message message) {
         if (message instanceof Message.Feed feed) {
-            return new Message.Feed(feed.stream(), feed.after(), feed.views(), held.mark(feed.slots()), feed.near(),
+            return new Message.Feed(feed.stream(), feed.after(), feed.views(), leftOut.mark(feed.slots()), feed.near(),
                     feed.flushed());
         }
         return message;
@@ -170,7 +170,7 @@ final class BaseTransfers {
             List<Slot> slots = opened.readMissing(effect.lacking().has(), effect.lacking().end(), MISSING_BYTES_MAX);
             loop.execute(() -> {
                 if (!over) {
-                    core.missingRead(effect.serverId(), effect.lacking(), held.mark(slots));
+                    core.missingRead(effect.serverId(), effect.lacking(), leftOut.mark(slots));
                     turn.run();
                 }
             });
@@ -211,7 +211,7 @@ final class BaseTransfers {
             case STATE_WANTED -> heard(() -> states.send(from, head));
             case STATE -> states.receive(from, head, stream);
             case STATE_NEEDED -> heard(() -> copyState(from, head.transfer()));
-            case REQUEST_HELD, REQUEST_PASSED, REQUEST_LEFT_OUT, REQUEST_IN_DOUBT -> heard(() -> held.hear(from, head));
+            case REQUEST_HELD, REQUEST_PASSED, REQUEST_LEFT_OUT, REQUEST_IN_DOUBT -> heard(() -> leftOut.hear(from, head));
         };
     }
 
@@ -221,7 +221,7 @@ final class BaseTransfers {
         if (over || !isOffered) {
             return;
         }
-        BaseSender sender = new BaseSender(loop, log, held, joiner.serverId(), wanted.transfer(), wanted.from(),
+        BaseSender sender = new BaseSender(loop, log, leftOut, joiner.serverId(), wanted.transfer(), wanted.from(),
                 () -> say(joiner.serverId(), new BulkHead(BulkHead.Kind.STATE_NEEDED, wanted.from(), wanted.transfer())));
         BulkHead head = new BulkHead(BulkHead.Kind.BASE, wanted.from(), wanted.transfer());
         sender.start(transport.openBulk(joiner.serverId(), head.encode(), sender));

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Words are repeated until they have an effect. On the main event loop.
  */
-final class HeldRequest {
+final class HeldRequest implements LeftOutRequests {
     private static final Logger LOG = LoggerFactory.getLogger(HeldRequest.class);
     private static final long REPEAT_MILLIS = 500;
     private static final int TELL_EVERY = 60;
@@ -64,8 +64,8 @@ final class HeldRequest {
         this.goOn = goOn;
     }
 
-    /** An incarnation begins, with these connections. */
-    void begin(Transport connections, StateTransfers ofThisIncarnation) {
+    @Override
+    public void begin(Transport connections, StateTransfers ofThisIncarnation) {
         transport = connections;
         states = ofThisIncarnation;
     }
@@ -122,18 +122,18 @@ final class HeldRequest {
         Announcement.say(transport, serverId, head, why -> LOG.debug("Server {} was not told ({}): {}", serverId, kind, why));
     }
 
-    /** {@link DeadlyRequests#mark}. */
-    List<Slot> mark(List<Slot> slots) {
+    @Override
+    public List<Slot> mark(List<Slot> slots) {
         return deadly.mark(slots);
     }
 
-    /** A server can be reached: its log may be an older copy, without the mark of what is left out of it. */
-    void connected(int serverId) {
+    @Override
+    public void connected(int serverId) {
         deadly.leftOut().forEach(request -> say(serverId, BulkHead.Kind.REQUEST_LEFT_OUT, request));
     }
 
-    /** Another server says how far it got with a request. */
-    void hear(MemberId from, BulkHead head) {
+    @Override
+    public void hear(MemberId from, BulkHead head) {
         Request request = new Request(head.from(), (int) head.stream());
         boolean isHeld = asking && request.equals(deadly.held());
         switch (head.kind()) {

@@ -137,7 +137,10 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     }
 
     private void begin(Incarnation begun, Transport connections) {
-        StateTransfers states = new StateTransfers(loop, begun, resources, medium, lostWrites, this::startOver);
+        StateTransfers states = new StateTransfers(loop, resources, medium::hold, lostWrites, this::startOver, stream -> {
+            begun.core().stateNotFetched(stream);
+            begun.scheduleTurn();
+        });
         begun.start(connections, new BaseTransfers(loop, begun.core(), log, followed::readyToStage, options.slotBytesMax(),
                 options.policy().isLazy(), states, held, notes, begun::scheduleTurn));
     }

@@ -8,12 +8,10 @@ import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.ViewRecord;
-import org.lockstep.state.IncomingState;
 import org.lockstep.state.Membership;
-import org.lockstep.state.OutgoingState;
 
 /** What each incarnation of this server in the ensemble begins with. On the main event loop, where nothing else is said. */
-public interface ReplicaResources {
+public interface ReplicaResources extends StateCopies {
     /** Opens the log, which is closed. On any thread. */
     MemberLog openLog();
 
@@ -48,12 +46,6 @@ public interface ReplicaResources {
 
     /** Whether this server only follows, and is never a member. */
     boolean isObserver();
-
-    /** The last checkpoint of the state, to be copied to another server; null when there is none. On the main event loop. */
-    OutgoingState exportState(int chunkBytes, long growthBytesMax);
-
-    /** Begins to take the state that {@code header} names, in place of any that was begun. On any thread. */
-    IncomingState importState(byte[] header);
 
     /**
      * Everything is to be opened again: a state was taken, whole, and the log told where it stands; or the own one is of no use

@@ -4,6 +4,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
@@ -34,9 +36,9 @@ final class StateTransfers {
     private static final long STALL_NANOS = 1_000_000_000;
 
     private final MainLoop loop;
-    private final Incarnation incarnation;
-    private final ReplicaResources resources;
-    private final Medium medium;
+    private final StateCopies copies;
+    private final Function<Position, Runnable> keepLog;
+    private final LongConsumer notFetched;
     private final LostWrites lostWrites;
     private final StateTaken taken;
     private final ExecutorService mover;
@@ -57,13 +59,17 @@ final class StateTransfers {
         void onStateTaken(Position at, LostWrites lostWrites);
     }
 
-    /** @param lostWrites what this server knows of them, for those who copy its state */
-    StateTransfers(MainLoop loop, Incarnation incarnation, ReplicaResources resources, Medium medium, LostWrites lostWrites,
-            StateTaken taken) {
+    /**
+     * @param keepLog keeps what follows a place in the log, until its answer is run
+     * @param lostWrites what this server knows of them, for those who copy its state
+     * @param notFetched is told the stream of a state that was asked for and has not come
+     */
+    StateTransfers(MainLoop loop, StateCopies copies, Function<Position, Runnable> keepLog, LostWrites lostWrites,
+            StateTaken taken, LongConsumer notFetched) {
         this.loop = loop;
-        this.incarnation = incarnation;
-        this.resources = resources;
-        this.medium = medium;
+        this.copies = copies;
+        this.keepLog = keepLog;
+        this.notFetched = notFetched;
         this.lostWrites = lostWrites;
         this.taken = taken;
         this.mover = loop.newWorker("lockstep-state-copy", false);
@@ -128,15 +134,14 @@ final class StateTransfers {
         loop.schedule(() -> {
             if (!over && fetching == effect) {
                 fetching = null;
-                incarnation.core().stateNotFetched(effect.stream());
-                incarnation.scheduleTurn();
+                notFetched.accept(effect.stream());
             }
         }, RETRY_MILLIS);
     }
 
     /** A follower wants the state of this server. */
     void send(MemberId follower, BulkHead wanted) {
-        OutgoingState export = over ? null : resources.exportState(CHUNK_BYTES, GROWTH_BYTES_MAX);
+        OutgoingState export = over ? null : copies.exportState(CHUNK_BYTES, GROWTH_BYTES_MAX);
         BulkHead head = new BulkHead(BulkHead.Kind.STATE, Position.START, wanted.about());
         if (export == null) {
             LOG.info("Server {} wants the state, of which there is no checkpoint yet", follower.serverId());
@@ -144,7 +149,7 @@ final class StateTransfers {
         }
         Position at = Positions.ofMark(export.mark());
         LOG.info("Server {} copies the state of this server, as of {}", follower.serverId(), at);
-        Runnable release = medium.hold(at);
+        Runnable release = keepLog.apply(at);
         StateSender sender = new StateSender(loop, mover, export, follower.serverId(), ended -> {
             senders.remove(ended);
             loop.schedule(release, HOLD_MILLIS);
@@ -161,7 +166,7 @@ final class StateTransfers {
         }
         LOG.info("Copying the state of server {}", from.serverId());
         arriving = true;
-        receiver = new StateReceiver(loop, mover, resources::importState, stream, (mark, lost) -> {
+        receiver = new StateReceiver(loop, mover, copies::importState, stream, (mark, lost) -> {
             if (mark == null) {
                 failed(asked);
             } else if (!over && fetching == asked) {

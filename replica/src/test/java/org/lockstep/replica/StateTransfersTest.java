@@ -12,24 +12,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.core.BulkSender;
-import org.lockstep.ensemble.core.EnsembleMember;
 import org.lockstep.ensemble.core.MemberId;
-import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.Recovered;
-import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.Transport;
-import org.lockstep.ensemble.core.TransportListener;
-import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.LmdbState;
 import org.lockstep.log.StateExport;
 import org.lockstep.log.StateTransferException;
 import org.lockstep.log.StorageOptions;
 import org.lockstep.state.IncomingState;
-import org.lockstep.state.Membership;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.StateOptions;
@@ -55,12 +48,8 @@ class StateTransfersTest {
             state.beginView(1, 0);
             store.write(state.freeze(Positions.toMark(Position.beginOf(1))));
             StateExport export = store.export(1024, 1 << 20);
-            ReplicaOptions options = new ReplicaOptions(FsyncPolicy.DURABLE, 1 << 20, 1_000_000, Long.MAX_VALUE, 1 << 30, 10_000,
-                    1000, 2 << 20, 3, 1000, false, 1 << 30);
-            Medium medium = new Medium(loop, state, store::write, null, options, false, () -> false, () -> false, () -> {},
-                    (what, cause) -> {});
-            StateTransfers transfers = new StateTransfers(loop, null, new OneExport(export), medium, LostWrites.decode(null),
-                    (at, lost) -> {});
+            StateTransfers transfers = new StateTransfers(loop, new OneExport(export), from -> () -> {}, LostWrites.decode(null),
+                    (at, lost) -> {}, stream -> {});
             transfers.start(new DeafTransport());
             loop.runAndWait(() -> transfers.send(new MemberId(2, new UUID(2, 0), 1),
                     new BulkHead(BulkHead.Kind.STATE_WANTED, Position.START, new Message.Behind(1))));
@@ -72,7 +61,6 @@ class StateTransfersTest {
                 assertTrue(System.nanoTime() < deadlineNanos, "the reader stays open");
                 Thread.sleep(1);
             }
-            medium.stop();
         }
     }
 
@@ -127,44 +115,14 @@ class StateTransfersTest {
     }
 
     /** A server that has one state to give. */
-    private record OneExport(StateExport export) implements ReplicaResources {
+    private record OneExport(StateExport export) implements StateCopies {
         @Override
         public OutgoingState exportState(int chunkBytes, long growthBytesMax) {
             return export;
         }
 
         @Override
-        public boolean isObserver() {
-            return false;
-        }
-
-        @Override
-        public MemberLog openLog() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public EnsembleMember begin(Recovered found) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Roster adopt(Membership membership) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public IncomingState importState(byte[] header) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void startOver(int exclusions) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Transport connect(EnsembleMember core, TransportListener listener) {
             throw new UnsupportedOperationException();
         }
     }

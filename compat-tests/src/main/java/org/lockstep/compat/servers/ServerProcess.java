@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import java.util.stream.Stream;
 
 /**
  * A server in a JVM of its own, started from the class path of this JVM, or a copy of it ({@link FastStart}). It may be killed,
