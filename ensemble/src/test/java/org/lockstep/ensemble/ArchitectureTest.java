@@ -1,6 +1,7 @@
 package org.lockstep.ensemble;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -34,5 +35,10 @@ class ArchitectureTest {
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.ensemble.tcp..",
                         "org.lockstep.ensemble.codec..", "org.lockstep.ensemble.core..", "io.netty..", "org.slf4j..", "java..")
                 .check(classes);
+    }
+
+    @Test
+    void noPackagesNeedEachOther() {
+        slices().matching("org.lockstep.(**)").should().beFreeOfCycles().check(classes);
     }
 }

@@ -4,7 +4,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
-import org.lockstep.log.DataDirectoryException.Kind;
+import org.lockstep.log.files.Damage;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DataDirectoryException.Kind;
+import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.DirectoryFormat;
+import org.lockstep.log.files.DirectoryLock;
+import org.lockstep.log.files.DurableFiles;
+import org.lockstep.log.files.MetaPages;
+import org.lockstep.log.files.SetAside;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.Tail;
+import org.lockstep.log.znodes.LmdbState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +107,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     }
 
     /** As {@link #open(Path, StorageOptions)}, with the machine's boot id handed in. */
-    static DataDirectory open(Path dataDir, StorageOptions options, String bootId) {
+    public static DataDirectory open(Path dataDir, StorageOptions options, String bootId) {
         return open(dataDir, dataDir, options, bootId, false);
     }
 

@@ -4,7 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import org.lockstep.log.DataDirectoryException.Kind;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DataDirectoryException.Kind;
+import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.DirectoryFormat;
+import org.lockstep.log.files.DurableFiles;
+import org.lockstep.log.files.SetAside;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.DiskLog;
+import org.lockstep.log.order.Tail;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.log.znodes.StateBuild;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

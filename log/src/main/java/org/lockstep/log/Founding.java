@@ -4,6 +4,8 @@ import java.util.UUID;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.log.order.DiskLog;
+import org.lockstep.log.znodes.StateBuild;
 
 /**
  * What a data directory is made with when its ensemble does not begin from nothing: see {@link DataDirectory#found}.

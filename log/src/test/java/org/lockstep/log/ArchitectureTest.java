@@ -1,6 +1,7 @@
 package org.lockstep.log;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -15,5 +16,15 @@ class ArchitectureTest {
     @Test
     void theLogDoesNotKnowTheDoor() {
         noClasses().should().dependOnClassesThat().resideInAPackage("org.lockstep.wire.door..").check(classes);
+    }
+
+    @Test
+    void noPackagesNeedEachOther() {
+        slices().matching("org.lockstep.(**)").should().beFreeOfCycles().check(classes);
+    }
+
+    @Test
+    void theOrderAndTheZnodesDoNotKnowEachOther() {
+        slices().matching("org.lockstep.log.(order|znodes)").should().notDependOnEachOther().check(classes);
     }
 }

@@ -10,6 +10,10 @@ import java.util.TreeMap;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.MetaPages;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateBase.Table;
 

@@ -34,7 +34,12 @@ import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectoryException.Kind;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DataDirectoryException.Kind;
+import org.lockstep.log.files.MetaPages;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.order.LmdbLogTest;
+import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.state.StateBase.Table;
 
 /** Files that are damaged, cut, foreign or missing: one clear line, nothing changed, never a wrong slot, never a dead JVM. */

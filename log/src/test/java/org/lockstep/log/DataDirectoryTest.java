@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.log.DataDirectoryException.Kind;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DataDirectoryException.Kind;
 
 class DataDirectoryTest {
     @TempDir

@@ -26,7 +26,11 @@ import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectoryException.Kind;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DataDirectoryException.Kind;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.order.LmdbLogTest;
+import org.lockstep.log.znodes.LmdbState;
 
 /** A file system of 6 MiB that fills up. Needs the right to mount one. */
 class FullDiskTest {

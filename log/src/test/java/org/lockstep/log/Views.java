@@ -12,7 +12,7 @@ import org.lockstep.ensemble.core.ViewRecord.Origin;
 import org.lockstep.ensemble.core.Voter;
 
 /** Views for tests. */
-final class Views {
+public final class Views {
     private static final UUID ENSEMBLE = new UUID(7, 7);
 
     private Views() {}
@@ -22,7 +22,7 @@ final class Views {
     }
 
     /** A view of servers 1 to {@code ranks} whose predecessor ends at {@code trim}; null for the first view. */
-    static ViewRecord view(long viewId, int ranks, Trim trim) {
+    public static ViewRecord view(long viewId, int ranks, Trim trim) {
         List<MemberId> members = new ArrayList<>();
         List<Voter> voters = new ArrayList<>();
         for (int id = 1; id <= ranks; id++) {
@@ -33,7 +33,7 @@ final class Views {
                 trim == null ? null : members.get(0), trim == null ? Trim.nothing(0) : trim);
     }
 
-    static AcceptorRecord promise(ViewRecord previous, long round) {
+    public static AcceptorRecord promise(ViewRecord previous, long round) {
         return new AcceptorRecord(previous.viewId() + 1, previous, new Ballot(round, 1, 5), Ballot.NONE, null, null);
     }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.lockstep.log.DataDirectoryException;
+import org.lockstep.log.files.DataDirectoryException;
 
 /** What {@code bin/zkExport.sh} runs: the data of a stopped server into files from which Apache ZooKeeper starts. */
 public final class ExportMain {

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
-import org.lockstep.log.LmdbLog;
-import org.lockstep.log.LmdbState;
-import org.lockstep.log.StorageOptions;
-import org.lockstep.replica.Positions;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.replica.disk.Positions;
 
 /** Writes the state of a server that has been stopped so that Apache ZooKeeper starts from it. */
 public final class Exporter {

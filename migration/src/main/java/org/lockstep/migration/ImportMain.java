@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import org.lockstep.log.DataDirectoryException;
+import org.lockstep.log.files.DataDirectoryException;
 
 /** What {@code bin/zkImport.sh} runs: data of ZooKeeper into a data directory for a server alone. */
 public final class ImportMain {

@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.log.StateExport;
-import org.lockstep.replica.Positions;
+import org.lockstep.log.znodes.StateExport;
+import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.StateOptions;
 
 /**

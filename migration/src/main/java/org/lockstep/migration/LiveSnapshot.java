@@ -3,7 +3,7 @@ package org.lockstep.migration;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
-import org.lockstep.log.LmdbState;
+import org.lockstep.log.znodes.LmdbState;
 
 /**
  * The state of a running server as a snapshot of ZooKeeper's, written while the server goes on. It is of one moment: nothing of what

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.log.LmdbState;
-import org.lockstep.log.StateExport;
-import org.lockstep.replica.Positions;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.log.znodes.StateExport;
+import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.StateTables;
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import org.lockstep.log.LmdbState;
+import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateTables;
 

@@ -5,6 +5,7 @@ import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Command;
 import org.lockstep.state.Reply;

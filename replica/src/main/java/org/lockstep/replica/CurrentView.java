@@ -1,9 +1,11 @@
 package org.lockstep.replica;
 
-import org.lockstep.ensemble.core.EnsembleMember;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.StateMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

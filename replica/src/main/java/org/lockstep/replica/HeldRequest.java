@@ -10,6 +10,12 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.replica.DeadlyRequests.Request;
+import org.lockstep.replica.catchup.Announcement;
+import org.lockstep.replica.catchup.BulkHead;
+import org.lockstep.replica.catchup.LeftOutRequests;
+import org.lockstep.replica.catchup.StateTransfers;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.loop.MainLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.Effect;
-import org.lockstep.ensemble.core.EnsembleMember;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
@@ -13,6 +12,10 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.catchup.BaseTransfers;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.loop.MainLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,6 +6,13 @@ import java.util.function.BooleanSupplier;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FlushPlan;
+import org.lockstep.replica.disk.CheckpointStore;
+import org.lockstep.replica.disk.Checkpointer;
+import org.lockstep.replica.disk.LogRetention;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.StateMachine;
 
 /**

@@ -9,6 +9,8 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.StateMachine;
 
 /**

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.wire.OpCode;
 

@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.lockstep.ensemble.core.Effect;
-import org.lockstep.ensemble.core.EnsembleMember;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
@@ -16,6 +15,18 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.catchup.BaseTransfers;
+import org.lockstep.replica.catchup.FollowedCopy;
+import org.lockstep.replica.catchup.Notes;
+import org.lockstep.replica.catchup.StateTransfers;
+import org.lockstep.replica.disk.CheckpointStore;
+import org.lockstep.replica.disk.FlushWatch;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.loop.FailStop;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Identities;
 import org.lockstep.state.Membership;
@@ -30,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * server is an ensemble of one.
  *
  * <p><b>Threads.</b> Every method runs on the main event loop, which also owns the connections, so nothing is shared and
- * nothing is locked. The log thread ({@link LogThread}) and the checkpoint thread ({@link Checkpointer}) answer by tasks.
+ * nothing is locked. The log thread ({@code LogThread}) and the checkpoint thread ({@code Checkpointer}) answer by tasks.
  *
  * <p><b>Batching</b> is by opportunity: requests gather while the event loop goes round its sockets and become one slot at the
  * end of the round, or later, when too many own slots are under way; the log thread takes all slots that came during its last

@@ -1,13 +1,14 @@
 package org.lockstep.replica;
 
 import java.util.Set;
-import org.lockstep.ensemble.core.EnsembleMember;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.catchup.StateCopies;
 import org.lockstep.state.Membership;
 
 /** What each incarnation of this server in the ensemble begins with. On the main event loop, where nothing else is said. */

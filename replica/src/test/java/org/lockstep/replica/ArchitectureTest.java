@@ -1,6 +1,7 @@
 package org.lockstep.replica;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -39,5 +40,16 @@ class ArchitectureTest {
     void whatIsDrivenSeesNoFileNoSocketAndNoOtherThread(String room) {
         noClasses().should().dependOnClassesThat().resideInAnyPackage("java.io..", "java.nio.file..", "java.nio.channels..",
                 "java.net..", "java.util.concurrent..").check(classesOf(room));
+    }
+
+    @Test
+    void noPackagesNeedEachOther() {
+        slices().matching("org.lockstep.(**)").should().beFreeOfCycles().check(classesOf("org.lockstep.replica"));
+    }
+
+    @Test
+    void theCoreIsDrivenThroughItsMemberOnly() {
+        noClasses().should().dependOnClassesThat().resideInAPackage("..ensemble.core.[context|steady|election|following]")
+                .check(classesOf("org.lockstep.replica"));
     }
 }

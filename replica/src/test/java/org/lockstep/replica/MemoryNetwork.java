@@ -12,6 +12,7 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
+import org.lockstep.replica.loop.MainLoop;
 
 /** Connects servers of one process: what one of them flushes is a task on the event loop of the other. */
 final class MemoryNetwork {

@@ -8,15 +8,17 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.loop.MainLoop;
 
 /** A main event loop without sockets: one thread. */
-final class ThreadLoop implements MainLoop {
+public final class ThreadLoop implements MainLoop {
     private final ScheduledExecutorService tasks;
     private final FatalHandler fatal;
     private volatile Thread thread;
 
     /** @param fatal hears of what a task throws */
-    ThreadLoop(String threadName, FatalHandler fatal) {
+    public ThreadLoop(String threadName, FatalHandler fatal) {
         this.fatal = fatal;
         this.tasks = Executors.newSingleThreadScheduledExecutor(task -> {
             thread = new Thread(task, threadName);
@@ -102,7 +104,7 @@ final class ThreadLoop implements MainLoop {
     }
 
     /** Lets what is under way finish, and drops the timers. */
-    void end() {
+    public void end() {
         tasks.shutdownNow();
         try {
             tasks.awaitTermination(1, TimeUnit.MINUTES);

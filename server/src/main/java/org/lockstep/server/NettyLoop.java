@@ -8,7 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.lockstep.log.QuietThread;
-import org.lockstep.replica.MainLoop;
+import org.lockstep.replica.loop.MainLoop;
 
 /** The event loop of the sockets, for the replica. */
 record NettyLoop(EventLoop loop) implements MainLoop {

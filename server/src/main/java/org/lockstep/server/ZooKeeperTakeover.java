@@ -7,7 +7,7 @@ import java.util.UUID;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Founding;
-import org.lockstep.log.StorageOptions;
+import org.lockstep.log.files.StorageOptions;
 import org.lockstep.migration.Importer;
 import org.lockstep.migration.Progress;
 import org.lockstep.migration.ZooKeeperData;

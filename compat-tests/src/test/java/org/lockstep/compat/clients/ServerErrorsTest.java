@@ -38,8 +38,8 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
-import org.lockstep.log.LmdbLog;
-import org.lockstep.log.StorageOptions;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.LmdbLog;
 import org.lockstep.wire.door.FreePorts;
 
 /**

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Kept;
+import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
@@ -30,7 +30,7 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
-import org.lockstep.log.LmdbLog;
+import org.lockstep.log.order.LmdbLog;
 
 /**
  * The power goes while an ensemble member's log secures, flushes, promises and installs: every image that a disk may hold then

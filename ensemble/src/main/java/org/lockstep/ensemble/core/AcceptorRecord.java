@@ -18,16 +18,16 @@ public record AcceptorRecord(long viewId, ViewRecord previous, Ballot promised, 
     public static final String NAME = "promise";
 
     /** The memory of a voter that has not been asked about the successor of {@code previous} yet. */
-    static AcceptorRecord after(ViewRecord previous) {
+    public static AcceptorRecord after(ViewRecord previous) {
         long viewId = previous == null ? 1 : previous.viewId() + 1;
         return new AcceptorRecord(viewId, previous, Ballot.NONE, Ballot.NONE, null, null);
     }
 
-    AcceptorRecord promise(Ballot ballot, Report frozen) {
+    public AcceptorRecord promise(Ballot ballot, Report frozen) {
         return new AcceptorRecord(viewId, previous, ballot, acceptedBallot, accepted, frozen);
     }
 
-    AcceptorRecord accept(Ballot ballot, ViewRecord value) {
+    public AcceptorRecord accept(Ballot ballot, ViewRecord value) {
         return new AcceptorRecord(viewId, previous, ballot, ballot, value, report);
     }
 }

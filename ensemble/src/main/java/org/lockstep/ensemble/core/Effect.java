@@ -8,21 +8,21 @@ public sealed interface Effect {
     record Send(int serverId, Message message, long afterRecord) implements Effect {}
 
     /**
-     * Put the slot into the log; {@link EnsembleMember#secured} when the death of this process cannot take it any more, and under
-     * {@code durable} {@link EnsembleMember#flushed(Position)} when it is on the medium. Slots are secured in the order given.
+     * Put the slot into the log; {@code EnsembleMember.secured} when the death of this process cannot take it any more, and under
+     * {@code durable} {@code EnsembleMember.flushed(Position)} when it is on the medium. Slots are secured in the order given.
      */
     record Secure(Slot slot) implements Effect {}
 
     /**
-     * Lazy policies: put the <i>stable prefix</i> of the log up to this place on the medium; {@link EnsembleMember#flushed}
+     * Lazy policies: put the <i>stable prefix</i> of the log up to this place on the medium; {@code EnsembleMember.flushed}
      * then.
      */
     record Flush(long viewId, long upTo) implements Effect {}
 
-    /** Put everything secured on the medium, behind all that was asked before; {@link EnsembleMember#flushedAll} then. */
+    /** Put everything secured on the medium, behind all that was asked before; {@code EnsembleMember.flushedAll} then. */
     record FlushAll(long token) implements Effect {}
 
-    /** Store and flush the voter's memory; {@link EnsembleMember#recordStored} then. */
+    /** Store and flush the voter's memory; {@code EnsembleMember.recordStored} then. */
     record Store(long recordNumber, AcceptorRecord value) implements Effect {}
 
     /**
@@ -38,7 +38,7 @@ public sealed interface Effect {
     /**
      * Apply the slot to the state machine.
      *
-     * @param own it is what {@link EnsembleMember#submit} was given at this process; own slots are delivered in the order of
+     * @param own it is what {@code EnsembleMember.submit} was given at this process; own slots are delivered in the order of
      *     the submits, each once
      */
     record Deliver(Slot slot, boolean own) implements Effect {}
@@ -77,7 +77,7 @@ public sealed interface Effect {
 
     /**
      * Feeder: read what follows {@code after} from the log, views and slots, up to and including {@code upTo} and about {@code
-     * bytesMax} bytes, at least one slot; {@link EnsembleMember#logRead} then, or {@link EnsembleMember#logTooShort}.
+     * bytesMax} bytes, at least one slot; {@code EnsembleMember.logRead} then, or {@code EnsembleMember.logTooShort}.
      */
     record ReadLog(int followerId, long stream, Position after, Position upTo, int bytesMax) implements Effect {}
 
@@ -96,7 +96,7 @@ public sealed interface Effect {
     record SendTransfer(Message.TransferRequest request, Trim cut) implements Effect {}
 
     /**
-     * Write what was transferred beside the log and flush it; {@link EnsembleMember#staged} then. Staging adds: what was
+     * Write what was transferred beside the log and flush it; {@code EnsembleMember.staged} then. Staging adds: what was
      * staged for another value of the same view is kept until a view is installed. (All values share the base of the view
      * before and its slots, and differ in the trim.) For a value that only a few accepted may come back in a later ballot,
      * after another one was staged.
@@ -105,7 +105,7 @@ public sealed interface Effect {
 
     /**
      * This incarnation is out of the decided view: drop its clients, answer nothing, start anew as another incarnation, and tell
-     * that one {@code exclusions} ({@link EnsembleMember#setExclusions}).
+     * that one {@code exclusions} ({@code EnsembleMember.setExclusions}).
      */
     record Excluded(ViewRecord view, int exclusions) implements Effect {}
 
@@ -117,7 +117,7 @@ public sealed interface Effect {
     record CutOff(boolean value) implements Effect {}
 
     /**
-     * Some members are owed the own row, and nobody's request hangs on it: call {@link EnsembleMember#payRows} a millisecond from
+     * Some members are owed the own row, and nobody's request hangs on it: call {@code EnsembleMember.payRows} a millisecond from
      * now. It may have gone along with something else by then.
      */
     record OweRows() implements Effect {}

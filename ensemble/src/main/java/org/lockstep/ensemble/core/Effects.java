@@ -32,44 +32,44 @@ public final class Effects {
         list.clear();
     }
 
-    void add(Effect effect) {
+    public void add(Effect effect) {
         list.add(effect);
     }
 
-    void send(int serverId, Message message) {
+    public void send(int serverId, Message message) {
         list.add(new Effect.Send(serverId, message, 0));
     }
 
-    void sendAfter(long record, int serverId, Message message) {
+    public void sendAfter(long record, int serverId, Message message) {
         list.add(new Effect.Send(serverId, message, record));
     }
 
-    void note(String text) {
+    public void note(String text) {
         list.add(new Effect.Note(text));
     }
 
     /** Stores the voter's memory; returns the record number that what rests on it must wait for. */
-    long store(AcceptorRecord value) {
+    public long store(AcceptorRecord value) {
         list.add(new Effect.Store(++recordNumber, value));
         return recordNumber;
     }
 
-    long install(ViewRecord view, MemberId as, Effect.Base base, Trim cut) {
+    public long install(ViewRecord view, MemberId as, Effect.Base base, Trim cut) {
         list.add(new Effect.Install(++recordNumber, view, as, base, cut));
         return recordNumber;
     }
 
     /** The number of the last record asked for. */
-    long recordNumber() {
+    public long recordNumber() {
         return recordNumber;
     }
 
     /** The token of the last flush of everything asked for. */
-    long flushToken() {
+    public long flushToken() {
         return flushToken;
     }
 
-    long flushAll() {
+    public long flushAll() {
         list.add(new Effect.FlushAll(++flushToken));
         return flushToken;
     }

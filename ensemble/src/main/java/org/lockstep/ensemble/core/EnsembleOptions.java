@@ -77,12 +77,12 @@ public record EnsembleOptions(List<Integer> voterIds, FsyncPolicy policy, long h
                 500 * MILLI, voterIds.size() / 2 + 1, voterIds.size(), 16, 4 << 20, 2 << 20, ensembleId);
     }
 
-    boolean isObserver(int serverId) {
+    public boolean isObserver(int serverId) {
         return observerIds.contains(serverId);
     }
 
     /** How often an unanswered message of the view change is sent again. */
-    long resendNanos() {
+    public long resendNanos() {
         return 2 * heartbeatNanos;
     }
 }

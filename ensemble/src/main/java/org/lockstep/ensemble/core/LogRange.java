@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public record LogRange(Position after, List<ViewRecord> views, List<Slot> slots) {
     /** What one entry weighs besides its payload. */
-    static final int ENTRY_BYTES = 64;
+    public static final int ENTRY_BYTES = 64;
 
     public LogRange {
         views = List.copyOf(views);
@@ -49,7 +49,7 @@ public record LogRange(Position after, List<ViewRecord> views, List<Slot> slots)
     }
 
     /** About how much memory it takes. */
-    long bytes() {
+    public long bytes() {
         long bytes = (long) ENTRY_BYTES * views.size();
         for (int i = 0; i < slots.size(); i++) {
             bytes += slots.get(i).payload().length + ENTRY_BYTES;
@@ -75,7 +75,7 @@ public record LogRange(Position after, List<ViewRecord> views, List<Slot> slots)
      * Whether it goes on where {@code after} stops: places rise, no view is left out, and each view's base begins with what is
      * before it. A follower that has applied what a cut forgot is found here.
      */
-    boolean isUnbroken() {
+    public boolean isUnbroken() {
         Walk walk = new Walk(after);
         forEach(walk::view, walk::slot);
         return walk.unbroken;

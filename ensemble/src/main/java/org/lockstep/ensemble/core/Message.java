@@ -38,7 +38,7 @@ public sealed interface Message {
             this(liveViewId, decidedViewId, blank, cutOff, false);
         }
 
-        Status asAnswer() {
+        public Status asAnswer() {
             return new Status(liveViewId, decidedViewId, blank, cutOff, true);
         }
     }
@@ -62,7 +62,7 @@ public sealed interface Message {
     record Decided(ViewRecord view) implements Message {}
 
     /**
-     * "At the time {@code asked} of my clock I was alive; what you asked at {@code granted} of yours I grant": {@link Leases}.
+     * "At the time {@code asked} of my clock I was alive; what you asked at {@code granted} of yours I grant": {@code Leases}.
      *
      * @param asked above 0 and rising, for one process; 0: the sender holds no lease, whatever it was granted before
      * @param granted the newest {@code asked} of the receiver; 0 when nothing is granted

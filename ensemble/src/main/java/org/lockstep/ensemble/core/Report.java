@@ -14,11 +14,11 @@ package org.lockstep.ensemble.core;
  * @param flushedMark the place ({@link Order}) up to which everything stable is on the medium
  */
 public record Report(long viewId, MemberId writer, Trim last, Kept kept, long flushedMark) {
-    static Report withoutBase(long viewId) {
+    public static Report withoutBase(long viewId) {
         return new Report(viewId, null, null, Kept.STABLE, Order.NONE);
     }
 
-    boolean holdsBase() {
+    public boolean holdsBase() {
         return writer != null;
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Who belongs to an ensemble: at first what the configuration says, later what was ordered last. The voters change with the view
- * that is made for it ({@link ViewRecord#roster}), see {@link Electorate}.
+ * that is made for it ({@link ViewRecord#roster}), see {@code Electorate}.
  *
  * @param version 0 for that of the configuration; of two that were ordered the later one has the higher number
  * @param voterIds the voters' server ids, in ascending order

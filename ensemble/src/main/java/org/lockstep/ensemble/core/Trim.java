@@ -39,7 +39,7 @@ public final class Trim {
     }
 
     /** Per sender the smallest of {@code trims}, which are not empty and of one view. */
-    static Trim min(List<Trim> trims) {
+    public static Trim min(List<Trim> trims) {
         long[] least = trims.get(0).lastIndexes.clone();
         for (Trim trim : trims) {
             for (int k = 0; k < least.length; k++) {
@@ -50,7 +50,7 @@ public final class Trim {
     }
 
     /** Per sender the largest of {@code trims}, which are not empty and of one view. */
-    static Trim max(List<Trim> trims) {
+    public static Trim max(List<Trim> trims) {
         long[] most = trims.get(0).lastIndexes.clone();
         for (Trim trim : trims) {
             for (int k = 0; k < most.length; k++) {
@@ -61,7 +61,7 @@ public final class Trim {
     }
 
     /** How many indexes this one lies behind {@code further}, which is nowhere behind it, all senders together. */
-    long distanceTo(Trim further) {
+    public long distanceTo(Trim further) {
         long distance = 0;
         for (int k = 0; k < lastIndexes.length; k++) {
             distance += further.lastIndexes[k] - lastIndexes[k];
@@ -70,7 +70,7 @@ public final class Trim {
     }
 
     /** The last indexes by rank, a copy. */
-    long[] toArray() {
+    public long[] toArray() {
         return lastIndexes.clone();
     }
 

@@ -2,7 +2,7 @@
  * The view-synchronous Paxos core. Sans-I/O: inputs in, effects out as data; no thread, clock, socket, file or random source
  * that was not handed in.
  *
- * <p>A process of a server goes this way, {@link org.lockstep.ensemble.core.EnsembleMember} holding all of it together:
+ * <p>A process of a server goes this way, {@link org.lockstep.ensemble.core.member.EnsembleMember} holding all of it together:
  *
  * <pre>
  *   start ──► outside ──────► following ──────► joining ─────► live ─────► excluded
@@ -13,15 +13,16 @@
  *             └── nobody lives in a view: restart of all ──────┘
  * </pre>
  *
+ * <p>This package has the words that core and drivers share: messages, effects, records, and the interfaces to log and transport.
+ * Drivers use these and {@code member}. Each package below knows only those that follow it here:
+ *
  * <table>
  * <caption>Where to find what</caption>
- * <tr><td>the steady state of a view</td><td>{@code ActiveView}: {@code OwnSlots}, {@code Sequencer}, {@code SharedTable},
- *     {@code OwnRow}, {@code Acceptor}'s promise ends it</td></tr>
- * <tr><td>the next view</td><td>{@code Membership}, {@code Suspicion}, {@code Succession} see that one is due; {@code Election}
- *     with {@code Coordinator}, {@code Acceptor}, {@code ViewChoice} decides it</td></tr>
- * <tr><td>who comes from outside</td><td>{@code Outside}, {@code Follower}, {@code Joining}, {@code Mending}; fed by {@code
- *     Feeder}</td></tr>
- * <tr><td>reads</td><td>{@code Leases}, {@code UnappliedWrites}</td></tr>
+ * <tr><td>{@code member}</td><td>the phases above, and all inputs</td></tr>
+ * <tr><td>{@code following}</td><td>who is outside</td></tr>
+ * <tr><td>{@code election}</td><td>voting on the next view, and joining it</td></tr>
+ * <tr><td>{@code steady}</td><td>life in a view</td></tr>
+ * <tr><td>{@code context}</td><td>peers, voters, leases, and the rules of safety</td></tr>
  * </table>
  *
  * <p>Twelve moments, from the first view to a broken link, are written down as text in this module's test resources, under {@code

@@ -3,6 +3,7 @@ package org.lockstep.ensemble.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.member.EnsembleMember;
 
 /** What a server of a test has applied, views and slots: its state, and what it feeds others from. */
 public final class AppliedOrder {
@@ -62,7 +63,7 @@ public final class AppliedOrder {
     }
 
     /** Everything behind {@code after}, as if there had been nothing before the first view. */
-    LogRange behind(Position after) {
+    public LogRange behind(Position after) {
         return new LogRange(after, views.stream().filter(view -> view.viewId() > after.viewId()).toList(),
                 slots.stream().filter(slot -> slot.position().compareTo(after) > 0).toList());
     }

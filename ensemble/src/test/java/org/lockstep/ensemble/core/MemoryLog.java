@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.lockstep.ensemble.core.member.EnsembleMember;
 
 /** A disk of a server under {@code durable}, which outlives its processes: everything asked of it is done at once. */
 public final class MemoryLog {
@@ -61,7 +62,7 @@ public final class MemoryLog {
     }
 
     /** Whether it is the disk that does {@code effect}. */
-    static boolean concerns(Effect effect) {
+    public static boolean concerns(Effect effect) {
         return effect instanceof Effect.Secure || effect instanceof Effect.Store || effect instanceof Effect.Install
                 || effect instanceof Effect.FlushAll || effect instanceof Effect.Stage;
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.lockstep.ensemble.core.PlantedBug;
+import org.lockstep.ensemble.core.member.PlantedBug;
 
 /** Servers come, go and take each other's place while they fail and links break: {@code -Dvoters.seeds=N} seeds. */
 class OtherVotersTest {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.lockstep.ensemble.core.PlantedBug;
+import org.lockstep.ensemble.core.member.PlantedBug;
 
 /** The simulator bites: it finds each planted bug within its normal number of seeds, in runs that are sound without the bug. */
 class PlantedBugTest {

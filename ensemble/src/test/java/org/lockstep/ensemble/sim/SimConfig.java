@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.lockstep.ensemble.core.EnsembleOptions;
-import org.lockstep.ensemble.core.PlantedBug;
+import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** What a seed chooses before the run begins: a swarm of different kinds of trouble rather than all of it always. */

@@ -15,12 +15,12 @@ import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
-import org.lockstep.ensemble.core.PlantedBug;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.PlantedBug;
 
 /**
  * A server's disk. The <i>main</i> log and the records survive everything; the <i>tail</i>, which is written and not flushed,

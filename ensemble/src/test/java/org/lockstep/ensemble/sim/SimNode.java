@@ -8,16 +8,16 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Effect;
-import org.lockstep.ensemble.core.EnsembleMember;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
-import org.lockstep.ensemble.core.PlantedBug;
-import org.lockstep.ensemble.core.PlantedRules;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.ensemble.core.member.PlantedRules;
 
 /** One server: a process that runs the core, its disk, its clock, its clients' requests. */
 final class SimNode {

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.lockstep.ensemble.core.Effect;
-import org.lockstep.ensemble.core.PlantedBug;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.UnappliedWrites;
+import org.lockstep.ensemble.core.member.PlantedBug;
 
 /**
  * The reads of one member's clients, answered as the server does it: behind what it has secured and not applied, under a lease.

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.lockstep.ensemble.core.PlantedBug;
+import org.lockstep.ensemble.core.member.PlantedBug;
 
 /** The normal budget: {@code -Dsim.seeds=N} seeds of 30 simulated seconds, each run twice. */
 class SimulationTest {

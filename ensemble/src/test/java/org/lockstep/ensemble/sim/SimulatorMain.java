@@ -2,7 +2,7 @@ package org.lockstep.ensemble.sim;
 
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
-import org.lockstep.ensemble.core.PlantedBug;
+import org.lockstep.ensemble.core.member.PlantedBug;
 
 /**
  * The simulator from the command line.

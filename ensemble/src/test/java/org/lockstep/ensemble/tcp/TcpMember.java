@@ -22,7 +22,6 @@ import org.lockstep.ensemble.core.AppliedOrder;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.Effect;
-import org.lockstep.ensemble.core.EnsembleMember;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemoryLog;
@@ -32,6 +31,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
 
 /** A server: the real core over a real transport, with a log in memory. Everything on one event loop. */
 public final class TcpMember implements TransportListener {

@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.lockstep.ensemble.core.AppliedOrder;
 import org.lockstep.ensemble.core.Effect;
-import org.lockstep.ensemble.core.EnsembleMember;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemoryLog;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.member.EnsembleMember;
 
 /** A server on the stage: the real core, and a disk that does everything at once. */
 final class StageServer {

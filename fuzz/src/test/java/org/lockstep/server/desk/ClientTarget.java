@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.fuzz.Target;
 import org.lockstep.replica.EnsembleView;
-import org.lockstep.replica.LostWrites;
+import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.server.audit.AuditLog;
 import org.lockstep.state.DigestAuth;
 import org.lockstep.state.HeapShare;

@@ -33,7 +33,7 @@ final class BrokenReplica extends ClassLoader {
         super(BrokenReplica.class.getClassLoader());
         ofLog = fault.ofLog;
         Path room = ofLog ? LOG_SOURCES.resolve(LOG.replace('.', '/')) : SOURCES.resolve(REPLICA.replace('.', '/'));
-        Path file = room.resolve(fault.className + ".java");
+        Path file = room.resolve(fault.source + ".java");
         String source = Files.readString(file);
         int at = source.indexOf(fault.sound);
         if (at < 0 || source.indexOf(fault.sound, at + 1) >= 0) {

@@ -14,7 +14,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
-import org.lockstep.replica.LostWrites;
+import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.Identities;
 import org.lockstep.state.StateMachine;
 import org.lockstep.wire.ErrorCode;

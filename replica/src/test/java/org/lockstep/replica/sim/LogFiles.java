@@ -14,9 +14,9 @@ import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
-import org.lockstep.log.LmdbLog;
-import org.lockstep.log.StorageOptions;
-import org.lockstep.log.TailMedium;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.order.TailMedium;
 
 /**
  * The files of the real log, for the slower mode of the simulator. What the log has flushed it finds again after a power loss; of the

@@ -9,31 +9,31 @@ enum PlantedFault {
             "if (true) {\n send(send);"),
     REPLY_BEFORE_THE_APPLY("Applier", "        applyCommand();\n        ownApplied", "        own.turn(i).onTurn(reply);\n"
             + "        applyCommand();\n        if (true) return;\n        ownApplied"),
-    BASE_WITHOUT_ITS_TAIL("BaseSender", "whole = part.slots().isEmpty();", "whole = true;"),
+    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;"),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true"),
-    STALE_LOG_ANSWERED("LogSide", "old.stop();", ""),
-    STATE_AHEAD_OF_ITS_LOG("Checkpointer", "flushed.compareTo(currentPosition) >= 0", "true"),
+    STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", ""),
+    STATE_AHEAD_OF_ITS_LOG("disk/Checkpointer", "flushed.compareTo(currentPosition) >= 0", "true"),
     READS_WAIT_FOR_NOTHING("FreshReads", "lease.test(clock.getAsLong()) ? NOTHING : awaited", "true ? NOTHING : NOTHING"),
     READS_BEHIND_ANY_OWN_WRITE("OwnBatches", "Order.of(last.sentAs.index(), last.sentAs.rank()) >= order", "true"),
     REPLAY_ENDS_EARLY("Replay", "            if (part.slots().isEmpty()) {\n                finish();",
             "            if (true) {\n finish();"),
-    FAILED_FLUSH_TAKEN_FOR_DONE(true, "TailFile", "channel.force(false);",
+    FAILED_FLUSH_TAKEN_FOR_DONE(true, "order/TailFile", "channel.force(false);",
             "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }"),
-    PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "UnfoldedSlots", "tail.writeAgain();", "");
+    PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "");
 
     /** Of the real log, which runs in the slower mode only. */
     final boolean ofLog;
-    final String className;
+    final String source;
     final String sound;
     final String broken;
 
-    PlantedFault(String className, String sound, String broken) {
-        this(false, className, sound, broken);
+    PlantedFault(String source, String sound, String broken) {
+        this(false, source, sound, broken);
     }
 
-    PlantedFault(boolean ofLog, String className, String sound, String broken) {
+    PlantedFault(boolean ofLog, String source, String sound, String broken) {
         this.ofLog = ofLog;
-        this.className = className;
+        this.source = source;
         this.sound = sound;
         this.broken = broken;
     }

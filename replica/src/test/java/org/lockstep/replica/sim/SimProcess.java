@@ -3,8 +3,8 @@ package org.lockstep.replica.sim;
 import java.util.ArrayDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
-import org.lockstep.replica.FatalHandler;
-import org.lockstep.replica.MainLoop;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.loop.MainLoop;
 
 /** A process: its main loop, its clock and its workers. It can stand still, and die at any moment. */
 final class SimProcess implements MainLoop {

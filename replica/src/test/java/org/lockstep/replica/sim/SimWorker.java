@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.lockstep.replica.FatalHandler;
+import org.lockstep.replica.loop.FatalHandler;
 
 /** A worker of a process that does everything on its disk: each task takes as long as the disk does. */
 final class SimWorker extends AbstractExecutorService {

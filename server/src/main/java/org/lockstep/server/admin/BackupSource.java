@@ -1,6 +1,6 @@
 package org.lockstep.server.admin;
 
-import org.lockstep.log.LmdbState;
+import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.replica.Replica;
 
 /** What backups are made of: the state on the disk, for any thread, and the replica, on the main event loop only. */

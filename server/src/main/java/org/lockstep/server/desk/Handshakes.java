@@ -1,9 +1,9 @@
 package org.lockstep.server.desk;
 
 import java.util.function.Supplier;
-import org.lockstep.replica.LostWrites;
 import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.Identities;
 import org.lockstep.state.Reply;
 import org.lockstep.state.StateMachine;

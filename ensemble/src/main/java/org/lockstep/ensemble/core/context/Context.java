@@ -1,0 +1,50 @@
+package org.lockstep.ensemble.core.context;
+
+import java.util.List;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Effects;
+import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+
+/** What the parts of one member share: who it is, what it may do, where its effects go, and the time of the last tick. */
+public final class Context {
+    public final MemberId self;
+    public final EnsembleOptions options;
+    public final Rules rules;
+    public final Effects out = new Effects();
+    public final Electorate electorate;
+    public final Peers peers;
+    public final Leases leases;
+    public long now;
+
+    public Context(MemberId self, EnsembleOptions options, Rules rules) {
+        this.self = self;
+        this.options = options;
+        this.rules = rules;
+        this.electorate = new Electorate(options);
+        this.peers = new Peers(self, options, electorate);
+        this.leases = new Leases(this);
+    }
+
+    /** The voters may have changed, or who else there is. */
+    public void followElectorate() {
+        List<Integer> before = peers.serverIds();
+        peers.followElectorate();
+        leases.followElectorate();
+        if (!peers.serverIds().equals(before)) {
+            tellPeers();
+        }
+    }
+
+    public void tellPeers() {
+        out.add(new Effect.Peers(electorate.addressesOf(peers.serverIds())));
+    }
+
+    /** Sends to every other configured server. */
+    public void broadcast(Message message) {
+        for (int serverId : peers.serverIds()) {
+            out.send(serverId, message);
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package org.lockstep.ensemble.core.context;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+
+/**
+ * What this process knows of the other configured servers, in a view or not: for liveness only, never for safety. Observers are
+ * heard and told, and count for nothing.
+ */
+public final class Peers {
+    /** No server has this id. */
+    public static final int NOBODY = -1;
+    private static final int JOIN_FAILURES_MAX = 6;
+
+    private final EnsembleOptions options;
+    private final MemberId self;
+    private final Electorate electorate;
+    private List<Integer> serverIds;
+    private Peer[] peers = {};
+
+    Peers(MemberId self, EnsembleOptions options, Electorate electorate) {
+        this.self = self;
+        this.options = options;
+        this.electorate = electorate;
+        followElectorate();
+    }
+
+    /** Servers have come or gone: of the others everything is known as before. */
+    void followElectorate() {
+        serverIds = electorate.serverIds().stream().filter(serverId -> serverId != self.serverId()).toList();
+        peers = serverIds.stream().map(serverId -> {
+            Peer known = of(serverId);
+            return known == null ? new Peer(serverId) : known;
+        }).toArray(Peer[]::new);
+    }
+
+    public static final class Peer {
+        final int serverId;
+        public MemberId member;
+        public Message.Status status;
+        public long heardAt = Long.MIN_VALUE / 2;
+        public long statusAt = Long.MIN_VALUE / 2;
+        long joinAt = Long.MIN_VALUE / 2;
+        long joinViewId;
+        long joinNotBefore = Long.MIN_VALUE / 2;
+        int joinFailures;
+        boolean joinsIfNeeded;
+        public long answeredAt = Long.MIN_VALUE / 2;
+        public long answeredMeAt = Long.MIN_VALUE / 2;
+
+        Peer(int serverId) {
+            this.serverId = serverId;
+        }
+    }
+
+    /** The peer on this server, or null. */
+    public Peer of(int serverId) {
+        for (Peer peer : peers) {
+            if (peer.serverId == serverId) {
+                return peer;
+            }
+        }
+        return null;
+    }
+
+    /** Of all other servers of the ensemble, ascending. */
+    public List<Integer> serverIds() {
+        return serverIds;
+    }
+
+    private List<Peer> voters() {
+        return Arrays.stream(peers).filter(peer -> electorate.isVoter(peer.serverId)).toList();
+    }
+
+    public void heard(MemberId from, long now) {
+        Peer peer = of(from.serverId());
+        if (!from.equals(peer.member)) {
+            peer.member = from;
+            peer.status = null;
+            peer.answeredMeAt = Long.MIN_VALUE / 2;
+            peer.joinAt = Long.MIN_VALUE / 2;
+            peer.joinFailures = 0;
+            peer.joinNotBefore = Long.MIN_VALUE / 2;
+        }
+        peer.heardAt = now;
+    }
+
+    /** A row has come: the server is a live member of that view, and no learner. */
+    public void livesIn(int serverId, long viewId, boolean cutOff, long now) {
+        Peer peer = of(serverId);
+        if (peer.status == null || peer.status.liveViewId() != viewId || peer.status.cutOff() != cutOff) {
+            peer.status = new Message.Status(viewId, viewId, false, cutOff);
+            peer.joinAt = Long.MIN_VALUE / 2;
+            peer.joinFailures = 0;
+        }
+        peer.statusAt = now;
+    }
+
+    private boolean isFresh(long at, long now) {
+        return now - at < options.failureTimeoutNanos();
+    }
+
+    public boolean hears(int serverId, long now) {
+        Peer peer = of(serverId);
+        return serverId == self.serverId() || peer != null && isFresh(peer.heardAt, now);
+    }
+
+    /** Whether a majority of the voters, with this one, was heard of late. */
+    public boolean hearsMajority(long now) {
+        int count = electorate.isVoter(self.serverId()) ? 1 : 0;
+        for (Peer peer : peers) {
+            count += electorate.isVoter(peer.serverId) && isFresh(peer.heardAt, now) ? 1 : 0;
+        }
+        return count >= electorate.majority();
+    }
+
+    /**
+     * A server that said of late that it is a live member of a view not older than {@code viewId}, and not that it hears too
+     * few to help anybody; {@link #NOBODY} when there is none. {@code turn}: among several, which.
+     */
+    public int liveMember(long viewId, long now, int turn) {
+        List<Peer> best = new ArrayList<>();
+        long bestView = Math.max(1, viewId);
+        for (Peer peer : peers) {
+            long liveIn = liveViewOf(peer, now);
+            if (liveIn > bestView) {
+                best.clear();
+                bestView = liveIn;
+            }
+            if (liveIn == bestView) {
+                best.add(peer);
+            }
+        }
+        return best.isEmpty() ? NOBODY : best.get(Math.floorMod(turn, best.size())).serverId;
+    }
+
+    /** The view that this server said of late that it lives in; 0: none, or it hears too few to help anybody. */
+    public long liveViewOf(int serverId, long now) {
+        Peer peer = of(serverId);
+        return peer == null ? 0 : liveViewOf(peer, now);
+    }
+
+    private long liveViewOf(Peer peer, long now) {
+        boolean says = peer.status != null && isFresh(peer.statusAt, now) && !peer.status.cutOff();
+        return says ? peer.status.liveViewId() : 0;
+    }
+
+    /** The voters' processes outside any view that were heard of late, by server id. */
+    public List<MemberId> outsiders(long now) {
+        return outside(voters(), now);
+    }
+
+    /** The same of those, too, that are to vote. */
+    public List<MemberId> learners(long now) {
+        return outside(Arrays.stream(peers).filter(peer -> electorate.isToVote(peer.serverId)).toList(), now);
+    }
+
+    private List<MemberId> outside(List<Peer> those, long now) {
+        List<MemberId> found = new ArrayList<>();
+        for (Peer peer : those) {
+            if (peer.status != null && isFresh(peer.statusAt, now) && peer.status.liveViewId() == 0) {
+                found.add(peer.member);
+            }
+        }
+        return found;
+    }
+
+    /** The observers that said of late that they serve clients. */
+    public List<Integer> servingObservers(long now) {
+        List<Integer> found = new ArrayList<>();
+        for (Peer peer : peers) {
+            if (!electorate.isToVote(peer.serverId) && peer.status != null && isFresh(peer.statusAt, now) && !peer.status.cutOff()) {
+                found.add(peer.serverId);
+            }
+        }
+        return found;
+    }
+
+    /** The newest decided view that anybody heard of late knows. */
+    public long newestDecided(long now) {
+        long newest = 0;
+        for (Peer peer : peers) {
+            if (peer.status != null && isFresh(peer.statusAt, now)) {
+                newest = Math.max(newest, peer.status.decidedViewId());
+            }
+        }
+        return newest;
+    }
+
+    /** Whether every outsider heard of late is blank; true when there is none. */
+    public boolean allBlank(long now) {
+        for (Peer peer : voters()) {
+            if (peer.status != null && isFresh(peer.statusAt, now) && !peer.status.blank()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A learner that has caught up asks to be admitted. */
+    public void asksToJoin(int serverId, Message.JoinRequest request, long now) {
+        Peer peer = of(serverId);
+        peer.joinAt = now;
+        peer.joinViewId = request.decidedViewId();
+        peer.joinsIfNeeded = request.ifNeeded();
+    }
+
+    /** Whether the process on this server and this one hear each other: it has answered of late. */
+    public boolean answers(int serverId, long now) {
+        Peer peer = of(serverId);
+        return peer == null || isFresh(peer.answeredMeAt, now);
+    }
+
+    /**
+     * Learners that have caught up and ask to be admitted, by server id. Each of them hears this ensemble: it knows the view
+     * {@code viewId}. {@code needed}: also those that are to wait because they could not be admitted before, or because of a
+     * broken link.
+     */
+    public List<MemberId> joinCandidates(long viewId, boolean needed, long now) {
+        List<MemberId> found = new ArrayList<>();
+        for (Peer peer : peers) {
+            if (asksToJoin(peer, viewId, now) && (needed || now >= peer.joinNotBefore && !peer.joinsIfNeeded)) {
+                found.add(peer.member);
+            }
+        }
+        return found;
+    }
+
+    private boolean asksToJoin(Peer peer, long viewId, long now) {
+        return electorate.isToVote(peer.serverId) && isFresh(peer.joinAt, now) && peer.joinViewId == viewId;
+    }
+
+    /** Whether this server asks to be admitted to the view after {@code viewId}, and was not tried in vain of late. */
+    boolean asksToJoin(int serverId, long viewId, long now) {
+        Peer peer = of(serverId);
+        return peer != null && asksToJoin(peer, viewId, now) && now >= peer.joinNotBefore;
+    }
+
+    /**
+     * This process could not be admitted in time: it waits longer each time. Every attempt stops the view for a while, and a
+     * learner whose disk is stuck, say, would stop it for ever.
+     */
+    public void joinFailed(MemberId joiner, long now) {
+        Peer peer = of(joiner.serverId());
+        if (peer != null && joiner.equals(peer.member)) {
+            peer.joinFailures = Math.min(peer.joinFailures + 1, JOIN_FAILURES_MAX);
+            peer.joinNotBefore = now + (options.failureTimeoutNanos() << peer.joinFailures);
+        }
+    }
+
+    /** This process slept: nobody's silence meanwhile means anything. */
+    public void forgive(long gap) {
+        for (Peer peer : peers) {
+            peer.heardAt += gap;
+            peer.statusAt += gap;
+            peer.answeredMeAt += gap;
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package org.lockstep.ensemble.core.election;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Kept;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.Report;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+
+/**
+ * What this process's disk holds of the chain of views, kept up with what was installed since the start. Says what the disk
+ * can tell of the last view when nobody who lived in it is left, and whether it can still install a view it learns of late.
+ */
+public final class DiskState {
+    private final UUID diskId;
+    private ViewRecord installed;
+    private MemberId installedAs;
+    private Trim last;
+    private Kept kept;
+    private boolean damaged;
+    private long flushedMark;
+    private final List<ViewRecord> staged;
+
+    public DiskState(UUID diskId, Recovered found) {
+        this.diskId = diskId;
+        installed = found.installed();
+        installedAs = found.installedAs();
+        last = found.last();
+        kept = found.kept();
+        damaged = found.damaged();
+        flushedMark = found.flushedMark();
+        staged = new ArrayList<>(found.staged());
+    }
+
+    public boolean isBlank() {
+        return installed == null && staged.isEmpty() && !damaged;
+    }
+
+    /** The view whose base the log holds, or null. */
+    ViewRecord installed() {
+        return installed;
+    }
+
+    public boolean hasInstalled(ViewRecord view) {
+        return view.equals(installed);
+    }
+
+    /** The base of {@code view} is staged here and flushed. What was staged for another value of the same view stays. */
+    void staged(ViewRecord view) {
+        staged.removeIf(other -> other.viewId() < view.viewId());
+        staged.add(view);
+    }
+
+    /** What this disk tells of the view {@code viewId}. */
+    Report report(long viewId) {
+        if (installed == null || damaged) {
+            return Report.withoutBase(viewId);
+        }
+        return new Report(installed.viewId(), installedAs, last, kept, flushedMark);
+    }
+
+    /** Per sender, the last slot of the installed view in the log; null when it holds no base. */
+    Trim last() {
+        return damaged ? null : last;
+    }
+
+    /** The log has got slots of the installed view that it lacked, and they are on the medium. */
+    void mended(Trim upTo) {
+        last = upTo;
+    }
+
+    /** Whether the log still has what this disk once reported. */
+    boolean reaches(Report reported) {
+        Report now = report(reported.viewId());
+        return now.holdsBase() && now.viewId() == reported.viewId() && now.last().reaches(reported.last());
+    }
+
+    boolean holdsStaged(ViewRecord view) {
+        return staged.contains(view);
+    }
+
+    /**
+     * Where a process that is not a live member of {@code view} can still get the view's base from, since its disk belongs to
+     * a member of it: staged for exactly that value; or a log of the view before that has all that belongs to the base, to be
+     * cut by the decided trim. Null: from nowhere. So the disks that held a decided view's base go on holding it, whoever died
+     * before installing it.
+     */
+    public Effect.Base baseFor(ViewRecord view) {
+        if (view.memberOf(diskId) == null) {
+            return null;
+        }
+        if (holdsStaged(view)) {
+            return Effect.Base.STAGED;
+        }
+        if (view.origin() == ViewRecord.Origin.BOOTSTRAP) {
+            return installed == null ? Effect.Base.EMPTY : null;
+        }
+        return livedBefore(view) && reaches(view) ? Effect.Base.LOG : null;
+    }
+
+    /** Whether the log is that of the view before {@code view}. */
+    boolean livedBefore(ViewRecord view) {
+        return installed != null && !damaged && installed.viewId() == view.viewId() - 1;
+    }
+
+    /** Whether the log has all that belongs to the base: it has not when the disk has lost its end, or is an older copy. */
+    private boolean reaches(ViewRecord view) {
+        Trim here = view.origin() == ViewRecord.Origin.RESTART_CUT ? Trim.upTo(flushedMark, last.ranks()) : last;
+        return here.reaches(view.trim());
+    }
+
+    /** {@code keptOfIt}: how much is here of what {@code as} has secured in the view. */
+    public void installed(ViewRecord view, MemberId as, Kept keptOfIt) {
+        installed = view;
+        installedAs = as;
+        last = Trim.nothing(view.members().size());
+        kept = keptOfIt;
+        damaged = false;
+        flushedMark = Order.NONE;
+        staged.clear();
+    }
+}

@@ -1,0 +1,81 @@
+package org.lockstep.ensemble.core.election;
+
+import org.lockstep.ensemble.core.Ballot;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.steady.ActiveView;
+
+/**
+ * How a joiner comes to hold the base of a view before that view is decided. The driver moves the content; here is said who
+ * may send it, who takes it, and when the joiner is ready. State transfer cannot turn an undecided slot into a decided one:
+ * what is staged counts for nothing, not for stability, not for votes, not as a source, until a decided view lists the disk.
+ */
+public final class Joining {
+    private final Context context;
+    private final DiskState disk;
+    private final Mending mending;
+
+    public Joining(Context context, DiskState disk) {
+        this.context = context;
+        this.disk = disk;
+        mending = new Mending(context, disk);
+    }
+
+    public Mending mending() {
+        return mending;
+    }
+
+    /** This member is to be the source; {@code active} is its live view, or null. */
+    public void onRequest(Message.TransferRequest request, ActiveView active) {
+        boolean mayGive = context.self.equals(request.value().source()) && (active != null || mending.holdsAll(request.value()));
+        if (mayGive && request.joinerId() == context.self.serverId()) {
+            sayReady(request.ballot(), request.attempt(), request.value());
+        } else if (mayGive) {
+            long delivered = active == null ? Long.MAX_VALUE : active.sequencer().delivered();
+            context.out.add(new Effect.SendTransfer(request, context.rules.transferCut(request.value(), delivered)));
+        }
+    }
+
+    /**
+     * The source offers the base. Who has the log of the view before needs only what that lacks; everybody else has the base
+     * staged, and so has who lacks what no log holds any more.
+     */
+    public void onTransfer(Message.Transfer transfer) {
+        if (transfer.value().rankOf(context.self) < 0) {
+            return;
+        }
+        if (disk.holdsStaged(transfer.value())) {
+            sayReady(transfer.ballot(), transfer.attempt(), transfer.value());
+        } else if (mending.applies(transfer.value()) && !mending.isInVain()) {
+            mending.join(transfer);
+            onMended();
+        } else {
+            context.out.add(new Effect.Stage(transfer));
+        }
+    }
+
+    /** Everything asked for up to the flush {@code token} is on the medium. */
+    public void flushedAll(long token) {
+        mending.flushedAll(token);
+        onMended();
+    }
+
+    private void onMended() {
+        Message.Transfer done = mending.takeJoined();
+        if (done != null) {
+            sayReady(done.ballot(), done.attempt(), done.value());
+        }
+    }
+
+    /** It is on the medium: only now is the coordinator told. */
+    public void onStaged(Message.Transfer transfer) {
+        disk.staged(transfer.value());
+        sayReady(transfer.ballot(), transfer.attempt(), transfer.value());
+    }
+
+    private void sayReady(Ballot ballot, int attempt, ViewRecord value) {
+        context.out.send(ballot.serverId(), new Message.JoinReady(ballot, attempt, value.viewId()));
+    }
+}

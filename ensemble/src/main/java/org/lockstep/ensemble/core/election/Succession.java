@@ -1,0 +1,98 @@
+package org.lockstep.ensemble.core.election;
+
+import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.steady.ActiveView;
+
+/**
+ * When a live member coordinates the election of the next view: the lowest-ranked unsuspected member at once, the others
+ * after it, each a while later, unless somebody is at work.
+ */
+public final class Succession {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final Context context;
+    private final ActiveView view;
+    private final Suspicion suspicion;
+    private final BackOff backOff;
+    private final long beganAt;
+    private boolean planned;
+    private long wantedSince = NEVER;
+    private long activityAt = Long.MIN_VALUE / 2;
+
+    /** {@code before}: of the view before, or null. */
+    public Succession(Context context, ActiveView view, Suspicion suspicion, Succession before) {
+        this.context = context;
+        this.view = view;
+        this.suspicion = suspicion;
+        beganAt = context.now;
+        backOff = new BackOff(context.options, before == null ? null : before.backOff);
+    }
+
+    /** A view change is asked for, with whoever is a member now. */
+    public void plan() {
+        planned = true;
+    }
+
+    /** An own attempt has failed: rivals that disturb each other draw apart. */
+    public void failed() {
+        backOff.failed();
+        activity();
+    }
+
+    /** Some coordinator is at work. */
+    public void activity() {
+        activityAt = context.now;
+    }
+
+    public boolean isDue() {
+        boolean wanted = planned || suspicion.any() || view.isWedged() || isSettled() && (canAdmit() || canChangeVoters());
+        if (!wanted) {
+            wantedSince = NEVER;
+            return false;
+        }
+        if (wantedSince == NEVER) {
+            wantedSince = context.now;
+        }
+        long patience = context.options.patienceNanos();
+        long from = Math.max(wantedSince, activityAt + patience);
+        // Who is to go could only have the voters stay as they are.
+        long others = isToGo(view.me()) ? Coordinator.longest(context.options) : 0;
+        long due = from + position() * patience + backOff.nanos() + others;
+        return context.peers.hearsMajority(context.now) && context.now >= due;
+    }
+
+    /** Whether everybody has begun the view, a while ago: before that nothing is improved. */
+    private boolean isSettled() {
+        for (int k = 0; k < view.record().members().size(); k++) {
+            if (k != view.me() && !view.table().hasStarted(k)) {
+                return false;
+            }
+        }
+        return context.now - beganAt > context.options.patienceNanos();
+    }
+
+    /** Whether learners among the voters have caught up. */
+    private boolean canAdmit() {
+        return context.peers.joinCandidates(view.record().viewId(), false, context.now).stream()
+                .anyMatch(learner -> context.electorate.isVoter(learner.serverId()) && !view.record().members().contains(learner));
+    }
+
+    /** Whether the voters are to be others, and this member is one of those. */
+    private boolean canChangeVoters() {
+        return context.electorate.isToChange(context.peers, context.now) && !isToGo(view.me());
+    }
+
+    private boolean isToGo(int rank) {
+        Roster next = context.electorate.due(context.peers, context.now);
+        return next != null && !next.voterIds().contains(view.serverId(rank));
+    }
+
+    private int position() {
+        int position = 0;
+        for (int k = 0; k < view.me(); k++) {
+            position += suspicion.isSuspected(k) || isToGo(k) ? 0 : 1;
+        }
+        return position;
+    }
+}

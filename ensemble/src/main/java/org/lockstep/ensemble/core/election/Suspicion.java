@@ -1,0 +1,270 @@
+package org.lockstep.ensemble.core.election;
+
+import java.util.Arrays;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.steady.ActiveView;
+
+/**
+ * Whom this member holds for failed, in one view. Suspicion is sticky in the view and spreads: failed is what the members
+ * decide; a slow process may be voted out, learns it, and rejoins. It serves liveness only: a wrong suspicion costs a view
+ * change, never data.
+ *
+ * <p><b>A broken link</b> is not a failed member: two do not hear each other, and others hear them both. One of the two must
+ * leave, and if each had the other put out, both would go, or the view would change twice. So all choose alike, by what the
+ * others say of the two ({@link #leaves}), and who is to leave suspects nobody for it.
+ */
+public final class Suspicion {
+    private final Context context;
+    private final ActiveView view;
+    private final int ranks;
+    private final long[] beats;
+    private final long[] beatAt;
+    private final long[] unheardSince;
+    private final long[] lagTarget;
+    private final long[] lagSince;
+    private final long[] flushedMarks;
+    private final long[] flushSince;
+    private long barrier = Order.NONE;
+    private final long beganAt;
+    private long headOrder = Order.NONE;
+    private long headSince;
+    private long startSince;
+    private long gone;
+    private long suspected;
+
+    public Suspicion(Context context, ActiveView view) {
+        this.context = context;
+        this.view = view;
+        ranks = view.record().members().size();
+        beats = new long[ranks];
+        beatAt = filled();
+        unheardSince = filled();
+        lagTarget = new long[ranks];
+        Arrays.fill(lagTarget, Order.NONE);
+        lagSince = filled();
+        flushedMarks = new long[ranks];
+        flushSince = filled();
+        beganAt = context.now;
+        headSince = context.now;
+        startSince = context.now;
+    }
+
+    private long[] filled() {
+        long[] times = new long[ranks];
+        Arrays.fill(times, context.now);
+        return times;
+    }
+
+    boolean any() {
+        return suspected != 0;
+    }
+
+    public boolean isSuspected(int rank) {
+        return (suspected >> rank & 1) != 0;
+    }
+
+    /** The process of this rank is known to be dead. */
+    public void gone(int rank) {
+        gone |= 1L << rank;
+    }
+
+    /** Somebody waits until the medium of every member has reached {@code order}. */
+    public void barrier(long order) {
+        barrier = context.options.policy().isLazy() ? order : Order.NONE;
+    }
+
+    /** This member slept for {@code gapNanos}: nobody's silence meanwhile means anything. */
+    public void forgive(long gapNanos) {
+        for (int k = 0; k < ranks; k++) {
+            beatAt[k] += gapNanos;
+            unheardSince[k] += gapNanos;
+            lagSince[k] += gapNanos;
+            flushSince[k] += gapNanos;
+        }
+        headSince += gapNanos;
+        startSince += gapNanos;
+    }
+
+    public void tick() {
+        long found = gone | spread();
+        long silent = 0;
+        for (int k = 0; k < ranks; k++) {
+            silent |= k != view.me() && isSilent(k) ? 1L << k : 0;
+        }
+        view.noteSilent(silent);
+        for (int k = 0; k < ranks; k++) {
+            boolean unheard = (silent >> k & 1) != 0 | isDeaf(k);
+            if (k != view.me() && (isReplaced(k) | lags(k) | (unheard && !isToLeaveFor(k)))) {
+                found |= 1L << k;
+            }
+        }
+        found |= blockers() | unflushed() | brokenLinks();
+        found &= ~(1L << view.me());
+        if ((found & ~suspected) != 0 && canDoWithout(suspected | found)) {
+            suspected |= found;
+        }
+        view.publishSuspects(suspected);
+    }
+
+    /** A suspicion that could not lead to a next view is ignored: wedging the view would help nobody. */
+    private boolean canDoWithout(long mask) {
+        // Who is to begin this view is among the ranks already.
+        long outsiders = context.peers.outsiders(context.now).stream().filter(member -> view.record().rankOf(member) < 0).count();
+        long remaining = ranks - Long.bitCount(mask) + outsiders;
+        int minView = context.electorate.minView(context.electorate.voterIds().size());
+        return context.peers.hearsMajority(context.now) && remaining >= minView;
+    }
+
+    private long spread() {
+        long mask = 0;
+        for (int k = 0; k < ranks; k++) {
+            if (k != view.me() && !isSuspected(k)) {
+                mask |= view.table().suspects(k) & ~winners(k);
+            }
+        }
+        return mask;
+    }
+
+    /** Whom {@code rank} suspects though it is itself the one to leave, as they suspect each other. */
+    private long winners(int rank) {
+        long mask = 0;
+        for (int k = 0; k < ranks; k++) {
+            boolean mutual = (view.table().suspects(rank) >> k & view.table().suspects(k) >> rank & 1) != 0;
+            mask |= mutual && k != view.me() && !isSuspected(k) && leaves(rank, k) ? 1L << k : 0;
+        }
+        return mask;
+    }
+
+    /**
+     * Who is to leave because of a broken link between two others. They say so themselves; a link that works one way only they
+     * would notice later. Both were heard here just now, so neither stands still; and they have had the time to meet.
+     */
+    private long brokenLinks() {
+        long mask = 0;
+        boolean young = context.now - beganAt <= 2 * context.options.failureTimeoutNanos();
+        for (int one = 0; one < ranks && !young; one++) {
+            for (int other = 0; other < ranks; other++) {
+                if (one != other && isWell(one) && isWell(other) && !view.table().hears(one, other)) {
+                    mask |= 1L << (leaves(one, other) ? one : other);
+                }
+            }
+        }
+        return mask;
+    }
+
+    private boolean isWell(int rank) {
+        return rank != view.me() && !isSuspected(rank)
+                && context.now - beatAt[rank] < context.options.failureTimeoutNanos() / 2;
+    }
+
+    /** Whether the link with that member is broken, others reach it, and it is for this one to leave. */
+    private boolean isToLeaveFor(int rank) {
+        return links(rank, view.me()) > 0 && leaves(view.me(), rank);
+    }
+
+    /** Whether {@code one} leaves, of two that do not hear each other: who has fewer links, else who has the higher rank. */
+    private boolean leaves(int one, int other) {
+        int difference = links(one, other) - links(other, one);
+        return difference < 0 || difference == 0 && one > other;
+    }
+
+    /** How many members, of those that are heard here and without {@code except}, hear {@code rank} and are heard by it. */
+    private int links(int rank, int except) {
+        int count = 0;
+        for (int k = 0; k < ranks; k++) {
+            boolean isHeard = k == view.me() ? isFresh(rank) : isFresh(k) && view.table().hears(k, rank);
+            // Who is silent here has said nothing of late about whom it hears.
+            boolean hears = !isFresh(rank) || view.table().hears(rank, k);
+            count += k != rank && k != except && isHeard && hears ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean isFresh(int rank) {
+        return context.now - beatAt[rank] <= context.options.failureTimeoutNanos();
+    }
+
+    /**
+     * It does not raise its heartbeat. Before it has begun the view it has none: whatever is heard of it shows that it lives,
+     * and its disk may take as long for that as one may that holds back a slot.
+     */
+    private boolean isSilent(int rank) {
+        long beat = view.table().heartbeat(rank);
+        if (beat != beats[rank]) {
+            beats[rank] = beat;
+            beatAt[rank] = context.now;
+        }
+        if (!view.table().hasStarted(rank) && context.now - startSince <= context.options.slowTimeoutNanos()) {
+            Peers.Peer peer = context.peers.of(view.record().members().get(rank).serverId());
+            beatAt[rank] = peer == null ? beatAt[rank] : Math.max(beatAt[rank], peer.heardAt);
+        }
+        return context.now - beatAt[rank] > context.options.failureTimeoutNanos();
+    }
+
+    /** A link that works one way only is no link. */
+    private boolean isDeaf(int rank) {
+        if (view.table().hears(rank, view.me())) {
+            unheardSince[rank] = context.now;
+        }
+        return context.now - unheardSince[rank] > context.options.failureTimeoutNanos();
+    }
+
+    /** Another process speaks for that server: the member is dead. */
+    private boolean isReplaced(int rank) {
+        MemberId member = view.record().members().get(rank);
+        Peers.Peer peer = context.peers.of(member.serverId());
+        return peer != null && peer.member != null && !peer.member.equals(member) && peer.heardAt > beganAt;
+    }
+
+    /** It does not apply what was delivered here long ago. */
+    private boolean lags(int rank) {
+        if (view.table().applied(rank) >= lagTarget[rank]) {
+            lagTarget[rank] = view.sequencer().delivered();
+            lagSince[rank] = context.now;
+        }
+        return context.now - lagSince[rank] > context.options.slowTimeoutNanos();
+    }
+
+    /** Who has held back the next slot for too long; nobody as long as it may be this member itself. */
+    private long blockers() {
+        long order = view.sequencer().firstPendingOrder();
+        if (order == Order.NONE || order != headOrder) {
+            headOrder = order;
+            headSince = context.now;
+            return 0;
+        }
+        if (context.now - headSince <= context.options.slowTimeoutNanos()) {
+            return 0;
+        }
+        long mask = 0;
+        for (int k = 0; k < ranks; k++) {
+            boolean holdsBack = view.table().secured(k, Order.rank(order)) < Order.index(order)
+                    || !view.table().isFlushedByEnough(Order.rank(order), Order.index(order))
+                            && view.table().flushed(k, Order.rank(order)) < Order.index(order)
+                    || Order.of(view.sequencer().claim(k) + 1, k) <= order;
+            mask |= holdsBack ? 1L << k : 0;
+        }
+        return (mask >> view.me() & 1) != 0 ? 0 : mask;
+    }
+
+    /**
+     * Whose medium stands still although slots wait for it; nobody as long as this member's own does. Under {@code durable} no
+     * write waits for it while enough others flush, but what it has not flushed fills its memory.
+     */
+    private long unflushed() {
+        long wanted = context.options.policy().isLazy() ? barrier : view.sequencer().delivered();
+        long mask = 0;
+        for (int k = 0; k < ranks; k++) {
+            long mark = view.table().flushedMarks()[k];
+            if (mark != flushedMarks[k] || mark >= wanted) {
+                flushedMarks[k] = mark;
+                flushSince[k] = context.now;
+            }
+            mask |= context.now - flushSince[k] > context.options.slowTimeoutNanos() ? 1L << k : 0;
+        }
+        return (mask >> view.me() & 1) != 0 ? 0 : mask;
+    }
+}

@@ -1,0 +1,276 @@
+package org.lockstep.ensemble.core.election;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Rules;
+import org.lockstep.ensemble.core.steady.ActiveView;
+
+/**
+ * What to propose as the successor of a view, given the promises of its voters.
+ *
+ * <ol>
+ *   <li>A value accepted before: the one of the highest ballot, as it is; it may be decided.
+ *   <li>Live survivors: they and the learners that have caught up, and the least that all survivors have secured.
+ *   <li>Nobody live: the furthest that the disks vouch for; one of them is the source, all others join from it.
+ *   <li>No view before: all blank voters.
+ * </ol>
+ */
+public final class ViewChoice {
+    private static final UUID UNKNOWN_DISK = new UUID(0, 0);
+
+    private final Context context;
+    private final ViewRecord previous;
+    private final ActiveView active;
+    private final Suspicion suspicion;
+    private final long restartSince;
+
+    /**
+     * @param active the live view when a live member coordinates, else null
+     * @param suspicion of that view, else null
+     * @param restartSince since when this process, outside, has waited for others of the last view
+     */
+    public ViewChoice(Context context, ViewRecord previous, ActiveView active, Suspicion suspicion, long restartSince) {
+        this.context = context;
+        this.previous = previous;
+        this.active = active;
+        this.suspicion = suspicion;
+        this.restartSince = restartSince;
+    }
+
+    /** A promise and the process that gave it. */
+    public record Vote(MemberId from, Message.Promise promise) {
+        /** Whether it lived in the view and lives on, as the same incarnation. */
+        boolean isLive() {
+            return from.equals(promise.report().writer());
+        }
+    }
+
+    /**
+     * What to do.
+     *
+     * @param value to propose; null when this process should leave it to a survivor
+     * @param joiners members of it that must hold the base before it is proposed
+     */
+    public record Proposal(ViewRecord value, List<MemberId> joiners) {
+        boolean yields() {
+            return value == null;
+        }
+    }
+
+    /** The proposal, or null: wait for more promises. {@code waitedNanos}: since the attempt began. */
+    public Proposal choose(List<Vote> votes, long waitedNanos) {
+        int needed = previous == null ? context.options.bootstrapExpect() : previous.majority();
+        if (votes.size() < needed) {
+            return null;
+        }
+        Vote accepted = highestAccepted(votes);
+        if (accepted != null && context.rules.keepsAccepted()) {
+            return new Proposal(accepted.promise().accepted(), List.of());
+        }
+        boolean patient = waitedNanos < context.options.failureTimeoutNanos();
+        if (previous == null) {
+            return patient && votes.size() < context.electorate.voterIds().size() ? null : first(votes);
+        }
+        if (previous.viewId() == ViewRecord.VIEW_ID_MAX) {
+            throw new IllegalStateException("no view ids are left after " + ViewRecord.VIEW_ID_MAX);
+        }
+        List<Vote> live = votes.stream().filter(this::livedInPrevious).toList();
+        if (active != null) {
+            // A live member's disk may be slow: to leave it out costs its clients more than a little patience costs all.
+            boolean veryPatient = waitedNanos < 2 * context.options.failureTimeoutNanos();
+            return live.isEmpty() ? null : carryOver(votes, live, veryPatient);
+        }
+        return live.isEmpty() ? restart(votes, patient) : new Proposal(null, List.of());
+    }
+
+    private static Vote highestAccepted(List<Vote> votes) {
+        return votes.stream().filter(vote -> vote.promise().accepted() != null)
+                .max(Comparator.comparing(vote -> vote.promise().acceptedBallot())).orElse(null);
+    }
+
+    private boolean livedInPrevious(Vote vote) {
+        return vote.isLive() && previous.rankOf(vote.from()) >= 0;
+    }
+
+    private Proposal first(List<Vote> votes) {
+        List<MemberId> members = votes.stream().map(Vote::from).sorted(Comparator.comparing(MemberId::serverId)).toList();
+        return new Proposal(new ViewRecord(1, context.options.ensembleId(), members,
+                voters(List.of(), context.electorate.voterIds(), members), ViewRecord.Origin.BOOTSTRAP, null, Trim.nothing(0)),
+                List.of());
+    }
+
+    /** With the voters that are to be, if those who are there can decide it; else with the same as before. */
+    private Proposal carryOver(List<Vote> votes, List<Vote> live, boolean patient) {
+        if (patient && missesUnsuspected(live)) {
+            return null;
+        }
+        Roster next = context.electorate.due(context.peers, context.now);
+        Proposal changed = next == null ? null : carryOver(live, next.voterIds(), next);
+        return changed != null && isDecidable(changed.value(), votes) ? changed
+                : carryOver(live, context.electorate.voterIds(), previous.roster());
+    }
+
+    /** Whether a majority of its voters is among those who promised, or joins. */
+    private static boolean isDecidable(ViewRecord value, List<Vote> votes) {
+        Stream<MemberId> there = Stream.concat(votes.stream().map(Vote::from), value.members().stream());
+        return there.distinct().filter(member -> value.listsDisk(member.serverId(), member.diskId())).count() >= value.majority();
+    }
+
+    private Proposal carryOver(List<Vote> allLive, List<Integer> voterIds, Roster roster) {
+        List<Vote> live = allLive.stream().filter(vote -> voterIds.contains(vote.from().serverId())).toList();
+        if (live.stream().noneMatch(vote -> vote.from().equals(context.self))) {
+            return null;
+        }
+        int minView = context.electorate.minView(voterIds.size());
+        List<MemberId> candidates = candidates(voterIds, false);
+        List<Vote> survivors = survivors(live, candidates, minView);
+        List<MemberId> joiners = joiners(survivors, candidates);
+        if (survivors.size() + joiners.size() < minView) {
+            joiners = joiners(survivors, candidates(voterIds, true));
+        }
+        List<MemberId> members = new ArrayList<>();
+        previous.members().stream().filter(live(survivors)::contains).forEach(members::add);
+        members.addAll(joiners);
+        if (members.size() < minView) {
+            return null;
+        }
+        List<Trim> reports = survivors.stream().map(vote -> vote.promise().report().last()).toList();
+        List<Trim> rows = new ArrayList<>();
+        for (Vote vote : survivors) {
+            rows.add(active.tableRows().get(previous.rankOf(vote.from())));
+        }
+        ViewRecord value = new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
+                voters(previous.voters(), voterIds, members), ViewRecord.Origin.SURVIVORS, context.self,
+                context.rules.trim(reports, rows), roster);
+        return new Proposal(value, joiners);
+    }
+
+    private List<MemberId> candidates(List<Integer> voterIds, boolean needed) {
+        return context.peers.joinCandidates(previous.viewId(), needed, context.now).stream()
+                .filter(learner -> voterIds.contains(learner.serverId())).toList();
+    }
+
+    /**
+     * The live ones that nobody suspects; a suspect that answers is still better than no view, or than a learner that could
+     * not be admitted before: members that suspect each other would else wait for that learner for ever.
+     */
+    private List<Vote> survivors(List<Vote> live, List<MemberId> candidates, int minView) {
+        List<Vote> trusted = trusted(live);
+        boolean enough = trusted.size() + joiners(trusted, candidates).size() >= minView;
+        return enough ? trusted : live;
+    }
+
+    private List<Vote> trusted(List<Vote> live) {
+        return live.stream().filter(vote -> !isSuspected(vote)).toList();
+    }
+
+    private static List<MemberId> live(List<Vote> survivors) {
+        return survivors.stream().map(Vote::from).toList();
+    }
+
+    private boolean missesUnsuspected(List<Vote> live) {
+        for (int k = 0; k < previous.members().size(); k++) {
+            if (!suspicion.isSuspected(k) && !live(live).contains(previous.members().get(k))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isSuspected(Vote vote) {
+        int rank = previous.rankOf(vote.from());
+        return rank != active.me() && suspicion.isSuspected(rank);
+    }
+
+    private static List<MemberId> joiners(List<Vote> survivors, List<MemberId> candidates) {
+        List<MemberId> joiners = new ArrayList<>();
+        for (MemberId candidate : candidates) {
+            if (survivors.stream().noneMatch(vote -> vote.from().serverId() == candidate.serverId())) {
+                joiners.add(candidate);
+            }
+        }
+        return joiners;
+    }
+
+    private Proposal restart(List<Vote> votes, boolean patient) {
+        List<MemberId> around = context.peers.outsiders(context.now);
+        if (patient && around.stream().anyMatch(m -> previous.listsDisk(m.serverId(), m.diskId())
+                && votes.stream().noneMatch(vote -> vote.from().equals(m)))) {
+            return null;
+        }
+        List<Rules.Candidate> candidates = votes.stream()
+                .map(vote -> new Rules.Candidate(vote.from(), vote.promise().report())).toList();
+        boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
+        if (context.rules.coverAll(previous, candidates)) {
+            boolean sure = context.rules.oneMayBeShort(previous, candidates) || graceIsOver || allReported(votes);
+            return sure ? restartWhole(candidates, around) : null;
+        }
+        boolean mayForget = context.rules.mayForgetTail(allReported(votes), graceIsOver);
+        Rules.Candidate furthest = mayForget ? context.rules.furthestMark(previous, candidates) : null;
+        return furthest == null ? null : restartFrom(furthest.member(), ViewRecord.Origin.RESTART_CUT,
+                Trim.upTo(furthest.report().flushedMark(), previous.members().size()), true, around);
+    }
+
+    private Proposal restartWhole(List<Rules.Candidate> candidates, List<MemberId> around) {
+        Trim end = context.rules.furthest(previous, candidates);
+        Rules.Candidate source = context.rules.nearestSource(previous, candidates, end);
+        boolean holdsAll = source.report().last().equals(end) || !context.rules.mendsSource();
+        return restartFrom(source.member(), ViewRecord.Origin.RESTART, end, holdsAll, around);
+    }
+
+    /** All who are around join from {@code source}; so does the source itself, if it is to get what it lacks. */
+    private Proposal restartFrom(MemberId source, ViewRecord.Origin origin, Trim end, boolean holdsAll, List<MemberId> around) {
+        List<MemberId> members = new ArrayList<>(around);
+        members.add(context.self);
+        members.remove(source);
+        members.sort(Comparator.comparing(MemberId::serverId));
+        List<MemberId> joiners = new ArrayList<>(members);
+        members.add(0, source);
+        if (!holdsAll) {
+            joiners.add(0, source);
+        }
+        List<Integer> voterIds = context.electorate.voterIds();
+        if (members.size() < context.electorate.minView(voterIds.size())) {
+            return null;
+        }
+        return new Proposal(new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
+                voters(previous.voters(), voterIds, members), origin, source, end, previous.roster()), List.copyOf(joiners));
+    }
+
+    private boolean allReported(List<Vote> votes) {
+        return previous.members().stream()
+                .allMatch(member -> votes.stream().anyMatch(vote -> vote.from().diskId().equals(member.diskId())));
+    }
+
+    /**
+     * The voters of a view with these members: a member votes with the disk it has now, all others with the one they had. Who never
+     * had one has no vote before a later view lists it.
+     */
+    private static List<Voter> voters(List<Voter> before, List<Integer> voterIds, List<MemberId> members) {
+        Map<Integer, UUID> disks = new HashMap<>();
+        before.forEach(voter -> disks.put(voter.serverId(), voter.diskId()));
+        members.forEach(member -> disks.put(member.serverId(), member.diskId()));
+        return voterIds.stream().map(serverId -> new Voter(serverId, disks.getOrDefault(serverId, UNKNOWN_DISK))).toList();
+    }
+
+    /** The same value without the joiners that are not in {@code members}; null when it could not be decided, or be of no use. */
+    ViewRecord without(ViewRecord value, List<MemberId> members, List<Vote> votes) {
+        List<Integer> voterIds = value.voters().stream().map(Voter::serverId).toList();
+        ViewRecord fewer = new ViewRecord(value.viewId(), value.ensembleId(), members, voters(previous.voters(), voterIds, members),
+                value.origin(), value.source(), value.trim(), value.roster());
+        boolean enough = members.size() >= context.electorate.minView(voterIds.size());
+        return enough && isDecidable(fewer, votes) ? fewer : null;
+    }
+}

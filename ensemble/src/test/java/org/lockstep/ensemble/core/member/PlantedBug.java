@@ -1,0 +1,49 @@
+package org.lockstep.ensemble.core.member;
+
+/** Errors that the simulator must find; each replaces one decision of {@code Rules}, or one of the simulated server's. */
+public enum PlantedBug {
+    NONE,
+    TRIM_AT_FIRST_HOLE,
+    SECURES_AFTER_REPORT,
+    TRIM_FROM_ROWS,
+    CLAIM_BEFORE_DATA,
+    ACCEPTED_IGNORED,
+    PROMISE_NOT_STORED,
+    ACCEPT_NOT_STORED,
+    WIPED_DISK_VOTES,
+    DECIDES_BEFORE_JOINER_READY,
+    /** Other voters decide on their own that they are the voters. */
+    OLD_VOTERS_NOT_ASKED,
+    TRANSFERS_DELIVERED_PART,
+    SOURCE_FROM_OUTSIDE,
+    LAZY_PROMISE_WITHOUT_FLUSH,
+    BARRIER_BY_MAJORITY,
+    KEEPS_SLOTS_ABOVE_TRIM,
+    TRIM_MAX_WITHOUT_SHIPPING,
+    RESENDS_OWN_TWICE,
+    COUNTS_OWN_BEFORE_LOG,
+    LONGEST_INSTEAD_OF_INTACT,
+    FORGETS_TAIL_WITHOUT_WAITING,
+    /** In a restart of all the first disk that has a base is taken for the truth. */
+    FIRST_DISK_BELIEVED,
+    /** The source of a restart is proposed before it has got what it lacks: the holes end as empty slots. */
+    HOLES_TAKEN_FOR_EMPTY,
+    /** Flushes are counted against the members of the view, not against the configured voters. */
+    FLUSHES_BY_MAJORITY_OF_VIEW,
+    /** In the simulated disk: damage in the midst of the log is taken for its end. */
+    DAMAGE_TAKEN_FOR_END,
+    FORWARDS_BEFORE_CLOSED,
+    CLOSED_FORWARDS_KEPT,
+    READS_WITHOUT_LEASE,
+    LEASES_NOT_AWAITED,
+    /** In the simulated server: a read does not wait for what is secured and not applied. */
+    READS_DO_NOT_WAIT,
+    /** In the simulated disk. */
+    FOLDS_BY_ARRIVAL,
+    /** In the simulated disk: the flush before a source's promise does nothing. */
+    SOURCE_NOT_FLUSHED,
+    /** In the simulated disk: staging for one value forgets what was staged for another. */
+    STAGING_REPLACES,
+    /** In the simulated disk: what another disk lacks is sent from where the log begins, be it behind a gap. */
+    GAPS_PASSED_OVER
+}

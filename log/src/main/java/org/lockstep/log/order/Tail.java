@@ -1,0 +1,337 @@
+package org.lockstep.log.order;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.lockstep.ensemble.core.LogDamagedException;
+import org.lockstep.ensemble.core.LogFailedException;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.log.files.Damage;
+import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.DurableFiles;
+import org.lockstep.log.files.LmdbEnv;
+import org.lockstep.log.files.MetaPages;
+import org.lockstep.log.files.StorageOptions;
+
+/**
+ * Slots that are secured and not in the main log yet, in two files that are written in turn ({@link TailFile}): one goes on
+ * while what is in the other is folded into the main log. All slots come here, into the page cache at first. Under
+ * {@code durable} they are records of whole pages, which {@link #sync} puts on the medium: one write in one place, where a commit of
+ * the main log writes at least three.
+ *
+ * <p>What a lazy policy has written is believed only while the machine has not rebooted: {@code tail.boot} holds the kernel's
+ * boot id and is on the medium before the first such record. Without that file what is whole counts, and each record tells how
+ * far the medium was when it was written: so a place that was never flushed is told from one that was damaged.
+ *
+ * <p>One thread calls everything but {@link #sync}, {@link #appended} and {@link #letGo}.
+ */
+public final class Tail implements AutoCloseable {
+    /** So that no record shares a page with one that counts already: the medium may tear a page. */
+    private static final int FLUSHED_PAD_BYTES = 4096;
+    private static final int WRITTEN_PAD_BYTES = 8;
+    private static final int FLUSHED_FILE_BYTES = 1 << 20;
+    /** Folding begins when one part in so many of a file is full. */
+    private static final int PARTS = 4;
+    private static final int STEPS = 8;
+    /** A file that got longer than so many others, since folding fell behind, is cut when its turn comes. */
+    private static final int LONG_FILES = 8;
+
+    private final DataFiles directory;
+    private final boolean flushes;
+    private final int fileBytes;
+    private final TailFile[] files;
+    private final SlotChain chain = new SlotChain();
+    private volatile int current;
+    private volatile boolean failed;
+    /** Records that were appended, by the number of the last: in a file, known to who folds, and in the main log. */
+    private final long[] lastRecord = new long[2];
+    private volatile long appended;
+    private volatile long folded;
+
+    private Tail(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
+        this.directory = directory;
+        this.flushes = flushes;
+        this.fileBytes = flushes ? Math.min(FLUSHED_FILE_BYTES, options.tailFileBytes()) : options.tailFileBytes();
+        boolean fresh = !Files.exists(directory.tailFile(0)) || !Files.exists(directory.tailFile(1));
+        files = new TailFile[] {open(0, medium), open(1, medium)};
+        if (fresh) {
+            DurableFiles.syncDirectory(directory.logPath());
+        }
+    }
+
+    private TailFile open(int number, TailMedium medium) throws IOException {
+        Path path = directory.tailFile(number);
+        TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes);
+        if (flushes) {
+            try (Preallocation zeros = new Preallocation(path, fileBytes / STEPS)) {
+                zeros.ensure(0);
+            }
+            file.flush();
+        }
+        return file;
+    }
+
+    /**
+     * Opens the tail, making what is missing.
+     *
+     * @param flushes whether {@link #sync} puts on the medium what is appended
+     */
+    static Tail open(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
+        return new Tail(directory, flushes, options, medium);
+    }
+
+    /** True when a lazy policy has begun a tail before the machine rebooted: what it held unflushed is lost. */
+    static boolean isLost(DataFiles directory) throws IOException {
+        return isLazy(directory) && !isOfThisBoot(directory);
+    }
+
+    /** True when what a lazy policy has written here can be believed. */
+    static boolean isWritten(DataFiles directory) throws IOException {
+        return isLazy(directory) && isOfThisBoot(directory);
+    }
+
+    /** True when a lazy policy writes here, or did so last. */
+    static boolean isLazy(DataFiles directory) {
+        return Files.isRegularFile(directory.tailBootFile());
+    }
+
+    private static boolean isOfThisBoot(DataFiles directory) throws IOException {
+        byte[] bootId = Files.readAllBytes(directory.tailBootFile());
+        return directory.bootId().equals(new String(bootId, StandardCharsets.UTF_8).trim());
+    }
+
+    /** Makes the files of a new log, empty. */
+    public static void format(Path logDirectory) throws IOException {
+        Files.createFile(logDirectory.resolve("tail.0"));
+        Files.createFile(logDirectory.resolve("tail.1"));
+        DurableFiles.syncDirectory(logDirectory);
+    }
+
+    /** Refuses a log whose tail is missing, unless that may be the work of {@link #discard}. */
+    public static void requirePresent(DataFiles directory) throws IOException {
+        if (!isLost(directory)) {
+            MetaPages.requirePresent(directory.tailFile(0));
+            MetaPages.requirePresent(directory.tailFile(1));
+        }
+    }
+
+    /** Deletes what the files hold, unseen. */
+    static void discard(DataFiles directory) throws IOException {
+        Files.deleteIfExists(directory.tailFile(0));
+        Files.deleteIfExists(directory.tailFile(1));
+    }
+
+    /**
+     * Reads what continues the main log's chains and hands it to {@code visitor}, in order, checked; what the main log has
+     * already is passed over, and so is what was left of views before the installed one.
+     *
+     * @param viewId the installed view; 0 for a log without
+     * @param written whether what a lazy policy has written is believed
+     * @param sameBoot whether the machine has not rebooted meanwhile: then everything that was written is there, flushed or not
+     * @throws LogDamagedException when a record or a slot is missing that was on the medium before others that are there
+     */
+    Beginning begin(SlotChain main, long viewId, boolean written, boolean sameBoot, Consumer<Slot> visitor) throws IOException {
+        NavigableMap<Position, TailFile.Entry> found = new TreeMap<>();
+        boolean[] passedOver = {false};
+        boolean torn = false;
+        boolean broken = false;
+        boolean[] newer = {false};
+        for (TailFile file : files) {
+            TailFile.Wholeness wholeness = file.read((entry, flushed) -> {
+                Position position = entry.position;
+                boolean wanted = (viewId == 0 || position.viewId() == viewId) && main.isNew(position);
+                newer[0] |= viewId != 0 && position.viewId() > viewId;
+                passedOver[0] |= wanted && !flushed && !written;
+                if (wanted && (flushed || written)) {
+                    found.put(position, entry);
+                    return true;
+                }
+                return false;
+            }, sameBoot);
+            if (wholeness == TailFile.Wholeness.DAMAGED) {
+                throw Damage.ofLog(file.file(), "a record before its last one fails its checks");
+            }
+            broken |= wholeness == TailFile.Wholeness.BROKEN;
+            torn |= wholeness != TailFile.Wholeness.WHOLE;
+        }
+        if (newer[0]) {
+            // Nothing is written here before its view is in the main log.
+            throw MetaPages.damaged(directory.logFile(), "it knows of no view behind " + viewId + ", of which there are slots in "
+                    + files[0].file() + " or " + files[1].file().getFileName() + ": it is an older copy");
+        }
+        current = files[1].highest().compareTo(files[0].highest()) > 0 ? 1 : 0;
+        lastRecord[1 - current] = 1;
+        lastRecord[current] = 2;
+        appended = 2;
+        chain.continueFrom(main);
+        for (TailFile.Entry each : found.values()) {
+            if (each.prevIndex != chain.last(each.position.viewId(), each.position.rank())) {
+                if (!each.certain) {
+                    broken = true; // what was before it never got to the medium: this sender's slots end there
+                    continue;
+                }
+                throw Damage.ofLog(files[current].file(), "before slot " + each.position
+                        + " the slot of the same sender at index " + each.prevIndex + " is missing");
+            }
+            chain.extend(each.position);
+            visitor.accept(each.read());
+        }
+        return new Beginning(!passedOver[0], torn || broken, broken);
+    }
+
+    /**
+     * What was found.
+     *
+     * @param believed false when there was something of use that a lazy policy had written and that is not believed
+     * @param torn whether the end may lack something: records that were never flushed, or a last one that is not whole
+     * @param broken whether there are records behind what counts
+     */
+    record Beginning(boolean believed, boolean torn, boolean broken) {}
+
+    /**
+     * Everything here that is of use is in the main log: both files begin again. Before the first append.
+     *
+     * @param erases whether there may be more, which is never to be believed
+     */
+    void empty(boolean erases) throws IOException {
+        for (TailFile file : files) {
+            if (erases) {
+                file.erase();
+            }
+            file.rewind();
+        }
+        folded = appended;
+    }
+
+    /** Under {@code durable}, before the first append: puts on the medium what was found, be it in the page cache alone. */
+    void writeAgain() throws IOException {
+        for (TailFile file : files) {
+            file.writeAgain();
+        }
+    }
+
+    /** Who folds knows the slots of all records by now. */
+    void appendedAreKnown() {
+        appended = lastRecord[current];
+    }
+
+    /** How many records there are of which who folds knows the slots. Any thread. */
+    long appended() {
+        return appended;
+    }
+
+    /** So many records are not needed any more. Any thread. */
+    void letGo(long records) {
+        folded = records;
+    }
+
+    /** A lazy policy begins: nothing that was flushed here is needed any more. */
+    void beginWritten() throws IOException {
+        DurableFiles.write(directory.tailBootFile(), directory.bootId() + "\n");
+    }
+
+    /** No lazy policy writes here any more, and what one has written is not needed. */
+    void endWritten() throws IOException {
+        if (Files.deleteIfExists(directory.tailBootFile())) {
+            DurableFiles.syncDirectory(directory.logPath());
+        }
+    }
+
+    /** The places of {@code slots}, which are in order and come next, in their senders' chains. */
+    long[] extend(List<Slot> slots) {
+        long[] prevIndexes = new long[slots.size()];
+        for (int i = 0; i < prevIndexes.length; i++) {
+            prevIndexes[i] = chain.extend(slots.get(i).position());
+        }
+        return prevIndexes;
+    }
+
+    /**
+     * Turns to the other file when {@code slots} have no room in this one and nothing there is needed; else this one gets longer.
+     *
+     * @param firstNeeded the first slot that is not in the main log; null for none
+     */
+    private void makeRoom(List<Slot> slots, Position firstNeeded) {
+        int bytes = TailFile.recordBytes(slots, padBytes());
+        if (files[current].endBytes() + bytes > fileBytes && files[current].endBytes() > 0 && isOtherFree(firstNeeded)) {
+            turnToOther();
+        }
+    }
+
+    private void turnToOther() {
+        current = 1 - current;
+        try {
+            files[current].rewind(LONG_FILES * (long) fileBytes);
+        } catch (IOException e) {
+            failed = true;
+            throw LmdbEnv.failed(files[current].file(), "shorten", e);
+        }
+    }
+
+    private boolean isOtherFree(Position firstNeeded) {
+        int other = 1 - current;
+        return lastRecord[other] <= folded || firstNeeded == null || files[other].highest().compareTo(firstNeeded) < 0;
+    }
+
+    /** Whether it is time to fold, so that the other file is free when this one is full. */
+    boolean wantsFold(Position firstNeeded) {
+        return files[current].endBytes() > fileBytes / PARTS && !isOtherFree(firstNeeded);
+    }
+
+    private int padBytes() {
+        return flushes ? FLUSHED_PAD_BYTES : WRITTEN_PAD_BYTES;
+    }
+
+    /**
+     * Writes a record of {@code slots} into the page cache.
+     *
+     * @param firstNeeded the first slot that is not in the main log; null for none
+     */
+    void append(List<Slot> slots, long[] prevIndexes, Position firstNeeded) {
+        requireSound();
+        makeRoom(slots, firstNeeded);
+        try {
+            files[current].append(slots, prevIndexes, padBytes(), files[1 - current].isFlushed());
+            lastRecord[current] = Math.max(lastRecord[0], lastRecord[1]) + 1;
+        } catch (IOException e) {
+            failed = true;
+            throw LmdbEnv.failed(files[current].file(), "append to", e);
+        }
+    }
+
+    /** Puts on the medium all that was appended before this call. One thread at a time; another may append meanwhile. */
+    void sync() {
+        requireSound();
+        int newer = current;
+        try {
+            files[1 - newer].flushAppended();
+            files[newer].flushAppended();
+        } catch (IOException e) {
+            failed = true;
+            throw LmdbEnv.failed(files[newer].file(), "flush", e);
+        }
+    }
+
+    private void requireSound() {
+        if (failed) {
+            throw new LogFailedException(files[current].file() + " has failed before; start this server again");
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            for (TailFile file : files) {
+                file.close();
+            }
+        } catch (IOException e) {
+            throw LmdbEnv.failed(files[current].file(), "close", e);
+        }
+    }
+}

@@ -1,9 +1,0 @@
-package org.lockstep.replica;
-
-import org.lockstep.state.Checkpoint;
-
-/** Where checkpoints go. On return the checkpoint is on the medium, whole. */
-@FunctionalInterface
-public interface CheckpointStore {
-    void write(Checkpoint checkpoint);
-}

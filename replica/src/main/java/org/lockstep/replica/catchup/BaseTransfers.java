@@ -1,0 +1,302 @@
+package org.lockstep.replica.catchup;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.lockstep.ensemble.codec.MalformedMessageException;
+import org.lockstep.ensemble.core.BulkReceiver;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.Transport;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.loop.MainLoop;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How a joiner comes by the base of a view that is to be decided. The source offers it, the joiner says from where it wants it,
+ * the source sends it; each on a bulk stream, so that slots and rows do not wait. What is lost on the way is offered again: the
+ * coordinator asks until the joiner is ready.
+ */
+public final class BaseTransfers {
+    private static final Logger LOG = LoggerFactory.getLogger(BaseTransfers.class);
+
+    /** After so long what was offered, or wanted, and did not come is said again. */
+    private static final long PATIENCE_NANOS = 300_000_000;
+    private static final int MISSING_BYTES_MAX = 4 << 20;
+    private static final long GIVE_UP_LOG_NANOS = 10_000_000_000L;
+
+    private final MainLoop loop;
+    private final EnsembleMember core;
+    private final LogSide log;
+    private final Supplier<Position> durableState;
+    private final int slotBytesMax;
+    private final boolean lazy;
+    private final StateTransfers states;
+    private final LeftOutRequests leftOut;
+    private final Notes notes;
+    private final Runnable turn;
+    private Transport transport;
+    private Effect.SendTransfer offered;
+    private long offeredAt;
+    private Message.Transfer staging;
+    private Message.Transfer newest;
+    private long wantedAt;
+    private long refusedSince;
+    private BaseReceiver receiver;
+    private boolean over;
+
+    /**
+     * @param durableState where the state on the medium stands
+     * @param slotBytesMax the largest payload of a slot
+     * @param lazy whether a restart may forget a tail
+     * @param states whole states
+     * @param leftOut hears what others say of a request that ends servers
+     * @param notes hears what servers tell each other for people
+     * @param turn to be called when the core was told something
+     */
+    public BaseTransfers(MainLoop loop, EnsembleMember core, LogSide log, Supplier<Position> durableState, int slotBytesMax,
+            boolean lazy, StateTransfers states, LeftOutRequests leftOut, Notes notes, Runnable turn) {
+        this.loop = loop;
+        this.core = core;
+        this.log = log;
+        this.durableState = durableState;
+        this.slotBytesMax = slotBytesMax;
+        this.lazy = lazy;
+        this.states = states;
+        this.leftOut = leftOut;
+        this.notes = notes;
+        this.turn = turn;
+    }
+
+    public void start(Transport connections) {
+        transport = connections;
+        states.start(connections);
+        leftOut.begin(connections, states);
+        notes.begin(connections);
+    }
+
+    /** A server can be reached now. */
+    public void connected(int serverId) {
+        leftOut.connected(serverId);
+    }
+
+    /** What {@code message}, which goes to another server, is to say: of slots from the log, also what is left out of them. */
+    public Message outgoing(Message message) {
+        if (message instanceof Message.Feed feed) {
+            return new Message.Feed(feed.stream(), feed.after(), feed.views(), leftOut.mark(feed.slots()), feed.near(),
+                    feed.flushed());
+        }
+        return message;
+    }
+
+    /** The incarnation is over: whatever is under way counts for nothing. */
+    public void end() {
+        over = true;
+        states.end();
+    }
+
+    /** This server is the source of a joiner. */
+    public void send(Effect.SendTransfer effect) {
+        boolean again = offered != null && effect.request().equals(offered.request());
+        if (again && loop.nanoTime() - offeredAt < PATIENCE_NANOS) {
+            return;
+        }
+        offered = effect;
+        offeredAt = loop.nanoTime();
+        Message.TransferRequest request = effect.request();
+        Message.Transfer offer = new Message.Transfer(request.ballot(), request.attempt(), request.value(), null);
+        say(request.joinerId(), new BulkHead(BulkHead.Kind.OFFER, Position.START, offer));
+    }
+
+    private void say(int serverId, BulkHead head) {
+        Announcement.say(transport, serverId, head, why -> {
+            LOG.info("Server {} could not be told ({}): {}", serverId, head.kind(), why);
+            if (head.kind() == BulkHead.Kind.WANTED && receiver == null) {
+                staging = null; // it will be offered again
+            }
+        });
+    }
+
+    /** This server is the joiner: the base that was offered is wanted. It may be coming already, from one who does not go on. */
+    public void stage(Effect.Stage effect) {
+        newest = effect.transfer();
+        if (receiver != null && !newest.value().equals(staging.value()) && receiver.isStalled(PATIENCE_NANOS)) {
+            receiver.giveUp("its sender does not go on, and server " + newest.value().source().serverId() + " offers another");
+        } else if (staging == null || receiver == null && loop.nanoTime() - wantedAt > PATIENCE_NANOS) {
+            fetch();
+        }
+    }
+
+    private void fetch() {
+        staging = newest;
+        wantedAt = loop.nanoTime();
+        Position stands = durableState.get();
+        log.execute(held -> {
+            FollowedCopy.goOn(held, stands);
+            Position from = held.copiedUpTo();
+            loop.execute(() -> {
+                if (!over && staging != null) {
+                    say(staging.value().source().serverId(), new BulkHead(BulkHead.Kind.WANTED, from, staging));
+                }
+            });
+        });
+    }
+
+    /** This follower needs the state of its feeder. */
+    public void fetch(Effect.FetchState effect) {
+        states.fetch(effect);
+    }
+
+    /** It does not need it any more. */
+    public void stopFetching() {
+        states.stop();
+    }
+
+    /** A follower is to be fed from the log of this member. */
+    public void read(Effect.ReadLog effect) {
+        log.execute(held -> {
+            LogRange range = held.reachesBackTo(effect.after())
+                    ? held.readUpTo(effect.after(), effect.upTo(), effect.bytesMax()) : null;
+            loop.execute(() -> onRead(effect, range));
+        });
+    }
+
+    /** The source of a restart lacks what this server has. */
+    public void read(Effect.ReadMissing effect) {
+        log.execute(opened -> {
+            List<Slot> slots = opened.readMissing(effect.lacking().has(), effect.lacking().end(), MISSING_BYTES_MAX);
+            loop.execute(() -> {
+                if (!over) {
+                    core.missingRead(effect.serverId(), effect.lacking(), leftOut.mark(slots));
+                    turn.run();
+                }
+            });
+        });
+    }
+
+    private void onRead(Effect.ReadLog effect, LogRange range) {
+        if (over) {
+            return;
+        }
+        if (range == null) {
+            core.logTooShort(effect.followerId(), effect.stream());
+        } else {
+            core.logRead(effect.followerId(), effect.stream(), range);
+        }
+        turn.run();
+    }
+
+    /** A peer begins a stream; null refuses it. */
+    public BulkReceiver onBulk(MemberId from, byte[] bytes, BulkReceiver.Stream stream) {
+        if (Notes.isNote(bytes)) {
+            return heard(() -> notes.hear(from.serverId(), bytes));
+        }
+        BulkHead head;
+        try {
+            head = BulkHead.decode(bytes);
+        } catch (MalformedMessageException e) {
+            LOG.warn("Server {} begins a stream that this server does not understand: {}", from.serverId(), e.getMessage());
+            return null;
+        }
+        return switch (head.kind()) {
+            case OFFER -> heard(() -> {
+                core.message(from, head.transfer());
+                turn.run();
+            });
+            case WANTED -> heard(() -> sendBase(from, head));
+            case BASE -> receiveBase(head, stream);
+            case STATE_WANTED -> heard(() -> states.send(from, head));
+            case STATE -> states.receive(from, head, stream);
+            case STATE_NEEDED -> heard(() -> copyState(from, head.transfer()));
+            case REQUEST_HELD, REQUEST_PASSED, REQUEST_LEFT_OUT, REQUEST_IN_DOUBT -> heard(() -> leftOut.hear(from, head));
+        };
+    }
+
+    private void sendBase(MemberId joiner, BulkHead wanted) {
+        boolean isOffered = offered != null && offered.request().value().equals(wanted.transfer().value())
+                && wanted.transfer().value().rankOf(joiner) >= 0;
+        if (over || !isOffered) {
+            return;
+        }
+        BaseSender sender = new BaseSender(loop, log, leftOut, joiner.serverId(), wanted.transfer(), wanted.from(),
+                () -> say(joiner.serverId(), new BulkHead(BulkHead.Kind.STATE_NEEDED, wanted.from(), wanted.transfer())));
+        BulkHead head = new BulkHead(BulkHead.Kind.BASE, wanted.from(), wanted.transfer());
+        sender.start(transport.openBulk(joiner.serverId(), head.encode(), sender));
+    }
+
+    /**
+     * The log of the source does not reach back to this joiner, and it may be that no view forms without it, so that there is
+     * nobody to follow: it copies the state of the source, and starts over with that. What is in a state on the medium was
+     * delivered, so it is in every base; but for a restart that forgets a tail. Of that a member of the last view may be the
+     * source, whose state must not be ahead of its log: under the lazy policies it gives its log up only when nobody else comes.
+     */
+    private void copyState(MemberId source, Message.Transfer offer) {
+        boolean isOffered = newest != null && newest.value().equals(offer.value()) && source.equals(offer.value().source());
+        if (isOffered && core.view() == null && (!maySource() || isRefusedLong())) {
+            states.fetchToJoin(source.serverId());
+        }
+    }
+
+    private boolean maySource() {
+        return lazy && core.decided() != null && core.decided().memberOf(core.self().diskId()) != null;
+    }
+
+    private boolean isRefusedLong() {
+        long now = loop.nanoTime();
+        if (refusedSince == 0) {
+            refusedSince = now;
+        }
+        return now - refusedSince > GIVE_UP_LOG_NANOS;
+    }
+
+    private BulkReceiver receiveBase(BulkHead head, BulkReceiver.Stream stream) {
+        if (over || receiver != null || staging == null || !staging.value().equals(head.transfer().value())) {
+            return null;
+        }
+        receiver = new BaseReceiver(loop, log, staging.value(), head.from(), slotBytesMax, stream, this::onStaged);
+        return receiver;
+    }
+
+    private void onStaged(boolean whole) {
+        if (over) {
+            return;
+        }
+        Message.Transfer done = staging;
+        staging = null;
+        receiver = null;
+        if (whole) {
+            boolean asked = newest.value().equals(done.value());
+            core.staged(asked ? newest : done);
+            turn.run();
+        }
+        if (!newest.value().equals(done.value())) {
+            fetch();
+        }
+    }
+
+    private BulkReceiver heard(Runnable then) {
+        return new BulkReceiver() {
+            @Override
+            public void onChunk(byte[] chunk) {
+                LOG.warn("A stream that should be empty is not");
+            }
+
+            @Override
+            public void onEnd() {
+                if (!over) {
+                    then.run();
+                }
+            }
+
+            @Override
+            public void onFailed(String why) {
+                LOG.debug("An announcement did not come whole: {}", why);
+            }
+        };
+    }
+}

@@ -1,0 +1,165 @@
+package org.lockstep.replica.catchup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.MemberLog;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.disk.LogSide;
+
+/**
+ * What a process outside every view is fed, kept beside its log: with what is staged behind it, it takes the log's place when a
+ * view is installed. So a joiner needs only the very end while the others wait for it.
+ *
+ * <p>All that comes while the log thread writes shares its next commit: else a joiner with a slow disk would have a queue of them
+ * to work off while the others wait.
+ */
+public final class FollowedCopy {
+    /** What the log thread has not written yet is on the heap. */
+    private static final long WAITING_BYTES_MAX = 8 << 20;
+
+    private final LogSide log;
+    private final Supplier<Position> durableState;
+    private final Runnable checkpoint;
+    private List<ViewRecord> views = new ArrayList<>();
+    private List<Slot> slots = new ArrayList<>();
+    private Position after;
+    private boolean begun;
+    private boolean fed;
+    private boolean copied;
+    private int installs;
+    private int writing;
+    private long waitingBytes;
+
+    /**
+     * @param durableState where the state on the medium stands
+     * @param applied where the state stands now, which is there, too
+     * @param checkpoint has the state written as it stands
+     */
+    public FollowedCopy(LogSide log, Supplier<Position> durableState, Position applied, Runnable checkpoint) {
+        this.log = log;
+        this.checkpoint = checkpoint;
+        this.durableState = durableState;
+        this.after = applied;
+    }
+
+    /** A view begins in what is fed. */
+    public void add(ViewRecord view) {
+        views.add(view);
+        fed = true;
+    }
+
+    /** The next slot of what is fed. */
+    public void add(Slot slot) {
+        slots.add(slot);
+        fed = true;
+        waitingBytes += slot.payload().length;
+    }
+
+    /** Whether so much waits for the disk that no more should be taken. */
+    public boolean isBehind() {
+        return waitingBytes >= WAITING_BYTES_MAX;
+    }
+
+    /** Whether something was applied of which the log has no copy yet, so that the state must not be written. */
+    public boolean isAhead() {
+        return fed && !copied;
+    }
+
+    /**
+     * A view was installed, and the copy went with that. Another one begins, should the others not wait until the view does here.
+     */
+    public void installed() {
+        installs++;
+        begun = false;
+        copied = false;
+        fed = false;
+    }
+
+    /** A view begins here: its base has all that came. */
+    public void drop() {
+        waitingBytes -= bytesOf(slots);
+        views.clear();
+        slots.clear();
+    }
+
+    private static long bytesOf(List<Slot> some) {
+        return some.stream().mapToLong(slot -> slot.payload().length).sum();
+    }
+
+    /** Hands what came to the log, unless that still writes what came before. */
+    public void flush() {
+        if (writing == 0) {
+            handOver();
+        }
+    }
+
+    /**
+     * Sees to it that the log has all that came before it is asked anything else; returns where the state on the medium stands.
+     */
+    public Position readyToStage() {
+        handOver();
+        return durableState.get();
+    }
+
+    private void handOver() {
+        if (views.isEmpty() && slots.isEmpty()) {
+            return;
+        }
+        if (!begun && durableState.get().compareTo(after) < 0) {
+            beginAnew();
+            return;
+        }
+        LogRange range = new LogRange(after, views, slots);
+        views = new ArrayList<>();
+        slots = new ArrayList<>();
+        after = range.end();
+        Position from = begun ? null : durableState.get();
+        begun = true;
+        int installsBefore = installs;
+        writing++;
+        log.execute(held -> {
+            if (from != null) {
+                goOn(held, from);
+            }
+            boolean continues = held.copyFrom() != null && range.after().compareTo(held.copiedUpTo()) <= 0;
+            if (continues) { // else a view was installed meanwhile, and its base has all of this
+                held.copy(range);
+            }
+        }, () -> {
+            written(installsBefore);
+            waitingBytes -= bytesOf(range.slots());
+            flush();
+        });
+    }
+
+    private void written(int installsBefore) {
+        writing--;
+        copied |= installsBefore == installs;
+    }
+
+    /**
+     * What lies between the state on the medium and what waits here was in the copy that is gone: the state is to catch up first.
+     */
+    private void beginAnew() {
+        Position stands = durableState.get();
+        int installsBefore = installs;
+        writing++;
+        log.execute(held -> goOn(held, stands), () -> {
+            written(installsBefore);
+            checkpoint.run();
+        });
+    }
+
+    /** Sees to it that the copy goes on from where the durable state stands. On the log thread. */
+    public static void goOn(MemberLog held, Position durable) {
+        boolean reaches = held.copyFrom() != null && held.copyFrom().compareTo(durable) <= 0
+                && held.copiedUpTo().compareTo(durable) >= 0;
+        if (!reaches) {
+            held.beginCopy(durable);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package org.lockstep.replica.catchup;
+
+import org.lockstep.ensemble.core.MemberLog;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.Trim;
+
+/** Whether the log and the state of a server that starts belong together. */
+public final class LogFit {
+    private LogFit() {}
+
+    /** Whether a state that was copied from another server, and stands at {@code at}, can be used with this log. */
+    public static boolean takesState(MemberLog log, Position at) {
+        return at.equals(log.copyFrom()) || log.reachesBackTo(at);
+    }
+
+    /** A server that only follows goes on from {@code applied} without its log: which is to know that, or it would look like an older copy. */
+    public static void leaveBehind(MemberLog log, Position applied) {
+        if (log.recovered().installed() != null) {
+            FollowedCopy.goOn(log, applied);
+        }
+    }
+
+    /**
+     * What the core is told of this disk. A log that does not go on from where the state stands is no base for this server: one
+     * of them was damaged, or is an older copy.
+     *
+     * @param applied where the state stands
+     * @param lazy whether a restart may forget a tail
+     * @return null when the log is the older one, and so has forgotten what it promised: it must not be used
+     */
+    public static Recovered of(MemberLog log, Position applied, boolean lazy) {
+        Recovered found = log.recovered();
+        boolean isEmpty = found.installed() == null && found.staged().isEmpty();
+        if (found.damaged() || isEmpty) {
+            return found;
+        }
+        if (log.reachesBackTo(applied)) {
+            return lazy && isBeyondMark(applied, found) ? upToState(log, applied, found) : found;
+        }
+        Position copied = log.copyFrom();
+        boolean copyFits = copied != null && applied.compareTo(copied) >= 0;
+        boolean isOlder = !copyFits && found.installed() != null && applied.viewId() > found.installed().viewId();
+        if (copyFits && endsBefore(applied, found)) {
+            return found.withCopiedState(lazy);
+        }
+        return isOlder ? null : found.withoutBase(copyFits);
+    }
+
+    /** A server's own state is written as far as the log is known to be whole; a copied one may stand further on. */
+    private static boolean isBeyondMark(Position applied, Recovered found) {
+        return found.installed() != null && applied.viewId() == found.installed().viewId() && applied.index() >= 0
+                && Order.of(applied) > found.flushedMark();
+    }
+
+    /**
+     * Under the lazy policies the order may have to end at that mark, and must not end before the state. All that the state holds was
+     * stable: where the log has it, too, the mark moves on; else the log is no base for this state.
+     */
+    private static Recovered upToState(MemberLog log, Position applied, Recovered found) {
+        long order = Order.of(applied);
+        if (!found.last().reaches(Trim.upTo(order, found.last().ranks()))) {
+            return found.withCopiedState(true);
+        }
+        log.flush(applied.viewId(), order);
+        return found.withFlushedMark(order);
+    }
+
+    /** Whether the log has the view in which the state stands, but not as far. */
+    private static boolean endsBefore(Position applied, Recovered found) {
+        return found.installed() != null && applied.viewId() == found.installed().viewId()
+                && !found.last().covers(applied.index(), applied.rank());
+    }
+}

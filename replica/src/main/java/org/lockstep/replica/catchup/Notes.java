@@ -1,0 +1,53 @@
+package org.lockstep.replica.catchup;
+
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import org.lockstep.ensemble.core.BulkSender;
+import org.lockstep.ensemble.core.Transport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What servers tell each other beside the order, for people who watch over them; nothing may depend on it. Each note goes as the
+ * head of a bulk stream, so it neither waits for slots nor keeps them waiting. On the main event loop.
+ */
+public final class Notes {
+    /** Longest note, in bytes. */
+    static final int BYTES_MAX = BulkSender.HEAD_BYTES_MAX - 1;
+    /** No {@link BulkHead.Kind} has this number. */
+    private static final byte MARK = -1;
+    private static final Logger LOG = LoggerFactory.getLogger(Notes.class);
+
+    private Transport transport;
+    private BiConsumer<Integer, byte[]> listener = (serverId, note) -> { };
+
+    /** An incarnation begins, with these connections; null for a server that is alone. */
+    void begin(Transport connections) {
+        transport = connections;
+    }
+
+    public void setListener(BiConsumer<Integer, byte[]> newListener) {
+        listener = newListener;
+    }
+
+    /** To a server that cannot be reached it is lost. */
+    public void send(int serverId, byte[] note) {
+        if (note.length > BYTES_MAX) {
+            throw new IllegalArgumentException("a note of " + note.length + " bytes, at most " + BYTES_MAX + " may be");
+        }
+        if (transport != null) {
+            byte[] head = new byte[note.length + 1];
+            head[0] = MARK;
+            System.arraycopy(note, 0, head, 1, note.length);
+            Announcement.say(transport, serverId, head, why -> LOG.debug("A note to server {} is lost: {}", serverId, why));
+        }
+    }
+
+    static boolean isNote(byte[] head) {
+        return head.length > 0 && head[0] == MARK;
+    }
+
+    void hear(int serverId, byte[] head) {
+        listener.accept(serverId, Arrays.copyOfRange(head, 1, head.length));
+    }
+}

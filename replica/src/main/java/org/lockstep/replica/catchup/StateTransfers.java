@@ -1,0 +1,182 @@
+package org.lockstep.replica.catchup;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.lockstep.ensemble.core.BulkReceiver;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Transport;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.state.OutgoingState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whole states between servers: what a follower needs from whom no log reaches back any more. The feeder sends its last
+ * checkpoint; the follower writes it beside its own state, and with the state whole this server starts over with it.
+ */
+public final class StateTransfers {
+    private static final Logger LOG = LoggerFactory.getLogger(StateTransfers.class);
+    private static final int CHUNK_BYTES = 64 << 10;
+    /** By how much the file of the state may grow for the sake of one that copies it. */
+    private static final long GROWTH_BYTES_MAX = 4L << 30;
+    /** So long the log is kept for a follower that has the state and comes for the rest. */
+    private static final long HOLD_MILLIS = 60_000;
+    private static final long RETRY_MILLIS = 1000;
+    /** No subscription has this number: the copy is for one that is to join. */
+    private static final long TO_JOIN = Long.MAX_VALUE;
+    /** A state that was asked for and has not begun to come after so long will not: what was said was lost, or there is none. */
+    private static final long PATIENCE_MILLIS = 5000;
+
+    private static final long STALL_NANOS = 1_000_000_000;
+
+    private final MainLoop loop;
+    private final StateCopies copies;
+    private final Function<Position, Runnable> keepLog;
+    private final LongConsumer notFetched;
+    private final LostWrites lostWrites;
+    private final StateTaken taken;
+    private final ExecutorService mover;
+    /** Those that are under way: connections that are closed on this side do not tell them that they are over. */
+    private final Set<StateSender> senders = new LinkedHashSet<>();
+    private StateReceiver receiver;
+    private Transport transport;
+    private Effect.FetchState fetching;
+    private boolean arriving;
+    private boolean over;
+
+    /** The own state is to be replaced by one that has come. */
+    public interface StateTaken {
+        /**
+         * @param at the place of the order at which it stands
+         * @param lostWrites which zxids were forgotten before that
+         */
+        void onStateTaken(Position at, LostWrites lostWrites);
+    }
+
+    /**
+     * @param keepLog keeps what follows a place in the log, until its answer is run
+     * @param lostWrites what this server knows of them, for those who copy its state
+     * @param notFetched is told the stream of a state that was asked for and has not come
+     */
+    public StateTransfers(MainLoop loop, StateCopies copies, Function<Position, Runnable> keepLog, LostWrites lostWrites,
+            StateTaken taken, LongConsumer notFetched) {
+        this.loop = loop;
+        this.copies = copies;
+        this.keepLog = keepLog;
+        this.notFetched = notFetched;
+        this.lostWrites = lostWrites;
+        this.taken = taken;
+        this.mover = loop.newWorker("lockstep-state-copy", false);
+    }
+
+    void start(Transport connections) {
+        transport = connections;
+    }
+
+    /** The incarnation is over: what is under way comes to an end. */
+    void end() {
+        over = true;
+        List.copyOf(senders).forEach(sender -> sender.onFailed("this server begins again"));
+        giveUpReceiving("this server begins again");
+        mover.shutdown();
+    }
+
+    /** Two at a time would write into the same place. */
+    private void giveUpReceiving(String why) {
+        if (receiver != null) {
+            receiver.giveUp(why);
+            receiver = null;
+        }
+    }
+
+    /** The own state is of no use any more, or too old: that of the feeder is wanted. */
+    void fetch(Effect.FetchState effect) {
+        fetching = effect;
+        giveUpReceiving("another server is asked");
+        arriving = false;
+        loop.schedule(() -> {
+            if (fetching == effect && !arriving) {
+                LOG.info("Server {} was asked for its state, which does not come", effect.feederId());
+                failed(effect);
+            }
+        }, PATIENCE_MILLIS);
+        BulkHead head = new BulkHead(BulkHead.Kind.STATE_WANTED, Position.START, new Message.Behind(effect.stream()));
+        Announcement.say(transport, effect.feederId(), head, why -> {
+            LOG.info("Server {} could not be asked for its state: {}", effect.feederId(), why);
+            failed(effect);
+        });
+    }
+
+    /**
+     * A server that cannot go on by the log asks another for its state, unless a copy is under way already. From one that does not go
+     * on it is under way for ever.
+     */
+    public void fetchToJoin(int sourceId) {
+        if (fetching == null || fetching.feederId() != sourceId && receiver != null && receiver.isStalled(STALL_NANOS)) {
+            LOG.info("Server {} has a state that this server cannot reach by the log, so that one is copied", sourceId);
+            fetch(new Effect.FetchState(sourceId, TO_JOIN));
+        }
+    }
+
+    /** What was asked for is not needed any more. */
+    void stop() {
+        fetching = null;
+        giveUpReceiving("it is not needed any more");
+    }
+
+    private void failed(Effect.FetchState effect) {
+        loop.schedule(() -> {
+            if (!over && fetching == effect) {
+                fetching = null;
+                notFetched.accept(effect.stream());
+            }
+        }, RETRY_MILLIS);
+    }
+
+    /** A follower wants the state of this server. */
+    void send(MemberId follower, BulkHead wanted) {
+        OutgoingState export = over ? null : copies.exportState(CHUNK_BYTES, GROWTH_BYTES_MAX);
+        BulkHead head = new BulkHead(BulkHead.Kind.STATE, Position.START, wanted.about());
+        if (export == null) {
+            LOG.info("Server {} wants the state, of which there is no checkpoint yet", follower.serverId());
+            return;
+        }
+        Position at = Positions.ofMark(export.mark());
+        LOG.info("Server {} copies the state of this server, as of {}", follower.serverId(), at);
+        Runnable release = keepLog.apply(at);
+        StateSender sender = new StateSender(loop, mover, export, follower.serverId(), ended -> {
+            senders.remove(ended);
+            loop.schedule(release, HOLD_MILLIS);
+        });
+        senders.add(sender);
+        sender.start(transport.openBulk(follower.serverId(), head.encode(), sender), lostWrites);
+    }
+
+    /** A server sends its state; null refuses it. */
+    BulkReceiver receive(MemberId from, BulkHead head, BulkReceiver.Stream stream) {
+        Effect.FetchState asked = fetching;
+        if (over || asked == null || asked.stream() != head.stream() || asked.feederId() != from.serverId()) {
+            return null;
+        }
+        LOG.info("Copying the state of server {}", from.serverId());
+        arriving = true;
+        receiver = new StateReceiver(loop, mover, copies::importState, stream, (mark, lost) -> {
+            if (mark == null) {
+                failed(asked);
+            } else if (!over && fetching == asked) {
+                fetching = null;
+                taken.onStateTaken(Positions.ofMark(mark), lost);
+            }
+        });
+        return receiver;
+    }
+}

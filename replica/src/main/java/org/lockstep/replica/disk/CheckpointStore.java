@@ -1,0 +1,9 @@
+package org.lockstep.replica.disk;
+
+import org.lockstep.state.Checkpoint;
+
+/** Where checkpoints go. On return the checkpoint is on the medium, whole. */
+@FunctionalInterface
+public interface CheckpointStore {
+    void write(Checkpoint checkpoint);
+}

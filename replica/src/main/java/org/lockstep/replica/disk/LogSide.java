@@ -1,0 +1,230 @@
+package org.lockstep.replica.disk;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.MemberLog;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.loop.MainLoop;
+
+/**
+ * The log as the main event loop sees it: hands work to the log thread, and brings what is done back to the loop, in order, in
+ * one go. A new incarnation opens the log anew, as a new process would.
+ */
+public final class LogSide implements LogThread.Listener {
+    /** Is told on the main event loop. */
+    public interface Listener {
+        /** These slots are secured, and perhaps not flushed yet. Called from within {@link LogSide#secure}, or later. */
+        void onSecured(List<Effect> slots);
+
+        /** These are done, in order; of slots secured together the last of each sender is named. */
+        void onLogDone(List<Effect> effects);
+    }
+
+    /** Slots that were held back go on in records of about this size. */
+    private static final int TAKEN_BYTES = 1 << 20;
+
+    private final MainLoop loop;
+    private final Supplier<MemberLog> opener;
+    private final Listener listener;
+    private final FlushWatch watch;
+    private final FatalHandler fatal;
+    private final boolean lazy;
+    private final List<Slot> securing = new ArrayList<>();
+    private final ArrayDeque<Effect> heldBack = new ArrayDeque<>();
+    private BooleanSupplier isBehind = () -> false;
+    private final Object reportLock = new Object();
+    private final Runnable reportTask = this::takeReports;
+    private List<Effect> reports = new ArrayList<>();
+    private List<Effect> taken = new ArrayList<>();
+    private MemberLog log;
+    private LogThread thread;
+    private volatile ExecutorService reopening;
+
+    /**
+     * @param log open; closed by {@link #close}
+     * @param opener opens it again once it is closed
+     * @param lazy whether slots that are secured need not be flushed
+     */
+    public LogSide(MainLoop loop, MemberLog log, Supplier<MemberLog> opener, boolean lazy, Listener listener, FlushWatch watch,
+            FatalHandler fatal) {
+        this.loop = loop;
+        this.log = log;
+        this.opener = opener;
+        this.lazy = lazy;
+        this.listener = listener;
+        this.watch = watch;
+        this.fatal = fatal;
+    }
+
+    public void start() {
+        log.onFailure(e -> fatal.onFatal("the log failed", e));
+        thread = new LogThread("lockstep-log", loop, log, this, watch, fatal);
+    }
+
+    /**
+     * Takes no slots while {@code behind} says that the heap would fill with what waits for the medium. Whoever sent them does
+     * not hear that they are secured, so its window closes; and if the medium does not come back this server is voted out.
+     */
+    public void holdBackWhile(BooleanSupplier behind) {
+        isBehind = behind;
+    }
+
+    /**
+     * Secures {@code slots}, effects of that kind, here and now, unless slots are held back; {@link Listener#onSecured} hears of
+     * it. Under {@code durable} they are to be flushed, too: here as well when {@code here} says that nobody waits for this
+     * thread, else on the log thread. Returns whether all is done.
+     */
+    public boolean secure(List<Effect> slots, boolean here) {
+        if (!heldBack.isEmpty() || isBehind.getAsBoolean()) {
+            heldBack.addAll(slots);
+            return false;
+        }
+        return secureNow(slots, here);
+    }
+
+    private boolean secureNow(List<Effect> slots, boolean here) {
+        for (int i = 0; i < slots.size(); i++) {
+            securing.add(((Effect.Secure) slots.get(i)).slot());
+        }
+        long startNanos = loop.nanoTime();
+        log.secure(securing);
+        securing.clear();
+        listener.onSecured(slots);
+        boolean flushesHere = !lazy && here && thread.isIdle();
+        if (flushesHere) {
+            log.sync();
+        }
+        watch.took(loop.nanoTime() - startNanos);
+        if (!lazy && !flushesHere) {
+            thread.add(slots);
+            return false;
+        }
+        return true;
+    }
+
+    /** Takes what was held back, if there is room. */
+    public void takeHeldBack() {
+        if (!isBehind.getAsBoolean()) {
+            takeAllHeldBack();
+        }
+    }
+
+    private void takeAllHeldBack() {
+        while (!heldBack.isEmpty()) {
+            List<Effect> slots = new ArrayList<>();
+            for (long bytes = 0; bytes < TAKEN_BYTES && !heldBack.isEmpty();) {
+                slots.add(heldBack.poll());
+                bytes += ((Effect.Secure) slots.get(slots.size() - 1)).slot().payload().length;
+            }
+            if (secureNow(slots, false)) {
+                onDone(slots);
+            }
+        }
+    }
+
+    /** Hands effects to the log thread, behind all slots: a promise or an install is about those, too. */
+    public void add(List<Effect> effects) {
+        if (!heldBack.isEmpty() && !effects.stream().allMatch(effect -> effect instanceof Effect.Flush)) {
+            takeAllHeldBack();
+        }
+        thread.add(effects);
+    }
+
+    public void deleteBelow(Position position) {
+        thread.deleteBelow(position);
+    }
+
+    /** Runs {@code job} on the log thread, behind all that was handed in before. */
+    public void execute(Consumer<MemberLog> job) {
+        thread.execute(() -> job.accept(log));
+    }
+
+    /** As {@link #execute}; {@code then} runs on the main event loop. */
+    public void execute(Consumer<MemberLog> job, Runnable then) {
+        execute(held -> {
+            job.accept(held);
+            loop.execute(then);
+        });
+    }
+
+    /** Slots that were held back are of no use any more: this incarnation is over. */
+    public void dropHeldBack() {
+        heldBack.clear();
+    }
+
+    /** Ends the log thread, opens the log anew, and hands what is found to {@code then} on the main event loop. */
+    public void reopen(Consumer<Recovered> then) {
+        dropHeldBack();
+        LogThread old = thread;
+        ExecutorService opening = loop.newWorker("lockstep-reopen", false);
+        reopening = opening;
+        opening.execute(() -> {
+            try {
+                old.stop();
+                log.close();
+                MemberLog opened = opener.get();
+                loop.execute(() -> {
+                    log = opened;
+                    start();
+                    then.accept(opened.recovered());
+                });
+            } catch (Throwable e) {
+                fatal.onFatal("the log could not be opened again", e);
+            }
+        });
+        opening.shutdown();
+    }
+
+    /** Waits until the log thread has done what was handed in, and the main event loop knows. Not on the main event loop. */
+    public void settle() {
+        loop.await(thread::whenDone);
+        loop.runAndWait(() -> {});
+    }
+
+    /** Finishes what was handed in, and closes the log; false when that failed, or had before. Not on the main event loop. */
+    public boolean close() throws InterruptedException {
+        if (reopening != null) {
+            reopening.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+            loop.runAndWait(() -> {}); // what it had for the loop is done
+        }
+        boolean whole = thread.stop();
+        log.close();
+        return whole;
+    }
+
+    @Override
+    public void onDone(List<Effect> effects) {
+        boolean first;
+        synchronized (reportLock) {
+            first = reports.isEmpty();
+            reports.addAll(effects);
+        }
+        if (first) {
+            loop.execute(reportTask);
+        }
+    }
+
+    private void takeReports() {
+        synchronized (reportLock) {
+            List<Effect> swapped = reports;
+            reports = taken;
+            taken = swapped;
+        }
+        try {
+            listener.onLogDone(taken);
+        } catch (Throwable e) {
+            fatal.onFatal("the main loop failed", e);
+        }
+        taken.clear();
+    }
+}
