@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies slots to the state machine, in order, and knows where it stands. */
-final class Applier implements MemberLog.Visitor, Turn {
+final class Applier implements MemberLog.Visitor, AppliedRequest {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
     private final StateMachine state;
@@ -34,7 +34,7 @@ final class Applier implements MemberLog.Visitor, Turn {
     private boolean sawSync;
     private int replayCount;
     /** Null but while a slot of this server is applied. */
-    private SlotInFlight turning;
+    private SlotInFlight ownSlot;
 
     /**
      * @param applied where {@code state} stands in the order
@@ -110,11 +110,11 @@ final class Applier implements MemberLog.Visitor, Turn {
                     applyCommand();
                 }
             } else {
-                turning = own;
-                for (int i = 0; i < own.turnCount(); i++) {
-                    turn(own, i);
+                ownSlot = own;
+                for (int i = 0; i < own.pendingCount(); i++) {
+                    applyOwn(own, i);
                 }
-                turning = null;
+                ownSlot = null;
             }
         } catch (MalformedRecordException e) {
             throw new IllegalStateException("slot " + slot.position() + " holds no batch: " + e.getMessage()
@@ -166,17 +166,17 @@ final class Applier implements MemberLog.Visitor, Turn {
 
     @Override
     public long orderedNanos() {
-        return turning.sealedNanos;
+        return ownSlot.sealedNanos;
     }
 
     @Override
     public long securedNanos() {
-        return turning.securedNanos;
+        return ownSlot.securedNanos;
     }
 
-    private void turn(SlotInFlight own, int i) throws MalformedRecordException {
+    private void applyOwn(SlotInFlight own, int i) throws MalformedRecordException {
         if (own.isLocalRead(i)) {
-            own.turn(i).onTurn(null);
+            own.pending(i).onPlace(null);
             return;
         }
         if (!batch.next(command)) {
@@ -184,6 +184,6 @@ final class Applier implements MemberLog.Visitor, Turn {
         }
         applyCommand();
         ownApplied.accept(command.idsLength() + command.bodyLength());
-        own.turn(i).onTurn(reply);
+        own.pending(i).onPlace(reply);
     }
 }

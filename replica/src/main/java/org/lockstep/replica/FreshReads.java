@@ -32,7 +32,7 @@ public final class FreshReads {
     }
 
     /** Knows the turns that {@link RequestOrder#afterOwnWrites} gives. */
-    interface OwnTurns {
+    interface OwnPlaces {
         /** Whether the turn of a read that is queued now comes behind everything up to {@code order} of the view {@code viewId}. */
         boolean comeBehind(long viewId, long order);
     }
@@ -45,7 +45,7 @@ public final class FreshReads {
     private final LongSupplier clock;
     private final boolean local;
     private final LongPredicate lease;
-    private final OwnTurns ownTurns;
+    private final OwnPlaces ownPlaces;
     private final TouchedPaths paths = new TouchedPaths();
     private final UnappliedWrites writes = new UnappliedWrites(payload -> paths.ofBatch(payload, this.ofWrites));
     private final TouchedPaths.Visitor ofWrites = new TouchedPaths.Visitor() {
@@ -85,12 +85,12 @@ public final class FreshReads {
      * @param clock monotonic, in nanoseconds
      * @param local reads are answered from whatever is applied
      * @param lease whether this server is certainly in the view at this time of {@code clock}
-     * @param ownTurns where this server's next read would have its turn among the slots
+     * @param ownPlaces where this server's next read would have its turn among the slots
      * @param marker orders a request that does nothing, and runs what it is given when that is applied
      */
-    FreshReads(LongSupplier clock, boolean local, LongPredicate lease, OwnTurns ownTurns, Consumer<Runnable> marker) {
+    FreshReads(LongSupplier clock, boolean local, LongPredicate lease, OwnPlaces ownPlaces, Consumer<Runnable> marker) {
         this.clock = clock;
-        this.ownTurns = ownTurns;
+        this.ownPlaces = ownPlaces;
         this.marker = marker;
         this.local = local;
         this.lease = lease;
@@ -125,7 +125,7 @@ public final class FreshReads {
      * changes nothing: what anybody was told before the read came is among the slots that are awaited.
      */
     public boolean comesBehindOwnWrites(long awaitedPlace) {
-        return !outside && ownTurns.comeBehind(writes.viewId(), awaitedPlace) && lease.test(clock.getAsLong());
+        return !outside && ownPlaces.comeBehind(writes.viewId(), awaitedPlace) && lease.test(clock.getAsLong());
     }
 
     /** Calls {@code read} back when what it awaits is there, or {@code patienceMillis} from now. */

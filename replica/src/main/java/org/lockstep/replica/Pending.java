@@ -10,7 +10,7 @@ public interface Pending {
     /**
      * The request was applied.
      *
-     * @param reply what became of it; valid only during the call. Null when this is a local read whose turn has come
+     * @param reply what became of it; valid only during the call. Null when this is a local read whose place is reached
      */
-    void onTurn(Reply reply);
+    void onPlace(Reply reply);
 }

@@ -278,14 +278,14 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     }
 
     @Override
-    public Turn turn() {
+    public AppliedRequest appliedRequest() {
         return applier;
     }
 
     @Override
     public void afterOwnWrites(Pending read) {
         if (!own.addRead(read)) {
-            read.onTurn(null);
+            read.onPlace(null);
         }
     }
 

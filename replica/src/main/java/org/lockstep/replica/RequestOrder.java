@@ -4,8 +4,8 @@ import java.util.function.BooleanSupplier;
 import org.lockstep.state.StateMachine;
 
 /**
- * The one order of requests as those who serve clients see it: put a request in, and have a turn when it has been applied here.
- * All calls, and all turns, come on the main event loop.
+ * The one order of requests as those who serve clients see it: put a request in, and be called when it has been applied here.
+ * All calls, in both directions, come on the main event loop.
  */
 public interface RequestOrder {
     /** As much as fits into one slot in any case. */
@@ -15,7 +15,7 @@ public interface RequestOrder {
     StateMachine state();
 
     /**
-     * Puts a request into the order. {@code pending} has its turn when it is applied; never, when this process is excluded from
+     * Puts a request into the order. {@code pending} is called when it is applied; never, when this process is excluded from
      * the view before. What one server submits is applied in the order submitted, across changes of view too.
      *
      * @param attach the session's attach counter as this server knows it
@@ -31,10 +31,10 @@ public interface RequestOrder {
      */
     void keepTogether(int count, int bytes);
 
-    /** How the request has come here whose turn it is. Only to be asked within {@link Pending#onTurn}, by who submitted it. */
-    Turn turn();
+    /** The request that was applied just now. Only to be asked within {@link Pending#onPlace}, by who submitted it. */
+    AppliedRequest appliedRequest();
 
-    /** Gives {@code read} its turn after everything submitted so far; at once when nothing is outstanding. */
+    /** Calls {@code read} after everything submitted so far; at once when nothing is outstanding. */
     void afterOwnWrites(Pending read);
 
     /** What a read waits for so that it sees what the clients of other servers were told. */
@@ -44,7 +44,7 @@ public interface RequestOrder {
     boolean isFull();
 
     /**
-     * Calls {@code released} when everything ordered up to the request whose turn it is has reached the medium, as far as a
+     * Calls {@code released} when everything ordered up to the request just applied has reached the medium, as far as a
      * {@code sync} promises that under the fsync policy; returns false when it promises nothing of the kind.
      */
     boolean awaitFlush(Runnable released);
@@ -55,6 +55,6 @@ public interface RequestOrder {
     /** {@code task} runs when background work has made room, so that {@link #isFull} may no longer hold. */
     void setRoomMade(Runnable task);
 
-    /** {@code before} runs ahead of each delivery; {@code after} when its turns are over: the place to flush connections. */
+    /** {@code before} runs ahead of each delivery; {@code after} when it is over: the place to flush connections. */
     void setAroundDelivery(Runnable before, Runnable after);
 }

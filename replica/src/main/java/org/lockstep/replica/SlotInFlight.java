@@ -7,7 +7,7 @@ import org.lockstep.ensemble.core.Position;
 
 /** What this server must do when one of its own slots is delivered: its pending requests and reads, in order. */
 final class SlotInFlight {
-    private final List<Pending> turns = new ArrayList<>();
+    private final List<Pending> pendings = new ArrayList<>();
     private final BitSet localReads = new BitSet();
     private int commandCount;
     /** The batch; null while it is being gathered. */
@@ -21,7 +21,7 @@ final class SlotInFlight {
     Position sentAs;
 
     void addCommand(Pending pending) {
-        turns.add(pending);
+        pendings.add(pending);
         commandCount++;
     }
 
@@ -31,16 +31,16 @@ final class SlotInFlight {
     }
 
     void addLocalRead(Pending pending) {
-        localReads.set(turns.size());
-        turns.add(pending);
+        localReads.set(pendings.size());
+        pendings.add(pending);
     }
 
-    int turnCount() {
-        return turns.size();
+    int pendingCount() {
+        return pendings.size();
     }
 
-    Pending turn(int i) {
-        return turns.get(i);
+    Pending pending(int i) {
+        return pendings.get(i);
     }
 
     boolean isLocalRead(int i) {

@@ -31,21 +31,21 @@ final class AtRest {
     private final ComparisonOptions options;
     private final Path directory;
     private final PrintStream progress;
-    private final Row heap = new Row("live heap per znode", "bytes", Target.valueAtMost(60));
-    private final Row memory = new Row("private memory of the process with them", "MiB", Target.none());
-    private final Row start = new Row("start to serving on an empty directory", "s", Target.valueAtMost(1.5));
-    private final Row restart;
+    private final Score heap = new Score("live heap per znode", "bytes", Target.valueAtMost(60));
+    private final Score memory = new Score("private memory of the process with them", "MiB", Target.none());
+    private final Score start = new Score("start to serving on an empty directory", "s", Target.valueAtMost(1.5));
+    private final Score restart;
 
     AtRest(ComparisonOptions options, Path directory, PrintStream progress) {
         this.options = options;
         this.directory = directory;
         this.progress = progress;
-        restart = new Row(String.format(Locale.ROOT, "restart to serving with %d znodes", options.znodes()), "s",
+        restart = new Score(String.format(Locale.ROOT, "restart to serving with %d znodes", options.znodes()), "s",
                 Target.valueAtMost(1));
     }
 
     /** Loads each side in turn, looks, and restarts it as often as there are rounds. */
-    List<Row> run(boolean wantHeap, boolean wantRestart) throws IOException {
+    List<Score> run(boolean wantHeap, boolean wantRestart) throws IOException {
         for (boolean isBaseline : new boolean[] {true, false}) {
             Side side = isBaseline ? options.baseline() : options.candidate();
             Jvm jvm = options.jvm(side);
@@ -68,7 +68,7 @@ final class AtRest {
                 }
             }
         }
-        List<Row> rows = new ArrayList<>();
+        List<Score> rows = new ArrayList<>();
         if (wantHeap) {
             rows.add(heap);
             rows.add(memory);

@@ -32,7 +32,7 @@ final class Comparison {
     private final ComparisonOptions options;
     private final PrintStream out;
     private final PrintStream progress;
-    private final List<Row> rows = new ArrayList<>();
+    private final List<Score> rows = new ArrayList<>();
     private double busyBefore;
 
     Comparison(ComparisonOptions options, PrintStream out, PrintStream progress) {
@@ -89,8 +89,8 @@ final class Comparison {
     }
 
     private void run(Contest contest, Path directory) throws IOException {
-        List<Row> figures = contest.figures().stream()
-                .map(figure -> new Row(figure.label(), figure.unit(), figure.target())).toList();
+        List<Score> figures = contest.figures().stream()
+                .map(figure -> new Score(figure.label(), figure.unit(), figure.target())).toList();
         rows.addAll(figures);
         if (contest.needsFreshServers()) {
             for (int round = 0; round < options.rounds(); round++) {
@@ -121,7 +121,7 @@ final class Comparison {
         return tls == null ? service : service.at(tls.addresses());
     }
 
-    private void measure(Contest contest, List<Row> figures, boolean isBaseline, int round, Service service, double warmup)
+    private void measure(Contest contest, List<Score> figures, boolean isBaseline, int round, Service service, double warmup)
             throws IOException {
         // A single connection is at another server in each round.
         List<InetSocketAddress> addresses = new ArrayList<>(service.addresses());
@@ -151,11 +151,11 @@ final class Comparison {
 
     private void print(Path directory) throws IOException {
         if (options.baseline() != Side.APACHE) {
-            rows.forEach(Row::forgetRatio);
+            rows.forEach(Score::forgetRatio);
         }
         if (options.json()) {
             out.println("{\"baseline\":\"" + options.baseline().title() + "\",\"candidate\":\"" + options.candidate().title()
-                    + "\",\"rows\":[" + String.join(",", rows.stream().map(Row::json).toList()) + "]}");
+                    + "\",\"rows\":[" + String.join(",", rows.stream().map(Score::json).toList()) + "]}");
             return;
         }
         String store = Files.getFileStore(directory).type();

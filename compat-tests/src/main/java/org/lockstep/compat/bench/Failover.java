@@ -36,9 +36,9 @@ final class Failover {
     private final Path directory;
     private final PrintStream progress;
     private final Signal signal;
-    private final Row lost;
-    private final Row gap;
-    private final Row missing;
+    private final Score lost;
+    private final Score gap;
+    private final Score missing;
 
     /** How the server fails. */
     enum Signal {
@@ -67,14 +67,14 @@ final class Failover {
         this.progress = progress;
         this.signal = signal;
         int clients = (options.servers() - 1) * WRITERS_PER_SERVER;
-        lost = new Row(signal.title + ": of " + clients + " connections to the others lost", "connections",
+        lost = new Score(signal.title + ": of " + clients + " connections to the others lost", "connections",
                 Target.valueAtMost(0));
-        gap = new Row(signal.title + ": longest gap between two writes", "ms", Target.valueAtMost(signal.gapMillisMax));
-        missing = new Row(signal.title + ": acknowledged writes missing", "writes", Target.valueAtMost(0));
+        gap = new Score(signal.title + ": longest gap between two writes", "ms", Target.valueAtMost(signal.gapMillisMax));
+        missing = new Score(signal.title + ": acknowledged writes missing", "writes", Target.valueAtMost(0));
     }
 
     /** Runs both sides, one after the other in each round, each with an ensemble of its own that is warmed up once. */
-    List<Row> run() throws IOException {
+    List<Score> run() throws IOException {
         try (EnsembleProcesses baseline = start(options.baseline());
                 EnsembleProcesses candidate = start(options.candidate())) {
             for (int round = 0; round < options.rounds(); round++) {

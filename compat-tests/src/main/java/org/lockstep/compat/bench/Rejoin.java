@@ -31,20 +31,20 @@ final class Rejoin {
     private final ComparisonOptions options;
     private final Path directory;
     private final PrintStream progress;
-    private final Row factor;
-    private final Row seconds;
+    private final Score factor;
+    private final Score seconds;
 
     Rejoin(ComparisonOptions options, Path directory, PrintStream progress) {
         this.options = options;
         this.directory = directory;
         this.progress = progress;
         String what = String.format(Locale.ROOT, "a wiped server gets %d znodes: ", options.znodes());
-        factor = new Row(what + "p99 of writers meanwhile", "x before", Target.valueAtMost(3));
-        seconds = new Row(what + "until it serves", "s", Target.none());
+        factor = new Score(what + "p99 of writers meanwhile", "x before", Target.valueAtMost(3));
+        seconds = new Score(what + "until it serves", "s", Target.none());
     }
 
     /** Loads each side in turn and wipes a server as often as there are rounds. */
-    List<Row> run() throws IOException {
+    List<Score> run() throws IOException {
         for (boolean isBaseline : new boolean[] {true, false}) {
             Side side = isBaseline ? options.baseline() : options.candidate();
             try (EnsembleProcesses ensemble = side.startEnsemble(directory, options.servers(), "durable", options.jvm(side))) {

@@ -23,9 +23,9 @@ final class Storm {
     private final ComparisonOptions options;
     private final Path directory;
     private final PrintStream progress;
-    private final Row seconds = new Row(CLIENTS + " clients over TLS come at once: until all have sessions", "s",
+    private final Score seconds = new Score(CLIENTS + " clients over TLS come at once: until all have sessions", "s",
             Target.ratioAtMost(0.5));
-    private final Row factor = new Row("meanwhile, a client without TLS: p99 of its gets", "x before", Target.valueAtMost(2));
+    private final Score factor = new Score("meanwhile, a client without TLS: p99 of its gets", "x before", Target.valueAtMost(2));
 
     Storm(ComparisonOptions options, Path directory, PrintStream progress) {
         this.options = options;
@@ -34,7 +34,7 @@ final class Storm {
     }
 
     /** Both sides in turn; each has met such a storm once before it counts, since the JVM compiles then. */
-    List<Row> run() throws IOException {
+    List<Score> run() throws IOException {
         TlsPorts baselinePorts = new TlsPorts(directory);
         TlsPorts candidatePorts = new TlsPorts(directory);
         try (Service baseline = Service.start(options, options.baseline(), "durable", directory, baselinePorts);

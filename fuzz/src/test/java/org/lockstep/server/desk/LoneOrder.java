@@ -5,10 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
 import org.lockstep.fuzz.NoState;
+import org.lockstep.replica.AppliedRequest;
 import org.lockstep.replica.FreshReads;
 import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
-import org.lockstep.replica.Turn;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Command;
@@ -18,7 +18,7 @@ import org.lockstep.state.StateOptions;
 import org.lockstep.wire.MalformedRecordException;
 
 /** The order of a single server that keeps no log: what is submitted is applied when the event loop comes to it. */
-final class LoneOrder implements RequestOrder, Turn {
+final class LoneOrder implements RequestOrder, AppliedRequest {
     private static final long TIME_MILLIS = 1_000_000;
 
     private final EventLoop loop;
@@ -65,7 +65,7 @@ final class LoneOrder implements RequestOrder, Turn {
         before.run();
         for (int left = entries.size(); left > 0; left--) {
             Entry entry = entries.poll();
-            entry.pending().onTurn(entry.batch() == null ? null : apply(entry.batch()));
+            entry.pending().onPlace(entry.batch() == null ? null : apply(entry.batch()));
         }
         after.run();
     }
@@ -83,7 +83,7 @@ final class LoneOrder implements RequestOrder, Turn {
     @Override
     public void afterOwnWrites(Pending read) {
         if (entries.isEmpty()) {
-            read.onTurn(null);
+            read.onPlace(null);
         } else {
             add(new Entry(null, read));
         }
@@ -94,7 +94,7 @@ final class LoneOrder implements RequestOrder, Turn {
     }
 
     @Override
-    public Turn turn() {
+    public AppliedRequest appliedRequest() {
         return this;
     }
 

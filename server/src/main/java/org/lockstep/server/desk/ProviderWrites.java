@@ -65,14 +65,14 @@ final class ProviderWrites {
         }
 
         @Override
-        public void onTurn(Reply reply) {
+        public void onPlace(Reply reply) {
             underWay--;
             if (reply.err == StateMachine.UNDECIDED) {
                 questions = reply.questions;
                 undecided.add(this);
             } else {
                 rounds = 0;
-                request.pending().onTurn(reply);
+                request.pending().onPlace(reply);
             }
             if (underWay == 0) {
                 allTurned();

@@ -66,7 +66,7 @@ final class Requests {
         this.sessions = sessions;
         this.quotaLine = new QuotaLine(desk);
         this.authentication = new Authentication(options);
-        this.heldReads = new HeldReads(desk, order.freshReads(), this::answerInTurn, this::queue);
+        this.heldReads = new HeldReads(desk, order.freshReads(), this::answerInOrder, this::queue);
         ClientLimits atStart = options.get().limits();
         this.limits = state.requestLimits(atStart.maxAclEntries(), atStart.keptPaths());
         state.limitWatches(atStart.watches());
@@ -154,11 +154,11 @@ final class Requests {
     private void answerLocal(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length,
             long nowNanos) {
         if (!heldReads.hold(connection, xid, opcode, frame, offset, length, nowNanos)) {
-            answerInTurn(connection, xid, opcode, frame, offset, length, nowNanos);
+            answerInOrder(connection, xid, opcode, frame, offset, length, nowNanos);
         }
     }
 
-    private void answerInTurn(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length,
+    private void answerInOrder(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length,
             long nowNanos) {
         if (connection.waitingCount > 0) {
             queue(connection, xid, opcode, frame, offset, length, nowNanos);
@@ -283,7 +283,7 @@ final class Requests {
         }
 
         @Override
-        public void onTurn(Reply reply) {
+        public void onPlace(Reply reply) {
             applied.run();
             if (audited != null) {
                 audited.answered(reply.err, reply.body);
@@ -308,7 +308,7 @@ final class Requests {
             desk.wrote(connection);
             answered(connection, opcode, xid, reply.zxid, receivedNanos);
             if (!OpCode.isQuick(opcode, length) || desk.slow().hasWaited(receivedNanos, desk.clock().nanos())) {
-                desk.slow().answered(connection.channel.remoteAddress(), order.turn(), receivedNanos, desk.clock().nanos());
+                desk.slow().answered(connection.channel.remoteAddress(), order.appliedRequest(), receivedNanos, desk.clock().nanos());
             }
             if (opcode == OpCode.CLOSE_SESSION) {
                 connection.closeBehindOutput();
@@ -349,7 +349,7 @@ final class Requests {
         }
 
         @Override
-        public void onTurn(Reply none) {
+        public void onPlace(Reply none) {
             connection.waitingCount--;
             connection.waitingBroadCount -= isBroad(opcode) ? 1 : 0;
             byte[] record = waitingReads.take(connection);

@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.lockstep.replica.Turn;
+import org.lockstep.replica.AppliedRequest;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientLog;
@@ -99,7 +99,7 @@ public final class SlowRequests {
      *
      * @param beganNanos when those that had their turn together began to be applied
      */
-    public void answered(SocketAddress client, Turn turn, long receivedNanos, long beganNanos) {
+    public void answered(SocketAddress client, AppliedRequest request, long receivedNanos, long beganNanos) {
         if (limitNanos == Long.MAX_VALUE) {
             return;
         }
@@ -107,11 +107,11 @@ public final class SlowRequests {
         if (now - receivedNanos >= limitNanos) {
             count.inc();
             long appliedFrom = Math.max(lastNanos, beganNanos);
-            long secured = turn.securedNanos() == 0 ? appliedFrom : turn.securedNanos();
+            long secured = request.securedNanos() == 0 ? appliedFrom : request.securedNanos();
             LOG.warn("Slow request: {}, client {}, took {} ms: {} until it had its place in the order, {} until it was in this "
                             + "server's log, {} until the others had it and its turn came, {} to apply and answer it",
-                    turn.text(), client, millis(now - receivedNanos), millis(turn.orderedNanos() - receivedNanos),
-                    millis(secured - turn.orderedNanos()), millis(appliedFrom - secured), millis(now - appliedFrom));
+                    request.text(), client, millis(now - receivedNanos), millis(request.orderedNanos() - receivedNanos),
+                    millis(secured - request.orderedNanos()), millis(appliedFrom - secured), millis(now - appliedFrom));
         }
         lastNanos = now;
     }

@@ -19,11 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.replica.AppliedRequest;
 import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.FreshReads;
 import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
-import org.lockstep.replica.Turn;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
@@ -79,7 +79,7 @@ final class DeskRig implements AutoCloseable {
     }
 
     /** One of the servers: its place in the order, its state, its desk. */
-    final class Server implements RequestOrder, Turn {
+    final class Server implements RequestOrder, AppliedRequest {
         final int id;
         final StateMachine state = new StateMachine(new EmptyBase(), StateOptions.DEFAULTS);
         final LostWrites lostWrites = LostWrites.decode(null);
@@ -216,7 +216,7 @@ final class DeskRig implements AutoCloseable {
         }
 
         @Override
-        public Turn turn() {
+        public AppliedRequest appliedRequest() {
             return this;
         }
 
@@ -238,7 +238,7 @@ final class DeskRig implements AutoCloseable {
         @Override
         public void afterOwnWrites(Pending read) {
             if (own.isEmpty()) {
-                read.onTurn(null);
+                read.onPlace(null);
             } else {
                 own.getLast().turns().add(read);
             }
@@ -264,8 +264,8 @@ final class DeskRig implements AutoCloseable {
             }
             if (entry.sender() == this && entry.incarnation() == incarnation) {
                 assertEquals(entry, own.poll());
-                entry.turns().get(0).onTurn(reply);
-                entry.turns().subList(1, entry.turns().size()).forEach(read -> read.onTurn(null));
+                entry.turns().get(0).onPlace(reply);
+                entry.turns().subList(1, entry.turns().size()).forEach(read -> read.onPlace(null));
             }
         }
 

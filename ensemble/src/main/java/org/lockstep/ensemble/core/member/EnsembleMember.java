@@ -168,10 +168,10 @@ public final class EnsembleMember {
     }
 
     private void tickLive() {
-        lifecycle.membership().tick(lifecycle.status());
-        if (!election.coordinates() && !lifecycle.isInstalling() && lifecycle.membership().succession().isDue()) {
+        lifecycle.duties().tick(lifecycle.status());
+        if (!election.coordinates() && !lifecycle.isInstalling() && lifecycle.duties().succession().isDue()) {
             election.coordinate(lifecycle.decided(),
-                    new ViewChoice(context, lifecycle.decided(), lifecycle.active(), lifecycle.membership().suspicion(),
+                    new ViewChoice(context, lifecycle.decided(), lifecycle.active(), lifecycle.duties().suspicion(),
                             context.now));
         }
     }
@@ -188,7 +188,7 @@ public final class EnsembleMember {
     private void afterElection() {
         if (election.takeFailure()) {
             if (lifecycle.active() != null) {
-                lifecycle.membership().succession().failed();
+                lifecycle.duties().succession().failed();
             } else {
                 lifecycle.outside().failed();
             }
@@ -244,7 +244,7 @@ public final class EnsembleMember {
     }
 
     private void onControl(MemberId from, Message message) {
-        boolean ofFollower = lifecycle.active() != null ? lifecycle.membership().feeder().onMessage(from, message)
+        boolean ofFollower = lifecycle.active() != null ? lifecycle.duties().feeder().onMessage(from, message)
                 : onFeederMessage(from, message);
         if (ofFollower) {
             return;
@@ -314,7 +314,7 @@ public final class EnsembleMember {
 
     private void attemptOfOther(MemberId from) {
         if (!from.equals(context.self) && lifecycle.active() != null) {
-            lifecycle.membership().succession().activity();
+            lifecycle.duties().succession().activity();
         } else if (!from.equals(context.self)) {
             lifecycle.outside().backOff();
         }
@@ -346,7 +346,7 @@ public final class EnsembleMember {
     /** What {@code Effect.ReadLog} asked for, from behind its {@code after}, without a gap. */
     public void logRead(int followerId, long stream, LogRange range) {
         if (!lifecycle.isExcluded() && lifecycle.active() != null) {
-            lifecycle.membership().feeder().onRead(followerId, stream, range);
+            lifecycle.duties().feeder().onRead(followerId, stream, range);
         }
     }
 
@@ -374,7 +374,7 @@ public final class EnsembleMember {
 
     /** Followers may still ask for what comes behind this place; null: there are none. The log may be deleted up to here. */
     public Position neededByFollowers() {
-        return lifecycle.active() == null ? null : lifecycle.membership().feeder().needed();
+        return lifecycle.active() == null ? null : lifecycle.duties().feeder().needed();
     }
 
     /**
@@ -441,7 +441,7 @@ public final class EnsembleMember {
      */
     public void barrier(long viewId, long upTo) {
         if (!lifecycle.isExcluded() && lifecycle.active() != null && isOfView(viewId)) {
-            lifecycle.membership().suspicion().barrier(upTo);
+            lifecycle.duties().suspicion().barrier(upTo);
             lifecycle.active().requestFlush(upTo);
         }
     }
@@ -459,7 +459,7 @@ public final class EnsembleMember {
             return;
         }
         if (lifecycle.active() != null) {
-            lifecycle.membership().onConnection(serverId, up);
+            lifecycle.duties().onConnection(serverId, up);
         } else {
             lifecycle.outside().onConnection(serverId, up);
         }
@@ -469,7 +469,7 @@ public final class EnsembleMember {
     public void processGone(MemberId member) {
         context.leases.gone(member);
         if (lifecycle.active() != null && !lifecycle.isExcluded() && lifecycle.active().record().rankOf(member) >= 0) {
-            lifecycle.membership().suspicion().gone(lifecycle.active().record().rankOf(member));
+            lifecycle.duties().suspicion().gone(lifecycle.active().record().rankOf(member));
         }
     }
 
@@ -488,7 +488,7 @@ public final class EnsembleMember {
     /** Ends this view and begins the next with the same members, for instance because its zxids run out. */
     public void planViewChange() {
         if (lifecycle.active() != null && !lifecycle.isExcluded()) {
-            lifecycle.membership().succession().plan();
+            lifecycle.duties().succession().plan();
         }
     }
 
@@ -498,7 +498,7 @@ public final class EnsembleMember {
      */
     public void endTurn() {
         if (lifecycle.active() != null && !lifecycle.isExcluded()) {
-            lifecycle.membership().endTurn();
+            lifecycle.duties().endTurn();
         }
     }
 

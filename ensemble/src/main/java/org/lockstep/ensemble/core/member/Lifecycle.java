@@ -35,7 +35,7 @@ final class Lifecycle {
     private final Position applied;
     private ViewRecord decided;
     private ActiveView active;
-    private Membership membership;
+    private MemberDuties duties;
     private Outside outside;
     private long installing;
     private boolean excluded;
@@ -67,8 +67,8 @@ final class Lifecycle {
     }
 
     /** What it does there; null outside. */
-    Membership membership() {
-        return membership;
+    MemberDuties duties() {
+        return duties;
     }
 
     /** What it does outside; null before the first tick and in a view. */
@@ -96,7 +96,7 @@ final class Lifecycle {
     /** Whether clients are served here. */
     boolean serves() {
         if (active != null) {
-            return !excluded && !membership.isCutOff();
+            return !excluded && !duties.isCutOff();
         }
         return outside != null && outside.serves();
     }
@@ -113,7 +113,7 @@ final class Lifecycle {
     void forgive(long gapNanos) {
         context.peers.forgive(gapNanos);
         if (active != null) {
-            membership.forgive(gapNanos);
+            duties.forgive(gapNanos);
         } else {
             outside.forgive(gapNanos);
         }
@@ -126,7 +126,7 @@ final class Lifecycle {
         }
         List<MemberId> members = active.record().members();
         return new Standing(active.record(),
-                IntStream.range(0, members.size()).filter(membership.suspicion()::isSuspected)
+                IntStream.range(0, members.size()).filter(duties.suspicion()::isSuspected)
                         .map(rank -> members.get(rank).serverId()).boxed().sorted().toList(),
                 context.peers.learners(context.now).stream().map(MemberId::serverId).toList(),
                 context.peers.servingObservers(context.now), Peers.NOBODY);
@@ -245,9 +245,9 @@ final class Lifecycle {
         context.electorate.lives(true);
         context.followElectorate();
         context.out.add(new Effect.BeginView(decided, fromDisk));
-        Feeder feeder = fromDisk ? new Feeder(context, own) : membership.feeder();
+        Feeder feeder = fromDisk ? new Feeder(context, own) : duties.feeder();
         active = new ActiveView(context, decided, own, feeder);
-        membership = new Membership(context, active, feeder, membership);
+        duties = new MemberDuties(context, active, feeder, duties);
         feeder.viewBegan(active, !fromDisk);
         active.begin();
     }

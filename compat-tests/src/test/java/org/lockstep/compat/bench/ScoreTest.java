@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 /** Medians, ratios and verdicts of the comparison. */
-class RowTest {
+class ScoreTest {
     @Test
     void medianOfOddAndEvenRoundsIgnoresTheOutlier() {
-        Row row = row(Target.none(), new double[] {5, 1000, 6}, new double[] {1, 2, 3, 1000});
+        Score row = row(Target.none(), new double[] {5, 1000, 6}, new double[] {1, 2, 3, 1000});
         assertEquals(6, row.baselineMedian());
         assertEquals(2.5, row.candidateMedian());
         assertEquals(2.5 / 6, row.ratio(), 1e-12);
@@ -36,7 +36,7 @@ class RowTest {
 
     @Test
     void rowThatWasNeverMeasuredIsNotMet() {
-        assertFalse(new Row("get", "ops/s", Target.ratioAtLeast(1)).isMet());
+        assertFalse(new Score("get", "ops/s", Target.ratioAtLeast(1)).isMet());
     }
 
     @Test
@@ -47,8 +47,8 @@ class RowTest {
                 row(Target.valueAtMost(60), new double[] {1.5}, new double[] {60}).markdown());
     }
 
-    private static Row row(Target target, double[] baseline, double[] candidate) {
-        Row row = new Row("get", "ops/s", target);
+    private static Score row(Target target, double[] baseline, double[] candidate) {
+        Score row = new Score("get", "ops/s", target);
         for (double value : baseline) {
             row.add(true, value);
         }

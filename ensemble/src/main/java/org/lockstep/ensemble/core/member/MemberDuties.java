@@ -10,7 +10,7 @@ import org.lockstep.ensemble.core.steady.ActiveView;
 import org.lockstep.ensemble.core.steady.Feeder;
 
 /** What a live member does as time passes: heartbeats, suspicions, background flushes, and when it coordinates the next view. */
-final class Membership {
+final class MemberDuties {
     private final Context context;
     private final ActiveView view;
     private final Feeder feeder;
@@ -21,7 +21,7 @@ final class Membership {
     private boolean cutOff;
 
     /** Of the view {@code view}, which begins; {@code before}: in the view before, or null. */
-    Membership(Context context, ActiveView view, Feeder feeder, Membership before) {
+    MemberDuties(Context context, ActiveView view, Feeder feeder, MemberDuties before) {
         this.context = context;
         this.view = view;
         this.feeder = feeder;

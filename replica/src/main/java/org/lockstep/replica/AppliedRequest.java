@@ -1,7 +1,7 @@
 package org.lockstep.replica;
 
-/** How an ordered request of this server has come to its turn: for the log of slow ones. Times are monotonic. */
-public interface Turn {
+/** How an ordered request of this server has come to be applied: for the log of slow ones. Times are monotonic. */
+public interface AppliedRequest {
     /** In a few words what it is, without data; fit for a line of the log. */
     String text();
 

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Locale;
 
 /** One line of the comparison: what both sides measured in each round. Filled round by round, by one thread. */
-final class Row {
+final class Score {
     private final String label;
     private final String unit;
     private Target target;
     private final List<Double> baseline = new ArrayList<>();
     private final List<Double> candidate = new ArrayList<>();
 
-    Row(String label, String unit, Target target) {
+    Score(String label, String unit, Target target) {
         this.label = label;
         this.unit = unit;
         this.target = target;
