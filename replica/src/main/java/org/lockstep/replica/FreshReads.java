@@ -12,6 +12,7 @@ import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.UnappliedWrites;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.state.TouchedPaths;
+import org.lockstep.wire.RequestType;
 
 /**
  * Lets a read see all that anybody was told before it came, on whichever server ({@code reads=linearizable}). It waits for the
@@ -105,7 +106,7 @@ public final class FreshReads {
 
     /** What a local request that comes now must wait for; {@link #NOTHING}, or something for {@link #hold}. */
     public long awaitedBy(int opcode, byte[] record, int offset, int length) {
-        if (!(shared || outside) || !TouchedPaths.isRead(opcode)) {
+        if (!(shared || outside) || !RequestType.of(opcode).readsNodes()) {
             return NOTHING;
         }
         if (outside) {

@@ -6,7 +6,7 @@ import org.lockstep.state.Command;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
-import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /** Says in a few words what a request is, for an operator who has to look for its sender. */
 final class RequestText {
@@ -33,16 +33,13 @@ final class RequestText {
     }
 
     private static String nameOf(int opcode) {
-        return switch (opcode) {
-            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> "create";
-            case OpCode.DELETE, OpCode.DELETE_CONTAINER, OpCode.REAP_NODE -> "delete";
-            case OpCode.SET_DATA -> "setData";
-            case OpCode.SET_ACL -> "setACL";
-            case OpCode.MULTI -> "multi that begins with";
-            case OpCode.SYNC -> "sync";
-            case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION -> "end";
-            case OpCode.MIGRATE -> "part of a migration";
-            default -> "request of type " + opcode;
+        RequestType type = RequestType.of(opcode);
+        return switch (type) {
+            case MULTI -> "multi that begins with";
+            case CLOSE_SESSION, EXPIRE_SESSION -> "end";
+            case MIGRATE -> "part of a migration";
+            case UNKNOWN -> "request of type " + opcode;
+            default -> type.label();
         };
     }
 
@@ -50,21 +47,7 @@ final class RequestText {
     private static String pathOf(Command command) {
         JuteReader in = command.body(new JuteReader());
         try {
-            switch (command.opcode) {
-                case OpCode.MULTI -> {
-                    in.readInt();
-                    in.readBoolean();
-                    in.readInt();
-                }
-                case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL, OpCode.DELETE,
-                        OpCode.DELETE_CONTAINER, OpCode.REAP_NODE, OpCode.SET_DATA, OpCode.SET_ACL, OpCode.SYNC -> {
-                    // the path comes first
-                }
-                default -> {
-                    return null;
-                }
-            }
-            return ClientText.shown(in.readString());
+            return RequestType.of(command.opcode).skipToPath(in) ? ClientText.shown(in.readString()) : null;
         } catch (MalformedRecordException e) {
             return null;
         }

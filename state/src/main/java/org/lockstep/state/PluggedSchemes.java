@@ -8,7 +8,7 @@ import java.util.Set;
 import org.lockstep.state.AclQuestion.Kind;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
-import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /**
  * ACL entries of schemes that are not built in, but plugged into servers as providers of a user's own.
@@ -68,7 +68,7 @@ final class PluggedSchemes {
 
     /** Whether an earlier request of the same slot and session has to go again, and this one with it. */
     boolean isHeldUp(Command command) {
-        return !heldUp.isEmpty() && OpCode.changesNodes(command.opcode) && heldUp.contains(command.sessionId);
+        return !heldUp.isEmpty() && RequestType.of(command.opcode).changesNodes() && heldUp.contains(command.sessionId);
     }
 
     /** The command has come to nothing for want of answers: those to which questions it needs. */

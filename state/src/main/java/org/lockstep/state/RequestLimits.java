@@ -5,6 +5,7 @@ import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /**
  * What a request may stand for beyond its own size. To be asked before a request is ordered: once it is, every server has to
@@ -79,15 +80,19 @@ public final class RequestLimits {
         ephemeralBytes = 0;
         otherKeptBytes = 0;
         try {
-            int err = switch (opcode) {
-                case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> create(opcode);
-                case OpCode.SET_ACL -> {
+            int err = switch (RequestType.of(opcode)) {
+                case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> create(opcode);
+                case SET_ACL -> {
                     in.skipBuffer();
                     yield growthRefused ? refuseGrowth() : acl();
                 }
-                case OpCode.SET_DATA -> setData();
-                case OpCode.MULTI -> multi();
-                default -> ErrorCode.OK;
+                case SET_DATA -> setData();
+                case MULTI -> multi();
+                case DELETE, DELETE_CONTAINER, SYNC, RECONFIG, CLOSE_SESSION, MIGRATE, CREATE_SESSION, ATTACH_SESSION,
+                        EXPIRE_SESSION, REAP_NODE, MARKER, SESSIONS_HEARD, COMPARE_DIGEST, DISK_ROOM, CHANGE_MEMBERSHIP, EXISTS,
+                        GET_DATA, GET_ACL, GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER, GET_EPHEMERALS, MULTI_READ,
+                        ADD_WATCH, CHECK_WATCHES, REMOVE_WATCHES, SET_WATCHES, SET_WATCHES2, WHO_AM_I, PING, AUTH, SASL,
+                        UNKNOWN -> ErrorCode.OK;
             };
             return err != ErrorCode.OK || ephemeralBytes + otherKeptBytes == 0 ? err : keptPaths(sessionId);
         } catch (MalformedRecordException e) {

@@ -1,7 +1,7 @@
 package org.lockstep.state;
 
-import java.util.Arrays;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -11,6 +11,7 @@ import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /**
  * The replicated state machine. One thread calls it; only a {@link Checkpoint} it made may be written on another.
@@ -229,40 +230,41 @@ public final class StateMachine {
         JuteReader in = command.body(body);
         int attach = command.attach;
         long sessionId = command.sessionId;
-        return switch (command.opcode) {
-            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL, OpCode.DELETE,
-                    OpCode.DELETE_CONTAINER, OpCode.SET_DATA, OpCode.SET_ACL -> {
+        return switch (RequestType.of(command.opcode)) {
+            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, DELETE_CONTAINER, SET_DATA, SET_ACL -> {
                 request.decode(command.opcode, in, caller);
                 lastZxid++;
                 writes.begin(lastZxid, timeMillis, sessionId);
                 int err = sessionWrites.check(sessionId, attach);
                 yield err != ErrorCode.OK ? err : writes.execute(request, out);
             }
-            case OpCode.MULTI -> multi(timeMillis, command, in, out);
-            case OpCode.RECONFIG -> reconfig(in, sessionId, attach);
-            case OpCode.CHANGE_MEMBERSHIP -> changeMembership(timeMillis, command, in, out);
-            case OpCode.MIGRATE -> migrate(timeMillis, command, in, out);
-            case OpCode.SYNC -> sync(in, sessionId, attach, out);
-            case OpCode.CREATE_SESSION -> {
+            case MULTI -> multi(timeMillis, command, in, out);
+            case RECONFIG -> reconfig(in, sessionId, attach);
+            case CHANGE_MEMBERSHIP -> changeMembership(timeMillis, command, in, out);
+            case MIGRATE -> migrate(timeMillis, command, in, out);
+            case SYNC -> sync(in, sessionId, attach, out);
+            case CREATE_SESSION -> {
                 int timeoutMillis = in.readInt();
                 SessionOwner owner = SessionOwner.read(in);
                 lastZxid++;
                 yield sessionWrites.create(sessionId, timeoutMillis, owner);
             }
-            case OpCode.ATTACH_SESSION -> sessionWrites.attach(sessionId, attach, in.readInt(), SessionOwner.read(in), out);
-            case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION -> sessionWrites.close(sessionId, attach, ++lastZxid);
-            case OpCode.REAP_NODE -> {
+            case ATTACH_SESSION -> sessionWrites.attach(sessionId, attach, in.readInt(), SessionOwner.read(in), out);
+            case CLOSE_SESSION, EXPIRE_SESSION -> sessionWrites.close(sessionId, attach, ++lastZxid);
+            case REAP_NODE -> {
                 String path = paths.read(in);
                 long pzxidSeen = in.readLong();
                 yield tree.reap(path, pzxidSeen, ++lastZxid, timeMillis);
             }
-            case OpCode.MARKER -> ErrorCode.OK;
-            case OpCode.SESSIONS_HEARD -> sessionWrites.heard(in);
-            case OpCode.DISK_ROOM -> {
+            case MARKER -> ErrorCode.OK;
+            case SESSIONS_HEARD -> sessionWrites.heard(in);
+            case DISK_ROOM -> {
                 sessionWrites.listener().diskRoomTold(in.readInt(), in.readBoolean());
                 yield ErrorCode.OK;
             }
-            default -> ErrorCode.UNIMPLEMENTED;
+            case COMPARE_DIGEST, EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER,
+                    GET_EPHEMERALS, MULTI_READ, ADD_WATCH, CHECK_WATCHES, REMOVE_WATCHES, SET_WATCHES, SET_WATCHES2, WHO_AM_I,
+                    PING, AUTH, SASL, UNKNOWN -> ErrorCode.UNIMPLEMENTED;
         };
     }
 
@@ -345,16 +347,21 @@ public final class StateMachine {
         plugged.begin(false);
         int err = ErrorCode.MARSHALLING_ERROR;
         try {
-            err = switch (opcode) {
-                case OpCode.MULTI_READ -> local.multiRead(identities, body, out);
-                case OpCode.CHECK_WATCHES -> local.checkWatches(body, watcher);
-                case OpCode.REMOVE_WATCHES -> local.removeWatches(body, watcher);
-                case OpCode.ADD_WATCH -> local.addWatch(body, watcher, out);
-                case OpCode.SET_WATCHES -> local.setWatches(body, false, watcher);
-                case OpCode.SET_WATCHES2 -> local.setWatches(body, true, watcher);
-                case OpCode.GET_EPHEMERALS -> local.getEphemerals(sessionId, body, out);
-                case OpCode.WHO_AM_I -> local.whoAmI(identities, out);
-                default -> reads.execute(opcode, identities, body, watcher, out);
+            err = switch (RequestType.of(opcode)) {
+                case MULTI_READ -> local.multiRead(identities, body, out);
+                case CHECK_WATCHES -> local.checkWatches(body, watcher);
+                case REMOVE_WATCHES -> local.removeWatches(body, watcher);
+                case ADD_WATCH -> local.addWatch(body, watcher, out);
+                case SET_WATCHES -> local.setWatches(body, false, watcher);
+                case SET_WATCHES2 -> local.setWatches(body, true, watcher);
+                case GET_EPHEMERALS -> local.getEphemerals(sessionId, body, out);
+                case WHO_AM_I -> local.whoAmI(identities, out);
+                case EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER ->
+                        reads.execute(opcode, identities, body, watcher, out);
+                case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, DELETE_CONTAINER, SET_DATA, SET_ACL, MULTI, SYNC,
+                        RECONFIG, CLOSE_SESSION, MIGRATE, CREATE_SESSION, ATTACH_SESSION, EXPIRE_SESSION, REAP_NODE, MARKER,
+                        SESSIONS_HEARD, COMPARE_DIGEST, DISK_ROOM, CHANGE_MEMBERSHIP, PING, AUTH, SASL,
+                        UNKNOWN -> ErrorCode.UNIMPLEMENTED;
             };
             err = plugged.isOpen() ? UNDECIDED : err;
             return err;

@@ -3,6 +3,7 @@ package org.lockstep.state;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /**
  * Which nodes ordered requests may change, and which ones a read looks at, as hashes of their paths: what a request changes
@@ -138,16 +139,7 @@ public final class TouchedPaths {
         return Math.max(end - start, 0);
     }
 
-    /** Whether the answer to this kind of local request depends on the tree. */
-    public static boolean isRead(int opcode) {
-        return switch (opcode) {
-            case OpCode.GET_DATA, OpCode.EXISTS, OpCode.GET_ACL, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2, OpCode.MULTI_READ,
-                    OpCode.GET_ALL_CHILDREN_NUMBER, OpCode.GET_EPHEMERALS -> true;
-            default -> false;
-        };
-    }
-
-    /** What such a request looks at. */
+    /** What a request that {@linkplain RequestType#readsNodes reads nodes} looks at. */
     public void ofRead(int opcode, byte[] record, int offset, int length, Visitor touched) {
         try {
             in.wrap(record, offset, length);

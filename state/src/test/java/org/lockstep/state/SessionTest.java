@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /** Sessions come, move and go, and their ephemerals with them. */
 class SessionTest {
@@ -161,8 +162,8 @@ class SessionTest {
         assertEquals(ErrorCode.OK, rig.apply(OpCode.MARKER, 0, new byte[0]));
         rig.sessionId = sessionId;
         assertEquals(before, rig.dump().replaceFirst("digest -?\\d+", ""));
-        assertFalse(OpCode.isClientRequest(OpCode.MARKER));
-        assertTrue(OpCode.isOrdered(OpCode.MARKER));
+        assertFalse(RequestType.MARKER.isFromClients());
+        assertTrue(RequestType.MARKER.isOrdered());
     }
 
     @Test

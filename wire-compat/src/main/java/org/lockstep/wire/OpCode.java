@@ -1,7 +1,7 @@
 package org.lockstep.wire;
 
 /**
- * Request types of ZooKeeper's wire protocol, and those that only Lockstep's own log knows.
+ * The numbers that stand for a {@link RequestType} on the wire and in the log, and for the parts of multis and transactions.
  *
  * <p>Numbers are ZooKeeper's ({@code ZooDefs.OpCode}); the internal ones lie far below any of them and are never accepted from
  * a client, but for {@link #MIGRATE}.
@@ -69,80 +69,5 @@ public final class OpCode {
     /** Internal: what a client's {@link #RECONFIG} comes to, worked out by the server that it has asked. Takes a zxid. */
     public static final int CHANGE_MEMBERSHIP = -1009;
 
-    private static final int QUICK_BYTES_MAX = 1024;
-
     private OpCode() {}
-
-    /** What ZooKeeper's clients call a request of this type; for operators. */
-    public static String name(int opcode) {
-        return switch (opcode) {
-            case CREATE, CREATE2 -> "create";
-            case CREATE_CONTAINER -> "createContainer";
-            case CREATE_TTL -> "createTTL";
-            case DELETE, DELETE_CONTAINER -> "delete";
-            case EXISTS -> "exists";
-            case GET_DATA -> "getData";
-            case SET_DATA -> "setData";
-            case GET_ACL -> "getACL";
-            case SET_ACL -> "setACL";
-            case GET_CHILDREN, GET_CHILDREN2 -> "getChildren";
-            case GET_ALL_CHILDREN_NUMBER -> "getAllChildrenNumber";
-            case GET_EPHEMERALS -> "getEphemerals";
-            case SYNC -> "sync";
-            case PING -> "ping";
-            case CHECK -> "check";
-            case MULTI -> "multi";
-            case MULTI_READ -> "multiRead";
-            case RECONFIG, CHANGE_MEMBERSHIP -> "reconfig";
-            case ADD_WATCH -> "addWatch";
-            case CHECK_WATCHES -> "checkWatches";
-            case REMOVE_WATCHES -> "removeWatches";
-            case SET_WATCHES, SET_WATCHES2 -> "setWatches";
-            case WHO_AM_I -> "whoAmI";
-            case AUTH -> "auth";
-            case SASL -> "sasl";
-            case CREATE_SESSION -> "createSession";
-            case CLOSE_SESSION -> "closeSession";
-            case MIGRATE -> "migrate";
-            default -> "type " + opcode;
-        };
-    }
-
-    /** True for a request that is ordered by the log (it may consume a zxid); {@link #SYNC} is ordered but takes none. */
-    public static boolean isOrdered(int opcode) {
-        return switch (opcode) {
-            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, DELETE_CONTAINER, SET_DATA, SET_ACL, MULTI, RECONFIG,
-                    CREATE_SESSION, CLOSE_SESSION, SYNC, ATTACH_SESSION, EXPIRE_SESSION, REAP_NODE,
-                    MARKER, SESSIONS_HEARD, COMPARE_DIGEST, MIGRATE, DISK_ROOM, CHANGE_MEMBERSHIP -> true;
-            default -> false;
-        };
-    }
-
-    /** True for a request by which a client changes nodes, one or, as a multi, several. */
-    public static boolean changesNodes(int opcode) {
-        return switch (opcode) {
-            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, DELETE_CONTAINER, SET_DATA, SET_ACL, MULTI -> true;
-            default -> false;
-        };
-    }
-
-    /**
-     * True for a request that is over in a few microseconds: one of {@code bytes}, which reads, sets or makes a single node.
-     * Whoever watches over time need not look at the clock for each.
-     */
-    public static boolean isQuick(int opcode, int bytes) {
-        return bytes <= QUICK_BYTES_MAX && (opcode == GET_DATA || opcode == EXISTS || opcode == SET_DATA || opcode == CREATE
-                || opcode == CREATE2);
-    }
-
-    /** True for a request type that a client may send after its session is set up. */
-    public static boolean isClientRequest(int opcode) {
-        return switch (opcode) {
-            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, DELETE_CONTAINER, SET_DATA, SET_ACL, MULTI, RECONFIG,
-                    CLOSE_SESSION, SYNC, EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_CHILDREN2, PING, CHECK_WATCHES,
-                    REMOVE_WATCHES, MULTI_READ, AUTH, SASL, SET_WATCHES, SET_WATCHES2, ADD_WATCH, GET_EPHEMERALS,
-                    GET_ALL_CHILDREN_NUMBER, WHO_AM_I, MIGRATE -> true;
-            default -> false;
-        };
-    }
 }

@@ -4,6 +4,7 @@ import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /**
  * One request, the same for every server.
@@ -49,6 +50,6 @@ record Request(int xid, int opcode, byte[] body, boolean startsWithZxid, String 
 
     /** True when the server is sure to close the connection after its reply. */
     boolean closesConnection() {
-        return opcode == OpCode.CLOSE_SESSION || !OpCode.isClientRequest(opcode);
+        return opcode == OpCode.CLOSE_SESSION || !RequestType.of(opcode).isFromClients();
     }
 }

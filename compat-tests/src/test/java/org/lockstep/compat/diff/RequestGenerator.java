@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /** Draws requests of every kind that a client may send within a session. */
 final class RequestGenerator {
@@ -38,7 +39,7 @@ final class RequestGenerator {
                 break;
             }
             // ZooKeeper checks quotas before earlier requests in flight are applied, so what it answers depends on timing.
-            if (quotaRefuses && OpCode.isOrdered(next.opcode())) {
+            if (quotaRefuses && RequestType.of(next.opcode()).isOrdered()) {
                 if (written) {
                     continue;
                 }

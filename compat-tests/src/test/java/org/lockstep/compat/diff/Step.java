@@ -3,6 +3,7 @@ package org.lockstep.compat.diff;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /** One step of a program: something that a client does on one of its connection slots. */
 sealed interface Step {
@@ -56,7 +57,7 @@ sealed interface Step {
 
         /** True when no other connection can notice any of it. */
         boolean readsOnly() {
-            return requests.stream().noneMatch(r -> OpCode.isOrdered(r.opcode()) || r.standsAlone());
+            return requests.stream().noneMatch(r -> RequestType.of(r.opcode()).isOrdered() || r.standsAlone());
         }
 
         private Request last() {

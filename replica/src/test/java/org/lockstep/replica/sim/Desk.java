@@ -23,6 +23,7 @@ import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /** Serves clients as a server's desk does, in its simplest form: handshakes, requests in order, sessions and their time. */
 final class Desk implements ViewListener, SessionListener {
@@ -307,7 +308,7 @@ final class Desk implements ViewListener, SessionListener {
         if (!connection.isOpen() || connection.session.closing) {
             return;
         }
-        if (!OpCode.isOrdered(opcode)) {
+        if (!RequestType.of(opcode).isOrdered()) {
             read(connection, opcode, body, answer);
             return;
         }

@@ -22,6 +22,7 @@ import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ClientLog;
 
@@ -209,7 +210,7 @@ final class ProviderTalks {
     /** Whether a request hangs on providers, or may come to, or has to go with such. */
     boolean concerns(DeskConnection connection, int opcode, byte[] frame, int offset, int length) {
         if (connection.writes != null || connection.identities.holdsPlugged()) {
-            return OpCode.changesNodes(opcode);
+            return RequestType.of(opcode).changesNodes();
         }
         return setsAcl(opcode)
                 && !state.questions(opcode, connection.identities, reader.wrap(frame, offset, length)).isEmpty();

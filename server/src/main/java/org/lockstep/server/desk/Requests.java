@@ -18,6 +18,7 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.RecordTooLargeException;
+import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ClientLog;
 
@@ -105,7 +106,8 @@ final class Requests {
     }
 
     void receive(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length) {
-        if (connection.writes != null && !OpCode.changesNodes(opcode)) { // it waits until they are through
+        RequestType type = RequestType.of(opcode);
+        if (connection.writes != null && !type.changesNodes()) { // it waits until they are through
             byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
             connection.writes.hold(() -> receive(connection, xid, opcode, record, 0, length));
             return;
@@ -121,7 +123,7 @@ final class Requests {
             authenticate(connection, xid, opcode, frame, offset, length);
         } else if (authentication.isStranger(connection)) {
             turnAway(connection, xid);
-        } else if (OpCode.isOrdered(opcode) && OpCode.isClientRequest(opcode)) {
+        } else if (type.isOrdered() && type.isFromClients()) {
             if (connection.session.isReadOnly()) {
                 answerReadOnly(connection, xid, opcode, nowNanos);
                 return;
@@ -307,7 +309,7 @@ final class Requests {
             connection.channel.reply(xid, reply.zxid, reply.err, reply.body);
             desk.wrote(connection);
             answered(connection, opcode, xid, reply.zxid, receivedNanos);
-            if (!OpCode.isQuick(opcode, length) || desk.slow().hasWaited(receivedNanos, desk.clock().nanos())) {
+            if (!RequestType.of(opcode).isQuick(length) || desk.slow().hasWaited(receivedNanos, desk.clock().nanos())) {
                 desk.slow().answered(connection.channel.remoteAddress(), order.appliedRequest(), receivedNanos, desk.clock().nanos());
             }
             if (opcode == OpCode.CLOSE_SESSION) {
@@ -362,7 +364,7 @@ final class Requests {
     }
 
     private void answer(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length, long receivedNanos) {
-        if (!OpCode.isClientRequest(opcode)) {
+        if (!RequestType.of(opcode).isFromClients()) {
             connection.channel.reply(xid, ZXID_UNKNOWN_OPCODE, ErrorCode.UNIMPLEMENTED, null);
             connection.countSent();
             connection.closeBehindOutput();
@@ -487,7 +489,7 @@ final class Requests {
         long latencyMillis = (desk.clock().nanos() - receivedNanos) / 1_000_000;
         desk.stats().sent();
         desk.stats().replied(connection.channel.stats().lastReplyBytes);
-        desk.stats().answered(latencyMillis, OpCode.isOrdered(opcode) && opcode != OpCode.SYNC);
+        desk.stats().answered(latencyMillis, RequestType.of(opcode).isOrdered() && opcode != OpCode.SYNC);
         connection.channel.stats().answered(opcode, xid, zxid, desk.clock().wallMillis(), latencyMillis);
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.lockstep.server.traffic.TrafficCounts.Count;
 import org.lockstep.wire.ClientText;
-import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /**
  * Where most requests go to and come from; the busiest first. Whatever clients have chosen is fit to be shown as text.
@@ -36,7 +36,7 @@ public record HotSpots(double requestsPerSecond, List<Spot> paths, List<Spot> se
                 lines(ownCounts(merged(counts.paths(), HotSpots::text), counts.requests()), counts.seconds()),
                 lines(merged(counts.sessions(), HotSpots::session), counts.seconds()),
                 lines(merged(counts.addresses(), HotSpots::address), counts.seconds()),
-                lines(merged(counts.operations(), key -> OpCode.name(ByteBuffer.wrap(key).getInt())), counts.seconds()));
+                lines(merged(counts.operations(), key -> RequestType.of(ByteBuffer.wrap(key).getInt()).label()), counts.seconds()));
     }
 
     private static String text(byte[] path) {

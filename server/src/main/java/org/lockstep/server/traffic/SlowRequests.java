@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.lockstep.replica.AppliedRequest;
 import org.lockstep.wire.ClientText;
-import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientLog;
 
 /**
@@ -54,7 +54,7 @@ public final class SlowRequests {
     public void burstEnds(SocketAddress client, long sessionId, long beganNanos) {
         byte[] last = record;
         record = null;
-        if (last == null || limitNanos == Long.MAX_VALUE || OpCode.isOrdered(opcode)) {
+        if (last == null || limitNanos == Long.MAX_VALUE || RequestType.of(opcode).isOrdered()) {
             return;
         }
         long now = nanoTime.getAsLong();
@@ -85,7 +85,7 @@ public final class SlowRequests {
         count.inc();
         String where = path.find(opcode, read, offset, length) ? " " + ClientText.shown(path.text(read)) : "";
         LOG.warn("Slow request: {}{} of session 0x{}, client {}, took {} ms: {} waiting for writes, {} to answer it",
-                OpCode.name(opcode), where, Long.toHexString(sessionId), client, millis(nanos), millis(waitedNanos),
+                RequestType.of(opcode).label(), where, Long.toHexString(sessionId), client, millis(nanos), millis(waitedNanos),
                 millis(nanos - waitedNanos));
     }
 

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /**
  * Counts whose requests come, and for what, over the last seconds. Of many requests a part is looked at, drawn by chance, so that
@@ -54,7 +55,7 @@ public final class Traffic {
         if (--untilNext <= 0 && samplesPerSecond > 0) {
             int weight = stride;
             draw(nowNanos);
-            if (opcode != OpCode.PING && OpCode.isClientRequest(opcode)) {
+            if (opcode != OpCode.PING && RequestType.of(opcode).isFromClients()) {
                 rotate(nowNanos);
                 count(address, sessionId, opcode, record, offset, length, weight);
             }

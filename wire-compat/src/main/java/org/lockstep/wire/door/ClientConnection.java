@@ -22,6 +22,7 @@ import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -549,7 +550,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             int xid = header.readInt();
             int opcode = header.readInt();
             reception.onRequest(this, xid, opcode, frame, REQUEST_HEADER_BYTES, length - REQUEST_HEADER_BYTES);
-            quick = OpCode.isQuick(opcode, Math.max(length, stats.lastReplyBytes));
+            quick = RequestType.of(opcode).isQuick(Math.max(length, stats.lastReplyBytes));
         } catch (MalformedRecordException e) {
             throw new DecoderException(e); // unreachable: the header's length was checked
         }

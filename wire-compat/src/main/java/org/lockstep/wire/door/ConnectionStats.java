@@ -1,6 +1,6 @@
 package org.lockstep.wire.door;
 
-import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /** What {@code cons} and {@code stat} tell of one connection. Written and read on the connection's event loop. */
 public final class ConnectionStats {
@@ -60,34 +60,6 @@ public final class ConnectionStats {
 
     /** The four letters by which {@code cons} names the last operation. */
     public String lastOperation() {
-        return switch (lastOpcode) {
-            case OpCode.NOTIFICATION -> "NOTI";
-            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_TTL, OpCode.CREATE_CONTAINER -> "CREA";
-            case OpCode.DELETE, OpCode.DELETE_CONTAINER -> "DELE";
-            case OpCode.EXISTS -> "EXIS";
-            case OpCode.GET_DATA -> "GETD";
-            case OpCode.SET_DATA -> "SETD";
-            case OpCode.GET_ACL -> "GETA";
-            case OpCode.SET_ACL -> "SETA";
-            case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 -> "GETC";
-            case OpCode.GET_ALL_CHILDREN_NUMBER -> "GETACN";
-            case OpCode.SYNC -> "SYNC";
-            case OpCode.PING -> "PING";
-            case OpCode.CHECK -> "CHEC";
-            case OpCode.MULTI -> "MULT";
-            case OpCode.MULTI_READ -> "MLTR";
-            case OpCode.RECONFIG -> "RECO";
-            case OpCode.SET_WATCHES -> "SETW";
-            case OpCode.SET_WATCHES2 -> "STW2";
-            case OpCode.ADD_WATCH -> "ADDW";
-            case OpCode.CHECK_WATCHES -> "CHKW";
-            case OpCode.REMOVE_WATCHES -> "REMW";
-            case OpCode.WHO_AM_I -> "HOMI";
-            case OpCode.GET_EPHEMERALS -> "GETE";
-            case OpCode.CREATE_SESSION -> "SESS";
-            case OpCode.CLOSE_SESSION -> "CLOS";
-            case OpCode.MIGRATE -> "MIGR";
-            default -> "NA";
-        };
+        return RequestType.of(lastOpcode).abbreviation();
     }
 }
