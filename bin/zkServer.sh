@@ -86,6 +86,8 @@ build_command() {
     local -a flags=("${OPENS[@]}" "-Xmx${ZK_SERVER_HEAP:-1000}m" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR"
         "-XX:OnOutOfMemoryError=kill -9 %p" "-Dlockstep.home=$LOCKSTEP_HOME" "-Dzookeeper.log.dir=$ZOO_LOG_DIR"
         "-Dzookeeper.log.file=$log_file")
+    # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
+    flags+=(-XX:G1HeapRegionSize=4m)
     if [[ -n $ARCHIVE ]]; then
         flags+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto -Xlog:cds=off -Xlog:class+path=off)
     else

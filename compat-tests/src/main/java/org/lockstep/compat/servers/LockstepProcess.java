@@ -26,7 +26,8 @@ public final class LockstepProcess extends ServerProcess {
     protected List<String> requiredJvmFlags() {
         return List.of(
                 "--add-opens", "java.base/java.nio=ALL-UNNAMED",
-                "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED");
+                "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
+                "-XX:G1HeapRegionSize=4m"); // as bin/zkServer.sh
     }
 
     @Override

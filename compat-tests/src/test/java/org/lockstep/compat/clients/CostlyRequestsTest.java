@@ -154,7 +154,6 @@ class CostlyRequestsTest {
         assertEquals(Code.NONODE.intValue(), modest.readReply().getErr(), "who has few watches can always have one more");
     }
 
-    /** Each of these lists would take 4 MB out of a request of 4 kB, and many of them are applied at once. */
     @Test
     void aClientThatComesBackToVeryManyWatches() throws Exception {
         RawClient client = session();
@@ -174,6 +173,7 @@ class CostlyRequestsTest {
         }
     }
 
+    /** Each of these lists would take 4 MB out of a request of 4 kB, and many of them are applied at once. */
     @Test
     void manySmallRequestsThatEachStandForMuch() throws Exception {
         RawClient client = session();
@@ -211,6 +211,31 @@ class CostlyRequestsTest {
         }
         client.send(251, OpCode.getChildren, new GetChildrenRequest("/large", false));
         assertEquals(Code.MARSHALLINGERROR.intValue(), client.readReply().getErr());
+    }
+
+    /** Where they stayed where they were made, no room in one piece was left between them, with half of the heap free. */
+    @Test
+    void largeListingsBetweenLargeNamesThatStay() throws Exception {
+        RawClient lister = session();
+        lister.send(0, OpCode.create, new CreateRequest("/between", null, OPEN_ACL_UNSAFE, 0));
+        assertEquals(0, lister.readReply().getErr());
+        List<RawClient> holders = List.of(session(), session(), session());
+        for (int i = 1; i <= 60; i++) {
+            String name = i + "x".repeat(530_000);
+            RawClient holder = holders.get(i % holders.size());
+            holder.send(1, OpCode.exists, new ExistsRequest("/watched" + name, true));
+            assertEquals(Code.NONODE.intValue(), holder.readReply().getErr());
+            holder.send(2, OpCode.create, new CreateRequest("/between/" + name, null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL.toFlag()));
+            assertEquals(0, holder.readReply().getErr());
+            if (i >= 35 && i % 5 == 0) {
+                lister.send(3, OpCode.getChildren, new GetChildrenRequest("/between", false));
+                assertEquals(Code.MARSHALLINGERROR.intValue(), lister.readReply().getErr());
+            }
+        }
+        for (RawClient holder : holders) {
+            holder.send(4, OpCode.closeSession, null);
+            assertEquals(0, holder.readReply().getErr());
+        }
     }
 
     /** These names are in memory for good, and again after each start: together they are larger than it. */
