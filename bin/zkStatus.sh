@@ -86,6 +86,11 @@ read_config() {
     fi
 }
 
+# Prints an address that stands for more than one server, if there is one.
+shared_address() {
+    printf '%s\n' "${ADDRESSES[@]}" | sort | uniq -d | head -n 1
+}
+
 # Takes the list that one of the given servers has, else those that are given.
 read_addresses() {
     local address given conf
@@ -94,9 +99,13 @@ read_addresses() {
         conf=$(ask "$address" conf)
         MIN_VIEW=$(sed -n 's/^minView=//p' <<<"$conf")
         add_servers "${address##*:}" <<<"$conf"
-        ((${#IDS[@]} == 0)) || return
+        ((${#IDS[@]} == 0)) || break
     done
-    ADDRESSES=("${given[@]}") VOTERS=${#given[@]}
+    # Servers of one machine cannot be told apart by a list without client ports.
+    if ((${#IDS[@]} > 0)) && [[ -z $(shared_address) || ${#given[@]} -ne $VOTERS || ${#IDS[@]} -ne $VOTERS ]]; then
+        return
+    fi
+    IDS=() ADDRESSES=("${given[@]}") VOTERS=${#given[@]}
     for address in "${given[@]}"; do IDS+=(-); done
 }
 
@@ -141,6 +150,9 @@ print_table() {
         printf "$row" "${IDS[i]}" "${ADDRESSES[i]}" "${MODES[i]}" "$(field Zxid "${ANSWERS[i]}")" "$(field Connections "${ANSWERS[i]}")" \
             "$(field Outstanding "${ANSWERS[i]}")" "$(field 'Latency min\/avg\/max' "${ANSWERS[i]}")" "$(field View "${ANSWERS[i]}")"
     done | sed 's/ *$//'
+    if [[ ${ANSWERS[*]} == *'Disk: nearly full'* ]]; then
+        echo 'A disk is nearly full: what adds to the data is refused. Make room, or delete znodes.'
+    fi
     if ((VOTERS == 1)); then
         return
     elif may_restart_one; then
@@ -193,6 +205,8 @@ for address in "${ADDRESSES[@]}"; do
     [[ $address =~ :[0-9]+$ ]] || die 3 "Error: $address has no port to ask at; give clientPort in the configuration, or HOST:PORT"
     [[ ${address##*:} != "$TLS_PORT" ]] || require_cli
 done
+twice=$(shared_address)
+[[ -z $twice ]] || die 3 "Error: several servers seem to be at $twice; end each server.N line with ;PORT, or give HOST:PORT of each"
 ask_all
 "print_$FORMAT"
 if ((PLACED == 0)); then

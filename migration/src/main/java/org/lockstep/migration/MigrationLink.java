@@ -121,6 +121,7 @@ final class MigrationLink implements Closeable {
                     + " restart them\n"
                     + "  DigestAuthenticationProvider.superDigest=" + digestOf(auth);
             case ErrorCode.NOT_EMPTY -> "the new ensemble has znodes already: only an empty one can follow another";
+            case ErrorCode.SYSTEM_ERROR -> "a disk of the new ensemble is nearly full (its log says which): make room, and repeat";
             case ErrorCode.UNIMPLEMENTED -> "the new servers are of a version that cannot follow another ensemble";
             default -> "the new ensemble is not where this goes on from (error " + error + "): see zkMigrate.sh status";
         });

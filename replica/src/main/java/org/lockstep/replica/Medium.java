@@ -44,6 +44,7 @@ final class Medium {
     private final LogRetention retention;
     private Incarnation incarnation;
     private ViewRecord view;
+    private BooleanSupplier roomIsScarce = () -> false;
 
     /**
      * @param observer whether this server is never in a view
@@ -78,6 +79,11 @@ final class Medium {
         this.incarnation = incarnation;
         view = inView;
         flushes.allFlushed(); // a view begins on the medium, and so does an incarnation
+    }
+
+    /** As {@link Replica#setRoomIsScarce}. */
+    void setRoomIsScarce(BooleanSupplier value) {
+        roomIsScarce = value;
     }
 
     /** True when the medium cannot keep up, and the heap would fill with what waits for it. */
@@ -172,8 +178,8 @@ final class Medium {
         if (view != null) {
             int members = view.members().size();
             retention.checkpointed(checkpointed);
-            Position needless =
-                    retention.floor(members == view.voters().size(), members == 1, incarnation.core().neededByFollowers(), holds);
+            Position needless = roomIsScarce.getAsBoolean() ? retention.floor(true, members == 1, null, holds)
+                    : retention.floor(members == view.voters().size(), members == 1, incarnation.core().neededByFollowers(), holds);
             Position flushedByAll = incarnation.core().flushedByMembers();
             log.deleteBelow(needless.compareTo(flushedByAll) < 0 ? needless : flushedByAll);
         } else if (observer) {

@@ -173,6 +173,11 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         notes.send(serverId, note);
     }
 
+    /** While {@code value} holds no log is kept for servers that are away or slow: they copy a state instead. */
+    public void setRoomIsScarce(BooleanSupplier value) {
+        medium.setRoomIsScarce(value);
+    }
+
     @Override
     public void setQuiet(BooleanSupplier isQuiet) {
         quiet = isQuiet;

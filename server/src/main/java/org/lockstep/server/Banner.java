@@ -26,6 +26,9 @@ final class Banner {
         } else {
             LOG.info("fsync policy {}: {}", policy.key(), policy.loss(config.maxUnsyncedMillis()));
         }
+        if (server.isDiskLow()) {
+            LOG.warn("The disk is nearly full: znodes can be read and deleted, and none made");
+        }
         List<String> open = Exposure.of(config, server.aclOfRoot());
         if (!open.isEmpty()) {
             LOG.warn("Open to whoever reaches {}: {}", server.clientAddress(), String.join("; ", open));

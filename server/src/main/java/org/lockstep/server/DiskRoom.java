@@ -21,6 +21,8 @@ final class DiskRoom implements AutoCloseable {
     private static final int FAR_FROM_FULL = 32;
     /** Of the reserve: so much must be free on the disk itself, for the log, whatever is free within the files. */
     private static final int FLOOR_PARTS = 8;
+    /** In reserves. The log goes on growing for some checkpoints, and its file never gives room back. */
+    private static final int SCARCE_RESERVES = 3;
     private static final int MEBIBYTE = 1 << 20;
 
     private final List<Path> directories;
@@ -50,6 +52,11 @@ final class DiskRoom implements AutoCloseable {
 
     boolean isLow() {
         return low;
+    }
+
+    /** Whether the reserve is so near that nothing should be kept which can be done without. */
+    boolean isScarce() {
+        return freeBytes / SCARCE_RESERVES < reserveBytes.getAsLong();
     }
 
     private void watch() {

@@ -234,6 +234,11 @@ final class LiveServerFacts implements ServerFacts {
     }
 
     @Override
+    public boolean isDiskLow() {
+        return desk.isDiskLow();
+    }
+
+    @Override
     public MetricRegistry metrics() {
         return metrics;
     }

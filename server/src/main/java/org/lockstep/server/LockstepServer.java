@@ -239,6 +239,10 @@ public final class LockstepServer implements AutoCloseable {
         startMillis = System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime();
     }
 
+    boolean isDiskLow() {
+        return room.isLow();
+    }
+
     private static ViewRecord newestOf(ViewRecord onDisk, ViewRecord heardOf) {
         return onDisk == null || heardOf != null && heardOf.viewId() > onDisk.viewId() ? heardOf : onDisk;
     }
@@ -364,6 +368,7 @@ public final class LockstepServer implements AutoCloseable {
                 idling.setWorthwhile(() -> desk.hasSoleClient() || replica.hasLoneRequests(), tasksOf(loop));
             }
             desk.setDiskLow(room::isLow);
+            replica.setRoomIsScarce(room::isScarce);
             desk.setAdminWords(word -> FourLetterWords.answer(seen, word));
             facts = seen;
             replica.setViewListener(new Views(desk));

@@ -13,6 +13,10 @@ import org.lockstep.wire.RequestType;
  * that is replicated, so servers may have other limits. Not thread-safe.
  */
 public final class RequestLimits {
+    /** While a disk is nearly full: 250 kB a second, and those of one second at once. */
+    private static final long OVERWRITE_NANOS_PER_BYTE = 4_000;
+    private static final long OVERWRITE_DEBT_NANOS_MAX = 1_000_000_000;
+    private static final int OVERWRITE_OVERHEAD_BYTES = 200;
     private static final String AUTH = "auth";
     /**
      * What the {@code auth} entries of a request may come to, all lists together: so much, and so much for each byte of the
@@ -35,6 +39,9 @@ public final class RequestLimits {
     private long otherKeptBytes;
     private String reason;
     private boolean growthRefused;
+    /** How long it takes until what was written over lately is paid for, from {@link #toldNanos} on. */
+    private long overwriteDebtNanos;
+    private long toldNanos;
 
     /**
      * @param aclEntriesMax the most entries that a list may have when each {@code auth} is replaced by who the sender is
@@ -53,9 +60,16 @@ public final class RequestLimits {
         return reason;
     }
 
-    /** From here on what adds to the data is refused, or taken again: disks have to keep it. Reads and deletes go on. */
-    public void refuseGrowth(boolean value) {
+    /**
+     * From here on what adds to the data is refused, or taken again: disks have to keep it. Reads and deletes go on, and a little
+     * may be written over.
+     *
+     * @param nowNanos monotonic
+     */
+    public void refuseGrowth(boolean value, long nowNanos) {
         growthRefused = value;
+        overwriteDebtNanos = Math.max(0, overwriteDebtNanos - Math.max(0, nowNanos - toldNanos));
+        toldNanos = nowNanos;
     }
 
     /** Whether the last request makes a quota, for which all that is below it has to be counted. */
@@ -88,7 +102,8 @@ public final class RequestLimits {
                 }
                 case SET_DATA -> setData();
                 case MULTI -> multi();
-                case DELETE, DELETE_CONTAINER, SYNC, RECONFIG, CLOSE_SESSION, MIGRATE, CREATE_SESSION, ATTACH_SESSION,
+                case MIGRATE -> growthRefused && in.readInt() == MigrationRequest.LOAD ? refuseGrowth() : ErrorCode.OK;
+                case DELETE, DELETE_CONTAINER, SYNC, RECONFIG, CLOSE_SESSION, CREATE_SESSION, ATTACH_SESSION,
                         EXPIRE_SESSION, REAP_NODE, MARKER, SESSIONS_HEARD, COMPARE_DIGEST, DISK_ROOM, CHANGE_MEMBERSHIP, EXISTS,
                         GET_DATA, GET_ACL, GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER, GET_EPHEMERALS, MULTI_READ,
                         ADD_WATCH, CHECK_WATCHES, REMOVE_WATCHES, SET_WATCHES, SET_WATCHES2, WHO_AM_I, PING, AUTH, SASL,
@@ -119,7 +134,16 @@ public final class RequestLimits {
         }
         Entry entry = store.find(new String(in.buffer(), pathStart, pathBytes, StandardCharsets.UTF_8));
         boolean grows = entry != null && entry.node() != null && dataBytes > entry.node().dataLength();
-        return grows ? refuseGrowth() : ErrorCode.OK;
+        return grows ? refuseGrowth() : overwrite(pathBytes + Math.max(dataBytes, 0));
+    }
+
+    /** The data does not grow by it, but the log does, and the state's file while it has the old pages too. */
+    private int overwrite(int bytes) {
+        if (overwriteDebtNanos > OVERWRITE_DEBT_NANOS_MAX) {
+            return refuseGrowth();
+        }
+        overwriteDebtNanos += (bytes + OVERWRITE_OVERHEAD_BYTES) * OVERWRITE_NANOS_PER_BYTE;
+        return ErrorCode.OK;
     }
 
     private int create(int opcode) throws MalformedRecordException {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.lockstep.wire.Acl;
@@ -175,7 +176,7 @@ class RequestLimitsTest {
     /** The root is there, and has no data. */
     @Test
     void whileTheDiskIsLowNothingGrows() {
-        limits.refuseGrowth(true);
+        limits.refuseGrowth(true, 0);
         assertEquals(ErrorCode.SYSTEM_ERROR, create(Identities.NONE, Rig.OPEN));
         assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.SET_DATA, Identities.NONE, setData("/", 1)));
         assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.MULTI, Identities.NONE, multi(1, OpCode.SET_DATA,
@@ -183,8 +184,28 @@ class RequestLimitsTest {
         assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/", 0)));
         assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/none", 1)));
         assertEquals(ErrorCode.OK, check(OpCode.DELETE, Identities.NONE, Rig.body(out -> out.writeString("/n").writeInt(-1))));
-        limits.refuseGrowth(false);
+        limits.refuseGrowth(false, 0);
         assertEquals(ErrorCode.OK, create(Identities.NONE, Rig.OPEN));
         assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/", 1)));
+    }
+
+    @Test
+    void whileTheDiskIsLowOnlyALittleIsWrittenOver() {
+        limits.refuseGrowth(true, 0);
+        assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/none", 400_000)));
+        limits.refuseGrowth(true, 500_000_000);
+        assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.SET_DATA, Identities.NONE, setData("/", 0)));
+        limits.refuseGrowth(true, 700_000_000);
+        assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/", 0)));
+    }
+
+    @Test
+    void whileTheDiskIsLowACopyOfZooKeeperCanOnlyBeCalledOff() {
+        MigrationRequest requests = new MigrationRequest();
+        requests.startLoad(1, 0, Map.of());
+        assertEquals(ErrorCode.OK, check(OpCode.MIGRATE, Identities.NONE, requests.load()));
+        limits.refuseGrowth(true, 0);
+        assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.MIGRATE, Identities.NONE, requests.load()));
+        assertEquals(ErrorCode.OK, check(OpCode.MIGRATE, Identities.NONE, requests.cancel()));
     }
 }

@@ -23,9 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
+import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** A disk that runs full, for real: the data directory lies on a small file system. Needs root, as mounting does. */
@@ -102,6 +107,40 @@ class DiskFullTest {
             }
             assertTrue(fill(client) > count / 4);
             client.close();
+        }
+    }
+
+    /** What the others keep for it, and what clients write over meanwhile, would take the rest of their disks. */
+    @Test
+    void anEnsembleWithLittleRoomOutlastsAServerThatIsAway() throws Exception {
+        run("mount", "-o", "remount,size=400m", mount.toString());
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, mount,
+                options -> options.heapMegabytes(128).set("checkpointBytes", "1m").set("failureTimeout", "10000")
+                        .set("slowTimeout", "30000")).start()) {
+            ServerProcess first = ensemble.server(0);
+            ensemble.server(2).kill();
+            ZooKeeper client = new ZooKeeper(first.connectString(), TIMEOUT_MILLIS, event -> { });
+            byte[] data = new byte[5 * DATA_BYTES];
+            client.create("/again", data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            for (int i = 0; i < 800; i++) { // on two servers as much as the disk has
+                client.setData("/again", data, -1);
+            }
+            fill(client);
+            assertThrows(KeeperException.SystemErrorException.class, () -> {
+                for (int i = 0; i < 800; i++) {
+                    client.setData("/again", data, -1);
+                }
+            });
+            String status = new ScriptRunner(scratch, "zkStatus.sh").run(ensemble.connectString()).out();
+            assertTrue(status.contains("A disk is nearly full"), status);
+            client.delete("/again", -1);
+            client.close();
+
+            run("mount", "-o", "remount,size=600m", mount.toString());
+            ensemble.server(2).start();
+            ZooKeeper back = new ZooKeeper(ensemble.server(2).connectString(), TIMEOUT_MILLIS, event -> { });
+            assertEquals(DATA_BYTES, back.getData("/n0", false, null).length);
+            back.close();
         }
     }
 

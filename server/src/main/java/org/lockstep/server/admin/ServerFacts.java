@@ -118,6 +118,9 @@ public interface ServerFacts {
 
     Path logDirectory();
 
+    /** Whether what adds to the data is refused, as the disk of this server or of another is nearly full. */
+    boolean isDiskLow();
+
     /** The metrics that {@code mntr} shows besides. */
     MetricRegistry metrics();
 

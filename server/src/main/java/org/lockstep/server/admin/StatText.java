@@ -61,6 +61,9 @@ final class StatText {
         if (server.following() != null) {
             text.append("Migration: ").append(server.following().text()).append('\n');
         }
+        if (server.isDiskLow()) {
+            text.append("Disk: nearly full, here or at another server; what adds to the data is refused\n");
+        }
         policy(server.config(), text);
     }
 

@@ -272,7 +272,8 @@ public final class ClientDesk implements Reception, ViewListener {
         diskLow = value;
     }
 
-    boolean isDiskLow() {
+    /** Whether what adds to the data is refused, as the disk of this server or of another is nearly full. */
+    public boolean isDiskLow() {
         return diskLow.getAsBoolean() || fullDisks.isAnyOtherLow();
     }
 

@@ -128,7 +128,7 @@ final class Requests {
                 answerReadOnly(connection, xid, opcode, nowNanos);
                 return;
             }
-            limits.refuseGrowth(desk.isDiskLow());
+            limits.refuseGrowth(desk.isDiskLow(), nowNanos);
             int err = limits.check(opcode, connection.session.id, connection.identities, frame, offset, length);
             if (err != ErrorCode.OK) {
                 AuditedRequest audited = audited(connection, opcode, frame, offset, length);

@@ -200,6 +200,11 @@ final class FakeServer implements ServerFacts {
     }
 
     @Override
+    public boolean isDiskLow() {
+        return false;
+    }
+
+    @Override
     public MetricRegistry metrics() {
         return metrics;
     }
