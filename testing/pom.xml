@@ -7,6 +7,11 @@
   <name>Lockstep for tests</name>
   <description>Servers in the process of somebody's tests: alone, as an ensemble whose links can be cut, and as Curator's classes.</description>
 
+  <properties>
+    <!-- The oldest that users may have: what is built against it runs on the later ones. -->
+    <junit.version>5.13.4</junit.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.lockstep</groupId><artifactId>server</artifactId>

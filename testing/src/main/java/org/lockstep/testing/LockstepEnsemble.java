@@ -115,18 +115,23 @@ public final class LockstepEnsemble implements AutoCloseable {
 
     /** Ends a server without a word to the others. What it has acknowledged is on its disk, as after {@code kill -9}. */
     public void kill(int id) {
-        linksOf(id).forEach(link -> link.setCut(true));
+        List<Relay> whole = linksOf(id).stream().filter(link -> !link.isCut()).toList();
+        whole.forEach(link -> link.setCut(true));
         nodes.get(id - 1).stop();
-        linksOf(id).forEach(link -> {
-            link.reset();
-            link.setCut(false);
-        });
+        linksOf(id).forEach(Relay::reset);
+        whole.forEach(link -> link.setCut(false));
     }
 
-    /** Starts a server that was killed; returns when it serves again. */
+    /** Starts a server that was killed; returns when it serves again, or at once when it reaches no majority to serve with. */
     public void restart(int id) {
         nodes.get(id - 1).start();
-        awaitServing(id);
+        if (IntStream.rangeClosed(1, size()).filter(other -> reaches(id, other)).count() > size() / 2) {
+            awaitServing(id);
+        }
+    }
+
+    private boolean reaches(int from, int to) {
+        return nodes.get(to - 1).runs() && (from == to || !links[from - 1][to - 1].isCut());
     }
 
     /** Cuts the links between {@code ids} and all other servers, in both directions; those between {@code ids} stay. */
@@ -151,17 +156,22 @@ public final class LockstepEnsemble implements AutoCloseable {
         awaitServing(IntStream.rangeClosed(1, size()).filter(id -> nodes.get(id - 1).runs()).toArray());
     }
 
-    /** Waits until the servers {@code ids} are in one view together. */
+    /** Waits until the servers {@code ids} are in one view together, and nobody with them who is dead or cut off. */
     public void awaitServing(int... ids) {
         Set<Integer> wanted = IntStream.of(ids).boxed().collect(Collectors.toSet());
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FORM_MILLIS);
-        while (!wanted.stream().allMatch(id -> nodes.get(id - 1).memberIds().containsAll(wanted))) {
+        while (!wanted.stream().allMatch(id -> servesWith(id, wanted))) {
             if (System.nanoTime() > deadline) {
                 throw new IllegalStateException("no view of the servers " + wanted + " within " + FORM_MILLIS + " ms",
                         new TimeoutException());
             }
             pause();
         }
+    }
+
+    private boolean servesWith(int id, Set<Integer> wanted) {
+        List<Integer> members = nodes.get(id - 1).memberIds();
+        return members.containsAll(wanted) && members.stream().allMatch(member -> reaches(id, member));
     }
 
     private static void pause() {
@@ -190,6 +200,9 @@ public final class LockstepEnsemble implements AutoCloseable {
 
     @Override
     public void close() {
+        if (group.isShuttingDown()) {
+            return;
+        }
         nodes.forEach(Node::stop);
         allLinks().forEach(Relay::close);
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();

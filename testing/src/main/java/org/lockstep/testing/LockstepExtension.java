@@ -33,8 +33,9 @@ public final class LockstepExtension implements ParameterResolver {
         // JUnit closes what is in a store when the context ends.
         ExtensionContext.Store store = context.getStore(Namespace.create(LockstepExtension.class));
         if (parameter.getParameter().getType() == LockstepServer.class) {
-            return store.computeIfAbsent(LockstepServer.class, type -> LockstepServer.start(), LockstepServer.class);
+            return store.getOrComputeIfAbsent(LockstepServer.class, type -> LockstepServer.start(), LockstepServer.class);
         }
-        return store.computeIfAbsent(LockstepEnsemble.class, type -> LockstepEnsemble.start(ENSEMBLE_SIZE), LockstepEnsemble.class);
+        return store.getOrComputeIfAbsent(LockstepEnsemble.class, type -> LockstepEnsemble.start(ENSEMBLE_SIZE),
+                LockstepEnsemble.class);
     }
 }

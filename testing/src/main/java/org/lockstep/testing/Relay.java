@@ -70,6 +70,10 @@ final class Relay {
         }).syncUninterruptibly();
     }
 
+    boolean isCut() {
+        return loop.submit(() -> cut).syncUninterruptibly().getNow();
+    }
+
     /** Ends all that is under way, as the kernel does for a process that has died. */
     void reset() {
         loop.submit(() -> Set.copyOf(ends).forEach(Channel::close)).syncUninterruptibly();

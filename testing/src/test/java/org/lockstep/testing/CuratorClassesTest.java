@@ -48,4 +48,20 @@ class CuratorClassesTest {
             }
         }
     }
+
+    @Test
+    void aClusterComesBackOneServerAfterTheOther() throws Exception {
+        TestingCluster cluster = new TestingCluster(3);
+        try (cluster; CuratorFramework client = client(cluster.getConnectString())) {
+            cluster.start();
+            client.create().idempotent().forPath("/a", new byte[] {7});
+            cluster.stop();
+            for (TestingZooKeeperServer server : cluster.getServers()) {
+                server.restart();
+            }
+            assertArrayEquals(new byte[] {7}, client.getData().forPath("/a"));
+        }
+        cluster.close();
+        assertFalse(cluster.getInstances().iterator().next().getDataDirectory().exists());
+    }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import org.apache.zookeeper.ZooKeeper.States;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -52,5 +54,18 @@ class LockstepEnsembleTest {
     @Test
     void thereAreThree(LockstepEnsemble ensemble) {
         assertEquals(3, ensemble.size());
+    }
+
+    @Test
+    void aLinkStaysCutWhenAServerAtItsEndIsKilled(LockstepEnsemble ensemble) throws Exception {
+        ensemble.isolate(3);
+        ensemble.kill(3);
+        ensemble.restart(3);
+        ensemble.awaitServing(1, 2);
+        try (Socket socket = new Socket(Node.HOST, Integer.parseInt(ensemble.connectString(3).split(":")[1]))) {
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            assertTrue(answer.contains("not currently serving"), answer);
+        }
     }
 }

@@ -34,6 +34,10 @@ public class TestingCluster implements Closeable {
         return specs;
     }
 
+    public List<TestingZooKeeperServer> getServers() {
+        return specs.stream().map(spec -> new TestingZooKeeperServer(ensemble, specs.indexOf(spec) + 1, spec)).toList();
+    }
+
     public String getConnectString() {
         return specs.stream().map(InstanceSpec::getConnectString).collect(Collectors.joining(","));
     }
@@ -78,5 +82,8 @@ public class TestingCluster implements Closeable {
     @Override
     public void close() throws IOException {
         ensemble.close();
+        for (InstanceSpec spec : specs) {
+            TestingServer.cleanUp(spec);
+        }
     }
 }

@@ -98,13 +98,12 @@ public class TestingServer implements Closeable {
     @Override
     public void close() throws IOException {
         stop();
-        if (spec.deleteDataDirectoryOnClose()) {
-            delete(spec.getDataDirectory().toPath());
-        }
+        cleanUp(spec);
     }
 
-    private static void delete(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
+    static void cleanUp(InstanceSpec spec) throws IOException {
+        Path directory = spec.getDataDirectory().toPath();
+        if (!spec.deleteDataDirectoryOnClose() || !Files.exists(directory)) {
             return;
         }
         List<Path> files;
