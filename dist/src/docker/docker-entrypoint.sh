@@ -4,6 +4,7 @@
 set -eu
 
 CONF=${ZOO_CONF_DIR:-/conf}
+export ZOOCFGDIR=$CONF
 DATA=${ZOO_DATA_DIR:-/data}
 DATA_LOG=${ZOO_DATA_LOG_DIR:-/datalog}
 
@@ -34,6 +35,13 @@ clients() {
 
 # Until this server belongs to the ensemble that the others are.
 join() {
+    local port=2181 host=${ZOO_SELF#*=}
+    [[ $ZOO_SELF != *';'* ]] || port=${ZOO_SELF##*[;:]}
+    # A voter that cannot start, or that nobody finds by its name, would only be one more that is missing.
+    until (: <>"/dev/tcp/${host%%:*}/$port") 2>/dev/null; do
+        kill -0 $$ 2>/dev/null || return
+        sleep 0.5
+    done
     until zkMembers.sh list --to "$1" 2>/dev/null | grep -q "^${ZOO_SELF%%=*}="; do
         zkMembers.sh add "$ZOO_SELF" --to "$1" --password-file "$ZOO_SUPER_PASSWORD_FILE" || sleep 5
     done
@@ -76,7 +84,11 @@ CONFIG
 }
 
 if [[ -n ${ZOO_SELF:-} ]] && ! is_listed; then
-    join "$(clients)" &
+    if [[ -r ${ZOO_SUPER_PASSWORD_FILE:-} ]]; then
+        join "$(clients)" &
+    else
+        echo "${ZOO_SELF%%=*} is not in ZOO_SERVERS, and cannot add itself without ZOO_SUPER_PASSWORD_FILE: use zkMembers.sh add" >&2
+    fi
     ZOO_SERVERS+=" $ZOO_SELF"
 fi
 [[ -e $CONF/zoo.cfg ]] || print_config >"$CONF/zoo.cfg"

@@ -3,6 +3,7 @@
 #   kubectl create secret generic lockstep-super --from-literal=password="$(openssl rand -base64 24)"
 # Then 'kubectl scale statefulset lockstep --replicas=5' is all: a new server adds itself. For fewer take the last ones out first:
 #   kubectl exec lockstep-0 -- zkMembers.sh remove 4 5 --to localhost:2181
+# and look at 'zkMembers.sh list' when they are gone: one that was restarted in between has added itself again.
 apiVersion: v1
 kind: Service
 metadata:
@@ -79,6 +80,8 @@ spec:
                 server.3=lockstep-2.lockstep-servers:2888:3888;2181
             - {name: ZOO_SUPER_PASSWORD_FILE, value: /run/secrets/super/password}
             - {name: ZK_SUPER_PASSWORD_FILE, value: /run/secrets/super/password}
+            # For a while the name of a pod that is new, or has moved, stands for no address or for its old one.
+            - {name: ZOO_CFG_EXTRA, value: quorumListenOnAllIPs=true}
             - name: ZK_SERVER_HEAP
               value: "1000"
           ports:

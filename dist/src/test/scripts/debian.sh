@@ -49,7 +49,7 @@ printf '%s\n' dataDir=/tmp/data secureClientPort=2281 secureClientPortAddress=12
     ssl.keyStore.location=/tmp/server.pem ssl.trustStore.location=/tmp/trusted.pem >/tmp/tls.cfg
 # Nobody listens at NOTIFY_SOCKET any more: that ends no server.
 zkServer.sh start /tmp/tls.cfg
-! zkServer.sh status /tmp/tls.cfg 2>/tmp/why
+if zkServer.sh status /tmp/tls.cfg 2>/tmp/why; then exit 1; fi
 grep CLIENT_JVMFLAGS /tmp/why
 export CLIENT_JVMFLAGS=-Dzookeeper.ssl.trustStore.location=/tmp/trusted.pem
 until zkServer.sh status /tmp/tls.cfg 2>&1 | grep Mode; do kill -0 "$(cat /tmp/data/zookeeper_server.pid)"; done
@@ -61,5 +61,5 @@ dpkg -r lockstep
 [[ -d /var/lib/lockstep/lockstep-3 && -f /etc/lockstep/zoo.cfg && ! -e /usr/bin/zkCli.sh ]]
 dpkg -P lockstep
 [[ ! -e /var/lib/lockstep && ! -e /etc/lockstep && ! -e /usr/share/lockstep ]]
-! getent passwd lockstep
+if getent passwd lockstep; then exit 1; fi
 say nothing is left

@@ -10,7 +10,7 @@ install -d -o zookeeper -g zookeeper /conf /data /datalog /logs
 export PATH=$PATH:/lockstep/bin
 zkServer.sh prepare
 compgen -G '/lockstep/lib/*.jsa'
-export ZOOCFGDIR=/conf ZOO_LOG_DIR=/logs
+export ZOO_LOG_DIR=/logs
 export ZOO_MY_ID=2 ZOO_TICK_TIME=1500 ZOO_4LW_COMMANDS_WHITELIST='*' ZOO_CFG_EXTRA='maxSessionTimeout=50000 fsyncPolicy=no-sync'
 /docker-entrypoint.sh zkServer.sh start-foreground >/tmp/server.log 2>&1 &
 server=$!
@@ -43,6 +43,10 @@ zkEnsemble.sh start -n 1 -p 2191 -s reconfigEnabled=true -s standaloneEnabled=fa
     -s "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=" /tmp/ensemble
 rm -r /conf/zoo.cfg /data/* /datalog/*
 first=$(sed -n 's/^server.1=//p' /tmp/ensemble/1/zoo.cfg)
+# One that never starts does not.
+ZOO_SERVERS="server.1=${first%;*};2191" ZOO_SELF='server.3=127.0.0.1:2989:3989;2182' ZOO_SUPER_PASSWORD_FILE=$password \
+    /docker-entrypoint.sh true
+rm /conf/zoo.cfg
 ZOO_SERVERS="server.1=${first%;*};2191" ZOO_SELF='server.2=127.0.0.1:2988:3988;2181' ZOO_SUPER_PASSWORD_FILE=$password \
     /docker-entrypoint.sh zkServer.sh start-foreground >/tmp/joins.log 2>&1 &
 server=$!
@@ -50,6 +54,7 @@ until zkMembers.sh list --to 127.0.0.1:2181 2>/dev/null | grep '^server.2='; do
     kill -0 "$server" || { cat /tmp/joins.log; exit 1; }
     sleep 0.5
 done
+if zkMembers.sh list --to 127.0.0.1:2181 | grep '^server.3='; then exit 1; fi
 zkMembers.sh remove 1 --to 127.0.0.1:2181 --password-file $password || echo "one voter cannot be left: $?"
 kill "$server"
 wait "$server" || true
