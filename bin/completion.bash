@@ -17,7 +17,7 @@ _lockstep_words() {
         zkTop.sh:*) echo --config -n -d ;;
         zkMigrate.sh:--logs | zkMigrate.sh:--password-file | zkMigrate.sh:--rate) ;;
         zkMigrate.sh:*)
-            echo --from --to --password-file --rate --logs --stop --gone --unproven
+            echo --from --to --password-file --rate --logs --stop --gone --unproven --foreign-acls --without-logs
             [[ -n $FIRST ]] || echo follow status cutover cancel
             ;;
         zkMembers.sh:--password-file) ;;

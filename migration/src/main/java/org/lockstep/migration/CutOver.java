@@ -43,9 +43,19 @@ final class CutOver {
      * @param logs where the old servers have their logs, as far as this machine can read them; may be empty
      * @param stopCommand ends the old servers; null: somebody else does
      * @param gone the numbers of old servers that have ended where nobody can be asked: their machine is off
-     * @param unproven go on where the trees could not be compared
+     * @param risks those that are taken; any other one ends the cut-over
      */
-    record Plan(List<Path> logs, String stopCommand, Set<Integer> gone, boolean unproven) {}
+    record Plan(List<Path> logs, String stopCommand, Set<Integer> gone, Set<Risk> risks) {}
+
+    /** What an operator may put up with. Each is said on its own: who must take one has not agreed to another. */
+    enum Risk {
+        /** The trees could not be compared. */
+        UNPROVEN,
+        /** ACLs name schemes that mean nobody here. */
+        FOREIGN_ACLS,
+        /** Nobody knows what the old servers did in the end. */
+        WITHOUT_LOGS
+    }
 
     /**
      * Prepares it.
@@ -165,12 +175,12 @@ final class CutOver {
         if (status.differsZxid() != 0) {
             throw new ZooKeeperDataException(MigrationText.digests(status) + ": nothing was changed." + DAMAGED);
         }
-        if (!status.foreignSchemes().isEmpty() && !plan.unproven()) {
+        if (!status.foreignSchemes().isEmpty() && !plan.risks().contains(Risk.FOREIGN_ACLS)) {
             throw new ZooKeeperDataException("ACLs name schemes that mean nobody here: " + status.foreignSchemes()
                     + ". Nothing was changed. Only"
-                    + " the super user could do what they allow; if that will do, say --unproven");
+                    + " the super user could do what they allow; if that will do, say --foreign-acls");
         }
-        if (status.comparedZxid() == 0 && !plan.unproven()) {
+        if (status.comparedZxid() == 0 && !plan.risks().contains(Risk.UNPROVEN)) {
             throw new ZooKeeperDataException(MigrationText.digests(status)
                     + ": nothing was changed. Compare what matters to you, and say"
                     + " --unproven");
@@ -224,10 +234,10 @@ final class CutOver {
         unread.forEach(why -> out.accept("WARNING: " + why));
         long voters = old.servers().stream().filter(OldEnsemble.Server::isVoter).count();
         boolean enough = read >= (voters + 1) / 2; // so many have one in common with every majority
-        if (!enough && endedBefore && !plan.unproven()) {
+        if (!enough && endedBefore && !plan.risks().contains(Risk.WITHOUT_LOGS)) {
             throw new ZooKeeperDataException("the old servers had ended before this began, and " + read + " of " + voters
                     + " of their logs were read: all that they did after this ensemble had lost them may be missing. Give --logs of"
-                    + " a majority; or start them again, and repeat; or say --unproven");
+                    + " a majority; or start them again, and repeat; or say --without-logs");
         }
         if (!enough) {
             out.accept("WARNING: " + read + " of " + voters + " logs of the old servers were read: what they had"

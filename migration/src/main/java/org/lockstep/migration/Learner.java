@@ -118,6 +118,8 @@ final class Learner implements Closeable {
         } else if (start.type() != QuorumPacket.DIFF) {
             // An observer has only committed transactions, so nothing can be cut off: it is another ensemble, or one set back.
             throw new TruncatedException("the old ensemble does not know the last transaction that was copied");
+        } else if (zxid == 0) {
+            throw new IOException("the leader sent no snapshot"); // ZOOKEEPER-4352: all before its log would be missing
         }
         for (QuorumPacket next = QuorumPacket.read(in); next.type() != QuorumPacket.NEW_LEADER; next = QuorumPacket.read(in)) {
             take(next);

@@ -29,6 +29,7 @@ final class LiveCopy implements Runnable {
     private static final int SESSIONS_AT_ONCE = 5_000;
     private static final int OTHER_COPY_MILLIS = 5_000;
     private static final int TRUNCATIONS_MAX = 5;
+    private static final int REFUSALS_MAX = 20;
 
     private volatile OldEnsemble old;
     private final MigrationLink link;
@@ -46,6 +47,7 @@ final class LiveCopy implements Runnable {
     private long toldNanos = System.nanoTime();
     private String trouble = "";
     private int truncations;
+    private int refusals;
 
     /**
      * @param bytesPerSecond how fast to copy the tree, so that those who serve meanwhile have the machines
@@ -80,8 +82,6 @@ final class LiveCopy implements Runnable {
                 ZooKeeperTree tree = joined.takeTree();
                 if (tree != null) {
                     load(tree, joined);
-                } else if (status.phase() != Phase.FOLLOWING) {
-                    throw new IOException("the leader sent no snapshot");
                 }
                 whole = true;
                 follow(joined, tree == null ? status.zxid() : joined.zxidOfTree());
@@ -96,7 +96,7 @@ final class LiveCopy implements Runnable {
             } catch (IOException e) {
                 tell(e.getMessage());
                 MigrationLink.pause();
-                old = old.now(); // its servers may have been replaced meanwhile
+                askAgain(e);
             } catch (MigrationRefusedException e) {
                 if (e.error() != ErrorCode.BAD_VERSION) {
                     throw e;
@@ -107,6 +107,20 @@ final class LiveCopy implements Runnable {
                 learner = null;
             }
             status = awaitOtherCopy(link.status());
+        }
+    }
+
+    /** Its servers may have been replaced meanwhile. One that serves all the while, and never lets anybody in, will not later. */
+    private void askAgain(IOException whyNotJoined) {
+        try {
+            old = OldEnsemble.ask(old.clients());
+            refusals++;
+        } catch (IOException | ZooKeeperDataException e) {
+            refusals = 0;
+        }
+        if (!begun && refusals >= REFUSALS_MAX) {
+            throw new ZooKeeperDataException("the old ensemble serves, and lets no observer in: " + whyNotJoined.getMessage()
+                    + ". With sslQuorum or quorum.auth.* migrate in place; else see whether its quorum port can be reached from here");
         }
     }
 

@@ -7,9 +7,12 @@ import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.lockstep.migration.CutOver.Risk;
 import org.lockstep.state.MigrationRequest;
 import org.lockstep.state.MigrationStatus;
 import org.lockstep.state.MigrationStatus.Phase;
@@ -20,7 +23,7 @@ public final class MigrateMain {
             Usage: zkMigrate.sh [follow] --from HOST:PORT,… --to HOST:PORT,… [--password-file FILE] [--rate MEGABYTES]
                    zkMigrate.sh status|cancel          --to HOST:PORT,… [--password-file FILE]
                    zkMigrate.sh cutover                --to HOST:PORT,… [--password-file FILE] [--logs DIR,…] [--stop COMMAND]
-                                                       [--gone N,…] [--unproven] [--from HOST:PORT,…]
+                                                       [--gone N,…] [--unproven] [--foreign-acls] [--without-logs] [--from HOST:PORT,…]
             Has an empty Lockstep ensemble follow a running ZooKeeper (3.5 to 3.9), and take over its clients with their sessions.
               --from         client ports of ZooKeeper's servers; for cutover only if none of those is left that were given before
               --to           client ports of Lockstep's servers
@@ -31,11 +34,14 @@ public final class MigrateMain {
               --logs DIR,…   dataLogDir (else dataDir) of ZooKeeper's servers, as far as this machine can read them
               --stop COMMAND ends ZooKeeper's servers; without it you are told when to do so
               --gone N,…     myid of servers whose machine is off: else only that can say that they have ended
-              --unproven     take over though the trees could not be compared (ZooKeeper 3.5), or ACLs mean nobody here, or ZooKeeper
-                             had ended before and its logs are not to be had
+              --unproven     take over though the trees could not be compared (ZooKeeper 3.5)
+              --foreign-acls … though ACLs name schemes that mean nobody here
+              --without-logs … though ZooKeeper had ended before, and its logs are not to be had: writes may be missing
             Exit code: 0 done, 2 wrong call, 17 failed or refused. Of status: 0 follows, and the trees are equal; 1 follows, not
             compared; 3 copying; 4 the trees differ; 5 taken over; 6 there is no migration""";
     private static final String PASSWORD_FILE = "ZK_MIGRATE_PASSWORD_FILE";
+    private static final Map<String, Risk> RISKS =
+            Map.of("--unproven", Risk.UNPROVEN, "--foreign-acls", Risk.FOREIGN_ACLS, "--without-logs", Risk.WITHOUT_LOGS);
     private static final int USAGE_ERROR = 2;
     private static final int FAILED = 17;
     private static final int CLEARED_AT_ONCE = 20_000;
@@ -50,7 +56,7 @@ public final class MigrateMain {
     private final List<Path> logs = new ArrayList<>();
     private String stopCommand;
     private final Set<Integer> gone = new HashSet<>();
-    private boolean unproven;
+    private final Set<Risk> risks = EnumSet.noneOf(Risk.class);
     private int rate = 10;
 
     private MigrateMain() {}
@@ -74,8 +80,8 @@ public final class MigrateMain {
             String option = arguments[i];
             if (option.matches("follow|status|cancel|cutover") && i == 0) {
                 command = option;
-            } else if (option.equals("--unproven")) {
-                unproven = true;
+            } else if (RISKS.containsKey(option)) {
+                risks.add(RISKS.get(option));
             } else if (i + 1 == arguments.length || !parse(option, arguments[++i])) {
                 return false;
             }
@@ -135,6 +141,7 @@ public final class MigrateMain {
         requireFree(link.status());
         OldEnsemble old = OldEnsemble.ask(from);
         say("Following " + old.lines());
+        SettingsComparison.of(from, to).forEach(MigrateMain::say);
         new LiveCopy(old, link, (long) rate * MEGABYTE, MigrateMain::say).run();
         MigrationStatus end = link.status();
         say("The end: " + MigrationText.of(end));
@@ -196,7 +203,7 @@ public final class MigrateMain {
             Thread copying = new Thread(copy, "copy");
             copying.setDaemon(true);
             copying.start();
-            new CutOver(link, copy, old, new CutOver.Plan(logs, stopCommand, gone, unproven), MigrateMain::say).run();
+            new CutOver(link, copy, old, new CutOver.Plan(logs, stopCommand, gone, risks), MigrateMain::say).run();
             copy.stop();
             copying.join(PATIENCE_MILLIS);
         }

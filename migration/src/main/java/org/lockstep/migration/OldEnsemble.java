@@ -86,15 +86,6 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
         return membership.replaceAll("(server\\.\\d+=)(0\\.0\\.0\\.0|\\[[0:]+\\]):", "$1" + Matcher.quoteReplacement(named) + ':');
     }
 
-    /** As its servers say that it is now; this one when none serves. */
-    OldEnsemble now() {
-        try {
-            return ask(clients);
-        } catch (IOException | ZooKeeperDataException e) {
-            return this;
-        }
-    }
-
     /** {@code HOST:PORT,…} */
     static List<InetSocketAddress> addresses(String text) {
         List<InetSocketAddress> addresses = new ArrayList<>();

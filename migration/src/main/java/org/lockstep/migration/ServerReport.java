@@ -18,20 +18,19 @@ record ServerReport(boolean isLeader, long zxid, long nodeCount) {
 
     /** The leader's; null when none of {@code servers} says that it leads. */
     static ServerReport ofLeader(List<InetSocketAddress> servers) {
-        for (InetSocketAddress server : servers) {
-            try (Socket socket = new Socket()) {
-                socket.setSoTimeout(ANSWER_MILLIS);
-                socket.connect(server, ANSWER_MILLIS);
-                socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-                ServerReport report = read(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-                if (report.isLeader) {
-                    return report;
-                }
-            } catch (IOException e) {
-                // it is down, and another one leads
-            }
+        return servers.stream().map(server -> read(ask(server, "srvr"))).filter(ServerReport::isLeader).findFirst().orElse(null);
+    }
+
+    /** The answer to a four-letter word; empty from a server that is down. */
+    static String ask(InetSocketAddress server, String word) {
+        try (Socket socket = new Socket()) {
+            socket.setSoTimeout(ANSWER_MILLIS);
+            socket.connect(server, ANSWER_MILLIS);
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
         }
-        return null;
     }
 
     private static ServerReport read(String text) {

@@ -10,6 +10,7 @@ import org.apache.curator.retry.RetryForever;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingCluster;
 import org.apache.curator.test.TestingServer;
+import org.apache.curator.test.TestingZooKeeperServer;
 import org.junit.jupiter.api.Test;
 
 /** Written as for Curator's own library. */

@@ -1,10 +1,13 @@
 package org.lockstep.compat.migration;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.MetricRegistry;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.File;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -37,6 +41,10 @@ import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.LmdbLog;
 import org.lockstep.migration.ContinuousBackup;
 import org.lockstep.migration.KeptOrder;
 import org.lockstep.wire.door.FreePorts;
@@ -173,6 +181,38 @@ class BackupTest {
             assertEquals(503, askForSnapshot());
         } finally {
             client.close();
+        }
+    }
+
+    @Test
+    void aBackupToStandardOutputIsImportedAsAnotherEnsemble() throws Exception {
+        Path restored = directory.resolve("restored");
+        try (LockstepProcess first = server("first", true); LockstepProcess second = server("second", false)) {
+            first.start();
+            AdminHttp.awaitListening(first, adminPort);
+            ZooKeeper client = TwoEnsembles.connect(first.connectString());
+            client.create("/kept", new byte[] {7}, OPEN, CreateMode.PERSISTENT);
+            client.close();
+            try (ScriptRunner.Running backup = new ScriptRunner(Files.createDirectories(directory.resolve("piped")), "zkBackup.sh")
+                    .start("backup", "--server", "127.0.0.1:" + adminPort, "--to", "-")) {
+                assertEquals(0, backup.process().waitFor());
+                run("zkRestore.sh", 0, backup.out().toString(), restored.toString());
+            }
+            first.stop();
+            run("zkImport.sh", 0, restored.toString(), second.dataDir().toString());
+            second.start();
+            client = TwoEnsembles.connect(second.connectString());
+            assertArrayEquals(new byte[] {7}, client.getData("/kept", false, null));
+            client.close();
+            second.stop();
+            assertNotEquals(ensembleId(first.dataDir()), ensembleId(second.dataDir()));
+        }
+    }
+
+    private static UUID ensembleId(Path dataDir) {
+        try (DataDirectory data = DataDirectory.open(dataDir, StorageOptions.DEFAULT);
+                LmdbLog log = LmdbLog.open(data, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
+            return log.recovered().decided().ensembleId();
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
@@ -18,6 +19,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
+import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.migration.MigrateMain;
 import org.lockstep.wire.door.FreePorts;
 
@@ -40,6 +42,11 @@ final class TwoEnsembles implements AutoCloseable {
 
     /** @param nodes that are there before anything begins, but for those of {@code live.data} */
     TwoEnsembles(Path directory, int nodes) throws Exception {
+        this(directory, nodes, options -> options);
+    }
+
+    /** @param ofOld adds to the options of each old server */
+    TwoEnsembles(Path directory, int nodes, UnaryOperator<ServerOptions> ofOld) throws Exception {
         this.nodes = nodes;
         password = passwordFile(directory);
         boolean isLarge = nodes > MANY_NODES;
@@ -48,8 +55,9 @@ final class TwoEnsembles implements AutoCloseable {
         String collector = isLarge ? "-Xlog:gc" : "-XX:+UseSerialGC"; // to measure: the one that servers have by default
         String jars = ApacheVersions.jars(VERSION);
         Path old = Files.createDirectories(directory.resolve("apache"));
-        apache = new EnsembleProcesses(Kind.APACHE, SERVERS, Place.LOOPBACK, old, options -> options.heapMegabytes(heapMegabytes)
-                .jvmFlag(compiler).jvmFlag(collector).jvmFlag("-Dzookeeper.extendedTypesEnabled=true").apacheJars(jars));
+        apache = new EnsembleProcesses(Kind.APACHE, SERVERS, Place.LOOPBACK, old, options -> ofOld.apply(options)
+                .heapMegabytes(heapMegabytes).jvmFlag(compiler).jvmFlag(collector)
+                .jvmFlag("-Dzookeeper.extendedTypesEnabled=true").apacheJars(jars));
         Path young = Files.createDirectories(directory.resolve("lockstep"));
         lockstep = new EnsembleProcesses(Kind.LOCKSTEP, SERVERS, Place.LOOPBACK, young, options -> {
             int port = FreePorts.next();
