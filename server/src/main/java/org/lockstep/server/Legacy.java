@@ -9,24 +9,26 @@ import java.util.Comparator;
  * @param currentEpoch of the last leader whose history it took on
  * @param lastZxid of its last transaction
  * @param highestEpoch that it has heard of
+ * @param changedMillis when its directory was changed last, which tells one restore of a backup from another; 0 for unknown
  */
-record Legacy(int serverId, long currentEpoch, long lastZxid, long highestEpoch) {
+record Legacy(int serverId, long currentEpoch, long lastZxid, long highestEpoch, long changedMillis) {
     /** As in ZooKeeper's elections: whoever is the last of a majority has every transaction that was acknowledged. */
     static final Comparator<Legacy> PROGRESS = Comparator.comparingLong(Legacy::currentEpoch).thenComparingLong(Legacy::lastZxid)
             .thenComparingInt(Legacy::serverId);
-    private static final int FIELDS = 4;
+    private static final int FIELDS = 5;
 
     /** @throws IllegalArgumentException when {@code text} is not what {@link #toString} makes */
     static Legacy parse(String text) {
         String[] fields = text.split(":", -1);
-        if (fields.length != FIELDS) {
+        if (fields.length != FIELDS && fields.length != FIELDS - 1) { // older notes lack the last
             throw new IllegalArgumentException("not the progress of a server: " + text);
         }
-        return new Legacy(Integer.parseInt(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2]), Long.parseLong(fields[3]));
+        return new Legacy(Integer.parseInt(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2]),
+                Long.parseLong(fields[3]), fields.length == FIELDS ? Long.parseLong(fields[4]) : 0);
     }
 
     @Override
     public String toString() {
-        return serverId + ":" + currentEpoch + ":" + lastZxid + ":" + highestEpoch;
+        return serverId + ":" + currentEpoch + ":" + lastZxid + ":" + highestEpoch + ":" + changedMillis;
     }
 }

@@ -109,7 +109,8 @@ final class ZooKeeperTakeover {
         EnsembleConfig ensemble = config.ensemble();
         int self = ensemble.myId();
         ZooKeeperData data = read();
-        Legacy own = new Legacy(self, data.currentEpoch(), data.lastZxid(), data.epoch());
+        Legacy own = new Legacy(self, data.currentEpoch(), data.lastZxid(), data.epoch(),
+                dataDir.resolve("version-2").toFile().lastModified());
         long newestFile = newestFile();
         boolean agreed = note != null && note.servers() != null && own.equals(note.servers().byServer().get(self));
         try (LegacyTalk talk = new LegacyTalk(ensemble, own, agreed ? note.servers() : null,

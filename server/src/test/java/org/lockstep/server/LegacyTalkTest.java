@@ -22,10 +22,10 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Three servers with what ZooKeeper has left agree on whose data is the newest, over real connections. */
 class LegacyTalkTest {
-    private static final Legacy FIRST = new Legacy(1, 4, 4L << 32 | 900, 4);
+    private static final Legacy FIRST = new Legacy(1, 4, 4L << 32 | 900, 4, 0);
     /** It has followed a later leader, though that one has written nothing. */
-    private static final Legacy SECOND = new Legacy(2, 5, 4L << 32 | 7, 5);
-    private static final Legacy THIRD = new Legacy(3, 4, 4L << 32 | 901, 6);
+    private static final Legacy SECOND = new Legacy(2, 5, 4L << 32 | 7, 5, 0);
+    private static final Legacy THIRD = new Legacy(3, 4, 4L << 32 | 901, 6, 0);
     private static final Legacies ALL = Legacies.of(List.of(FIRST, SECOND, THIRD));
 
     @TempDir
@@ -92,7 +92,7 @@ class LegacyTalkTest {
 
     @Test
     void whoRemembersAnotherTakeoverIsToldSo() {
-        Legacies others = Legacies.of(List.of(FIRST, SECOND, new Legacy(3, 1, 1, 1)));
+        Legacies others = Legacies.of(List.of(FIRST, SECOND, new Legacy(3, 1, 1, 1, 0)));
         CompletableFuture<Legacies> first = talk(FIRST, ALL, LegacyTalkTest::stored);
         Throwable why = assertThrows(CompletionException.class, () -> talk(SECOND, others, LegacyTalkTest::stored).join()).getCause();
         assertInstanceOf(StartException.class, why);

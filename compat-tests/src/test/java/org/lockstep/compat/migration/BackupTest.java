@@ -38,6 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.AdminHttp;
 import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
+import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -185,7 +188,7 @@ class BackupTest {
     }
 
     @Test
-    void aBackupToStandardOutputIsImportedAsAnotherEnsemble() throws Exception {
+    void eachRestoreOfABackupToStandardOutputIsAnotherEnsemble() throws Exception {
         Path restored = directory.resolve("restored");
         try (LockstepProcess first = server("first", true); LockstepProcess second = server("second", false)) {
             first.start();
@@ -206,6 +209,17 @@ class BackupTest {
             client.close();
             second.stop();
             assertNotEquals(ensembleId(first.dataDir()), ensembleId(second.dataDir()));
+        }
+        assertNotEquals(idOfEnsembleFrom(restored, "once"), idOfEnsembleFrom(restored, "again"));
+    }
+
+    /** A server that is left of an earlier restore of the same backup must not be taken for one of these. */
+    private UUID idOfEnsembleFrom(Path restored, String name) throws IOException {
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, TwoEnsembles.SERVERS, Place.LOOPBACK,
+                Files.createDirectory(directory.resolve(name)), options -> options.heapMegabytes(128))) {
+            TwoEnsembles.layOut(restored.resolve("version-2"), ensemble);
+            ensemble.start().killAll();
+            return ensembleId(ensemble.server(TwoEnsembles.SERVERS - 1).dataDir());
         }
     }
 
