@@ -43,8 +43,9 @@ class CostlyRequestsTest {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final long PROMPT_MILLIS = 100;
 
+    /** It goes through gigabytes of names: the optimising compiler pays. */
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = new ServerExtension(options -> options.jvmFlag("-XX:TieredStopAtLevel=4"));
 
     private final List<RawClient> clients = new ArrayList<>();
     private Bystander bystander;

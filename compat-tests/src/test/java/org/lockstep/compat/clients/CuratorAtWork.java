@@ -130,7 +130,7 @@ public final class CuratorAtWork implements AutoCloseable {
                 }
             }));
         }
-        Concurrently.run(contenders);
+        Concurrently.run(contenders, this::isStorm);
         assertTrue(added.get() > curators.size(), "the lock was hardly ever had: " + added);
         CuratorFramework any = curators.get(1);
         any.sync().forPath("/locked");

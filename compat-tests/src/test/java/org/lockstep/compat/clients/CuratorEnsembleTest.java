@@ -157,7 +157,7 @@ class CuratorEnsembleTest {
                 return succeeded;
             });
         }
-        int acknowledged = Concurrently.run(counting).stream().mapToInt(Integer::intValue).sum();
+        int acknowledged = Concurrently.run(counting, work::isStorm).stream().mapToInt(Integer::intValue).sum();
         work.curators().get(0).sync().forPath("/counter");
         long counted = new DistributedAtomicLong(work.curators().get(0), "/counter", new RetryNTimes(3, 1)).get().postValue();
         assertTrue(acknowledged > CLIENTS, "hardly anything was counted: " + acknowledged);
@@ -192,7 +192,7 @@ class CuratorEnsembleTest {
                 }
             }));
         }
-        Concurrently.run(users);
+        Concurrently.run(users, work::isStorm);
         int answersLost = CLIENTS * KILLS.get();
         assertTrue(offered.containsAll(taken), "somebody took what nobody offered");
         assertTrue(taken.size() > CLIENTS, "hardly anything went through");

@@ -17,8 +17,10 @@ import org.apache.zookeeper.ZooKeeper;
  * second.
  */
 final class LiveClients implements AutoCloseable {
-    /** As long as ZooKeeper grants: a machine under load takes its time to start servers. */
-    static final int TIMEOUT_MILLIS = 40_000;
+    /** Asked for; servers grant 40 s unless they are told otherwise. A machine under load takes its time to start them. */
+    static final int TIMEOUT_MILLIS = 180_000;
+    /** A few clients must leave the processors to six servers and the tools. */
+    private static final int WRITE_PAUSE_MILLIS_MIN = 20;
     private static final int PAUSE_MILLIS = 5;
 
     private final List<ZooKeeper> clients = new ArrayList<>();
@@ -34,7 +36,7 @@ final class LiveClients implements AutoCloseable {
     private volatile boolean over;
 
     LiveClients(String servers, int count) throws Exception {
-        pauseMillis = count;
+        pauseMillis = Math.max(count, WRITE_PAUSE_MILLIS_MIN);
         for (int i = 0; i < count; i++) {
             ZooKeeper client = new ZooKeeper(servers, TIMEOUT_MILLIS, event -> {
                 if (event.getState() == Watcher.Event.KeeperState.Expired) {

@@ -42,6 +42,8 @@ import org.lockstep.wire.door.FreePorts;
 class OperatorsDayTest {
     private static final int CLIENTS = 3;
     private static final int SERVERS = 3;
+    /** On the way back nobody serves while three exports are made and three servers start. */
+    private static final String SESSION_MILLIS = Integer.toString(LiveClients.TIMEOUT_MILLIS);
     private static final String SOURCE = "Migration: follows ZooKeeper at ";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -66,7 +68,7 @@ class OperatorsDayTest {
     private EnsembleProcesses apache(String name) throws IOException {
         return new EnsembleProcesses(Kind.APACHE, SERVERS, Place.LOOPBACK, Files.createDirectories(directory.resolve(name)), options -> {
             options.heapMegabytes(192).jvmFlag("-XX:TieredStopAtLevel=1").jvmFlag("-XX:+UseSerialGC")
-                    .jvmFlag("-Dzookeeper.extendedTypesEnabled=true");
+                    .jvmFlag("-Dzookeeper.extendedTypesEnabled=true").set("maxSessionTimeout", SESSION_MILLIS);
             if (apache != null) { // clients look for it where they knew it
                 options.port(apache.server(options.serverId() - 1).port());
             }
@@ -83,7 +85,7 @@ class OperatorsDayTest {
     }
 
     private ScriptRunner script(String name) throws IOException {
-        return new ScriptRunner(scripts, name).environment("SERVER_JVMFLAGS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
+        return new ScriptRunner(scripts, name).environment("JVMFLAGS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
                 .environment("ZK_ENSEMBLE_WAIT_TENTHS", "1800").environment("ZK_MIGRATE_PASSWORD_FILE", password.toString());
     }
 
@@ -139,7 +141,7 @@ class OperatorsDayTest {
     }
 
     private void moveToLockstep(LiveClients clients) throws Exception {
-        run("zkEnsemble.sh", "start", "-p", Integer.toString(port), "-s",
+        run("zkEnsemble.sh", "start", "-p", Integer.toString(port), "-s", "maxSessionTimeout=" + SESSION_MILLIS, "-s",
                 "DigestAuthenticationProvider.superDigest=" + TwoEnsembles.SUPER_DIGEST, "-s", "extendedTypesEnabled=true", lockstep.toString());
         begin("zkMigrate.sh", "--from", apache.connectString(), "--to", young);
         TwoEnsembles.until("the copy is whole, and equal", () -> {
