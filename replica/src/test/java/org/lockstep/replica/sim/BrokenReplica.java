@@ -91,10 +91,11 @@ final class BrokenReplica extends ClassLoader {
         }
     }
 
-    /** Runs seeds from 1 on; returns the first that fails, 0 when none of {@code count} does. */
-    long firstFailure(long count) throws ReflectiveOperationException {
-        var search = loadClass(PlantedFaultTest.class.getName()).getDeclaredMethod("firstFailure", long.class, boolean.class);
+    /** Runs the seeds 1 to {@code count}, beginning with {@code first}; returns the first that fails, 0 when none does. */
+    long firstFailure(long first, long count) throws ReflectiveOperationException {
+        var search = loadClass(PlantedFaultTest.class.getName())
+                .getDeclaredMethod("firstFailure", long.class, long.class, boolean.class);
         search.setAccessible(true);
-        return (Long) search.invoke(null, count, ofLog);
+        return (Long) search.invoke(null, first, count, ofLog);
     }
 }

@@ -2,6 +2,7 @@ package org.lockstep.replica.sim;
 
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -10,17 +11,22 @@ class PlantedFaultTest {
     private static final long SEEDS = 500;
     private static final long SEEDS_WITH_LOG = 20;
     private static final long RUN_NANOS = 30 * World.SECOND;
+    /** Where the search begins. It goes round the same seeds from anywhere: a number that is out of date only costs time. */
+    private static final Map<PlantedFault, Long> FOUND_WITH = Map.of(PlantedFault.BASE_WITHOUT_ITS_TAIL, 177L,
+            PlantedFault.READS_BEHIND_ANY_OWN_WRITE, 28L, PlantedFault.REPLAY_ENDS_EARLY, 52L,
+            PlantedFault.FAILED_FLUSH_TAKEN_FOR_DONE, 4L, PlantedFault.PAGE_CACHE_TAKEN_FOR_THE_MEDIUM, 11L);
 
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(PlantedFault fault) throws Exception {
-        long seed = new BrokenReplica(fault).firstFailure(fault.ofLog ? SEEDS_WITH_LOG : SEEDS);
+        long seed = new BrokenReplica(fault).firstFailure(FOUND_WITH.getOrDefault(fault, 1L), fault.ofLog ? SEEDS_WITH_LOG : SEEDS);
         System.out.println(fault + " is found with seed " + seed);
         assertNotEquals(0, seed, fault + " was not found");
     }
 
-    static long firstFailure(long count, boolean realLog) {
-        for (long seed = 1; seed <= count; seed++) {
+    static long firstFailure(long first, long count, boolean realLog) {
+        for (long i = 0; i < count; i++) {
+            long seed = (first - 1 + i) % count + 1;
             try {
                 new Simulation(SimConfig.of(seed, RUN_NANOS), null, realLog).run();
             } catch (RuntimeException | StackOverflowError e) {
