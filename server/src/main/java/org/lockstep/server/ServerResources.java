@@ -372,7 +372,6 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
 
     @Override
     public IncomingState importState(byte[] header) {
-        StateImport.discard(directory);
         return StateImport.open(directory, StorageOptions.DEFAULT, header);
     }
 

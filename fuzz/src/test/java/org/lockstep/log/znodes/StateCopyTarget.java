@@ -27,7 +27,6 @@ public final class StateCopyTarget implements Target {
     @Override
     public boolean take(byte[] input) {
         ByteBuffer in = ByteBuffer.wrap(input);
-        StateImport.discard(directory);
         try (StateImport copy = StateImport.open(directory, SMALL, next(in))) {
             while (in.hasRemaining()) {
                 copy.write(next(in));

@@ -14,7 +14,7 @@ import org.lockstep.state.OutgoingState;
 /**
  * The state of one checkpoint, in chunks, for another server's {@link StateImport}: one read transaction, so it stays what it was
  * while checkpoints go on. The caller sends {@link #header}, then what {@link #next} gives until that is null, and throttles by
- * calling it late. When a connection breaks, the same export can go on behind what the other side has ({@link #resume}).
+ * calling it late. When a connection breaks, the copy begins anew.
  *
  * <p><b>What it costs.</b> An open export keeps the pages of its checkpoint from being used again, so the state's file grows by
  * about what changes meanwhile: close it soon. When the file has grown by more than the bound given, or its map has to move, the
@@ -68,19 +68,6 @@ public final class StateExport implements OutgoingState {
     @Override
     public byte[] mark() {
         return header.mark().clone();
-    }
-
-    /** Goes on behind the place that {@link StateImport#resumePoint} of the other side names; null for the beginning. */
-    public void resume(byte[] point) {
-        ResumePoint from = point == null ? ResumePoint.START : ResumePoint.decode(point);
-        if (from.table() > tables.size()) {
-            throw new StateTransferException("a state is to be continued in a table that does not exist");
-        }
-        table = from.table();
-        lastKey = from.key();
-        number = from.number();
-        entries = from.entries();
-        finished = false;
     }
 
     /**
@@ -191,37 +178,6 @@ public final class StateExport implements OutgoingState {
     public void close() {
         synchronized (readLock) {
             end();
-        }
-    }
-
-    /**
-     * How far a state has come over.
-     *
-     * @param table the number of the table of the last entry
-     * @param key its key; null before the table's first
-     * @param number of the next chunk
-     * @param entries that have come
-     */
-    record ResumePoint(int table, byte[] key, long number, long entries) {
-        static final ResumePoint START = new ResumePoint(0, null, 1, 0);
-
-        byte[] encode() {
-            ByteBuffer out = ByteBuffer.allocate(1 + 2 * Long.BYTES + (key == null ? 0 : key.length));
-            out.put((byte) table).putLong(number).putLong(entries);
-            return (key == null ? out : out.put(key)).array();
-        }
-
-        static ResumePoint decode(byte[] bytes) {
-            if (bytes.length < 1 + 2 * Long.BYTES) {
-                throw new StateTransferException("the place to continue a state from is cut short");
-            }
-            ByteBuffer in = ByteBuffer.wrap(bytes);
-            int table = in.get() & 0xff;
-            long number = in.getLong();
-            long entries = in.getLong();
-            byte[] key = new byte[in.remaining()];
-            in.get(key);
-            return new ResumePoint(table, key.length == 0 ? null : key, number, entries);
         }
     }
 }

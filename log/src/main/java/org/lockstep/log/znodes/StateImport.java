@@ -7,14 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 import org.lockstep.log.files.DataDirectoryException;
-import org.lockstep.log.files.DataDirectoryException.Kind;
 import org.lockstep.log.files.DataFiles;
 import org.lockstep.log.files.DurableFiles;
 import org.lockstep.log.files.LmdbEnv;
@@ -25,15 +23,13 @@ import org.lockstep.state.IncomingState;
  * Takes a state that {@link StateExport} of another server sends, into a file beside this server's state, {@code
  * state.mdb.import}, and puts it in its place when it is whole. Until then the old state is not touched.
  *
- * <p>Chunks are written in transactions of a MiB or so, each flushed together with the place reached: after the death of the
- * process or of the machine an import of the same state goes on from there ({@link #resumePoint}); one of another state
- * begins anew. One thread.
+ * <p>Chunks are written in transactions of a MiB or so. Only an import that is whole outlasts its process ({@link #whole}). One
+ * thread.
  */
 public final class StateImport implements IncomingState {
     /** Whoever else flushes to this disk waits for such a flush: with 8 MiB, one in a hundred took 4 ms more. */
     private static final int COMMIT_BYTES = 1 << 20;
     private static final byte[] HEADER = "import.header".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] PROGRESS = "import.progress".getBytes(StandardCharsets.UTF_8);
     private static final byte[] WHOLE = "import.whole".getBytes(StandardCharsets.UTF_8);
 
     private final DataFiles directory;
@@ -43,8 +39,8 @@ public final class StateImport implements IncomingState {
     private final EntryTable system;
     private final List<Dbi<ByteBuffer>> tables = new ArrayList<>();
     private final List<byte[]> pending = new ArrayList<>();
-    private StateExport.ResumePoint reached;
-    private StateExport.ResumePoint committed;
+    private long nextChunk = 1;
+    private long entries;
     private int pendingBytes;
     private boolean whole;
     private boolean closed;
@@ -63,7 +59,7 @@ public final class StateImport implements IncomingState {
     }
 
     /**
-     * Goes on with the import of the state that {@code headerBytes} names, or begins it in place of any other.
+     * Begins the import of the state that {@code headerBytes} names, in place of any other.
      *
      * @throws StateTransferException when {@code headerBytes} is no header of this version
      * @throws DataDirectoryException when the file cannot be made
@@ -71,14 +67,9 @@ public final class StateImport implements IncomingState {
     public static StateImport open(DataFiles directory, StorageOptions options, byte[] headerBytes) {
         StateChunks.Header header = StateChunks.Header.decode(headerBytes);
         Path file = importFile(directory);
-        StateImport going = Files.exists(file) ? goOn(directory, file, options, headerBytes, header) : null;
-        if (going != null) {
-            return going;
-        }
         discard(directory);
         LmdbState.format(file, directory.diskId(), options);
         StateImport begun = new StateImport(directory, file, header, LmdbEnv.open(file, options.stateMapBytes()));
-        begun.reached = StateExport.ResumePoint.START;
         begun.commit(txn -> begun.system.put(txn, HEADER, headerBytes));
         return begun;
     }
@@ -89,58 +80,25 @@ public final class StateImport implements IncomingState {
      */
     public static StateImport whole(DataFiles directory, StorageOptions options) {
         Path file = importFile(directory);
-        byte[] headerBytes = Files.exists(file) ? headerOf(file, options) : null;
-        StateImport found = headerBytes == null ? null
-                : goOn(directory, file, options, headerBytes, StateChunks.Header.decode(headerBytes));
-        if (found != null && !found.whole) {
-            found.close();
+        byte[] headerBytes = Files.exists(file) ? headerIfWhole(file, options) : null;
+        if (headerBytes == null) {
             return null;
         }
+        StateImport found = new StateImport(directory, file, StateChunks.Header.decode(headerBytes),
+                LmdbEnv.open(file, options.stateMapBytes()));
+        found.whole = true;
         return found;
     }
 
-    private static byte[] headerOf(Path file, StorageOptions options) {
+    private static byte[] headerIfWhole(Path file, StorageOptions options) {
         try (LmdbEnv env = LmdbEnv.open(file, options.stateMapBytes())) {
+            LmdbState.tableNames().forEach(env::table); // a file that lacks one is damaged
             EntryTable system = new EntryTable(env, LmdbState.SYSTEM);
             try (Txn<ByteBuffer> txn = env.read()) {
-                return system.get(txn, HEADER);
+                return system.get(txn, WHOLE) == null ? null : system.get(txn, HEADER);
             }
         } catch (DataDirectoryException e) {
             return null; // half made, or damaged: of no use
-        }
-    }
-
-    private static StateImport goOn(DataFiles directory, Path file, StorageOptions options, byte[] headerBytes,
-            StateChunks.Header header) {
-        LmdbEnv env = null;
-        try {
-            env = LmdbEnv.open(file, options.stateMapBytes());
-            StateImport found = new StateImport(directory, file, header, env);
-            if (found.load(headerBytes)) {
-                return found;
-            }
-        } catch (DataDirectoryException e) {
-            if (e.kind() == Kind.DISK_FULL) {
-                throw e;
-            }
-            // Half made, or damaged: it is begun anew.
-        }
-        if (env != null) {
-            env.close();
-        }
-        return null;
-    }
-
-    private boolean load(byte[] headerBytes) {
-        try (Txn<ByteBuffer> txn = env.read()) {
-            if (!Arrays.equals(headerBytes, system.get(txn, HEADER))) {
-                return false;
-            }
-            byte[] progress = system.get(txn, PROGRESS);
-            reached = progress == null ? StateExport.ResumePoint.START : StateExport.ResumePoint.decode(progress);
-            committed = reached;
-            whole = system.get(txn, WHOLE) != null;
-            return true;
         }
     }
 
@@ -158,11 +116,6 @@ public final class StateImport implements IncomingState {
         } catch (IOException e) {
             throw directory.unusable("cannot remove " + file, e);
         }
-    }
-
-    /** What to hand to {@link StateExport#resume}: the place that is on the medium here. */
-    public byte[] resumePoint() {
-        return committed.encode();
     }
 
     /** True once the last chunk is on the medium and everything was counted. */
@@ -186,47 +139,45 @@ public final class StateImport implements IncomingState {
     @Override
     public void write(byte[] chunk) {
         if (StateChunks.kind(chunk) == StateChunks.END) {
-            ByteBuffer end = StateChunks.open(chunk, StateChunks.END, reached.number());
-            if (end.remaining() != Long.BYTES || end.getLong() != reached.entries() || reached.entries() != header.entries()) {
-                throw new StateTransferException(reached.entries() + " entries of a state have come, it has " + header.entries());
+            ByteBuffer end = StateChunks.open(chunk, StateChunks.END, nextChunk);
+            if (end.remaining() != Long.BYTES || end.getLong() != entries || entries != header.entries()) {
+                throw new StateTransferException(entries + " entries of a state have come, it has " + header.entries());
             }
             flush(true);
             return;
         }
-        ByteBuffer in = StateChunks.open(chunk, StateChunks.DATA, reached.number());
-        StateExport.ResumePoint behind = walk(in, null);
+        ByteBuffer in = StateChunks.open(chunk, StateChunks.DATA, nextChunk);
+        entries += walk(in, null);
         pending.add(chunk);
         pendingBytes += chunk.length;
-        reached = behind;
+        nextChunk++;
         if (pendingBytes >= COMMIT_BYTES) {
             flush(false);
         }
     }
 
-    /** Goes through the entries of a chunk; writes them when there is a transaction. */
-    private StateExport.ResumePoint walk(ByteBuffer in, Txn<ByteBuffer> txn) {
-        int table = reached.table();
-        byte[] key = reached.key();
-        long entries = reached.entries();
+    /** Goes through the entries of a chunk, and counts them; writes them when there is a transaction. */
+    private int walk(ByteBuffer in, Txn<ByteBuffer> txn) {
+        int count = 0;
         while (in.hasRemaining()) {
             int keyLength = in.remaining() < StateChunks.ENTRY_BYTES ? -1 : in.getShort(in.position() + 1);
             int valueLength = keyLength < 0 ? -1 : in.getInt(in.position() + 3);
             boolean fits = keyLength > 0 && keyLength <= NodeKeys.KEY_BYTES_MAX && valueLength >= 0
                     && valueLength <= in.remaining() - StateChunks.ENTRY_BYTES - keyLength;
-            table = in.get(in.position());
+            int table = in.get(in.position());
             if (!fits || table < 0 || table >= tables.size()) {
                 throw new StateTransferException("an entry of a chunk of a state is not one");
             }
             in.position(in.position() + StateChunks.ENTRY_BYTES);
-            key = new byte[keyLength];
+            byte[] key = new byte[keyLength];
             in.get(key);
             if (txn != null) {
                 put(txn, tables.get(table), key, in.slice(in.position(), valueLength));
             }
             in.position(in.position() + valueLength);
-            entries++;
+            count++;
         }
-        return new StateExport.ResumePoint(table, key, reached.number() + 1, entries);
+        return count;
     }
 
     private void put(Txn<ByteBuffer> txn, Dbi<ByteBuffer> table, byte[] key, ByteBuffer value) {
@@ -246,7 +197,6 @@ public final class StateImport implements IncomingState {
                 walk(ByteBuffer.wrap(chunk, StateChunks.LEAD_BYTES, chunk.length - StateChunks.LEAD_BYTES - StateChunks.CRC_BYTES)
                         .slice(), txn);
             }
-            system.put(txn, PROGRESS, reached.encode());
             if (last) {
                 system.put(txn, LmdbState.MARK, header.mark());
                 system.put(txn, WHOLE, new byte[1]);
@@ -263,7 +213,6 @@ public final class StateImport implements IncomingState {
         } catch (LmdbException e) {
             throw env.failed("write an imported state to", e);
         }
-        committed = reached;
     }
 
     /**

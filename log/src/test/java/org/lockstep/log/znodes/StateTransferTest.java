@@ -122,12 +122,10 @@ class StateTransferTest {
             importAndDie(files, taken);
         }
         target = DataDirectory.open(scratch.resolve("target"), SMALL);
+        assertNull(StateImport.whole(target, SMALL));
         try (StateImport rest = StateImport.open(target, SMALL, chunks.get(0));
                 StateExport export = state.export(CHUNK_BYTES, NO_BOUND)) {
-            int first = (int) StateExport.ResumePoint.decode(rest.resumePoint()).number();
-            assertTrue(first > 50 && first < chunks.size() - 1, "goes on at " + first + " of " + chunks.size());
-            export.resume(rest.resumePoint());
-            for (int i = first; i < chunks.size(); i++) {
+            for (int i = 1; i < chunks.size(); i++) {
                 byte[] chunk = export.next();
                 assertArrayEquals(chunks.get(i), chunk, "chunk " + i);
                 assertFalse(rest.isWhole());
@@ -198,7 +196,6 @@ class StateTransferTest {
         state.write(new Fixtures.MapCheckpoint("second").node("/d1/n1", Fixtures.node(99, null)));
         List<byte[]> chunks = chunks();
         try (StateImport into = StateImport.open(target, SMALL, chunks.get(0))) {
-            assertEquals(1, StateExport.ResumePoint.decode(into.resumePoint()).number());
             assertThrows(StateTransferException.class, () -> into.write(chunks.get(2)));
             for (byte[] chunk : chunks.subList(1, chunks.size())) {
                 into.write(chunk);
@@ -237,8 +234,10 @@ class StateTransferTest {
         fill(1000);
         List<byte[]> chunks = chunks();
         Files.write(target.path().resolve("state.mdb.import"), new byte[10_000]);
+        assertNull(StateImport.whole(target, SMALL));
         try (StateImport into = StateImport.open(target, SMALL, chunks.get(0))) {
-            assertEquals(1, StateExport.ResumePoint.decode(into.resumePoint()).number());
+            chunks.subList(1, chunks.size()).forEach(into::write);
+            assertTrue(into.isWhole());
         }
         StateImport.discard(target);
         assertFalse(Files.exists(target.path().resolve("state.mdb.import")));
