@@ -11,8 +11,8 @@ public final class LmdbLibrary {
      */
     public static void load() {
         try {
-            Class.forName("org.lmdbjava.Library", true, LmdbLibrary.class.getClassLoader());
-        } catch (ClassNotFoundException | LinkageError e) {
+            NativeLibrary.load();
+        } catch (LinkageError e) {
             return;
         }
     }

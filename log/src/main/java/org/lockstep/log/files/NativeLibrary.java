@@ -5,7 +5,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.lmdbjava.Meta;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -13,7 +12,6 @@ import org.slf4j.LoggerFactory;
  * killed would leave it there, and each start another. Once it is loaded nobody needs the file.
  */
 final class NativeLibrary {
-    private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
     private static final String DIRECTORY_PROPERTY = "lmdbjava.extract.dir";
     private static boolean loaded;
 
@@ -35,7 +33,8 @@ final class NativeLibrary {
             System.clearProperty(DIRECTORY_PROPERTY);
             delete(directory);
         } catch (IOException e) {
-            LOG.debug("LMDB's library is unpacked where lmdbjava wants it", e);
+            // Asked for only now: this runs beside the setting up of the logging.
+            LoggerFactory.getLogger(NativeLibrary.class).debug("LMDB's library is unpacked where lmdbjava wants it", e);
         }
     }
 

@@ -8,8 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
 import org.lockstep.log.znodes.LmdbState;
@@ -24,6 +25,9 @@ class NativeLibraryTest {
         private Main() {}
 
         public static void main(String[] args) {
+            if (Boolean.parseBoolean(args[1])) {
+                LmdbLibrary.load();
+            }
             try (DataDirectory opened = Fixtures.openDirectory(Path.of(args[0]));
                     LmdbState state = LmdbState.open(opened, Fixtures.SMALL, new MetricRegistry())) {
                 Runtime.getRuntime().halt(state.mark() == null ? 7 : 1); // as abrupt as a kill
@@ -31,13 +35,15 @@ class NativeLibraryTest {
         }
     }
 
-    @Test
-    void nothingIsLeftBehind() throws IOException, InterruptedException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nothingIsLeftBehind(boolean loadedEarly) throws IOException, InterruptedException {
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Djava.io.tmpdir=" + temporary, "--add-opens", "java.base/java.nio=ALL-UNNAMED", "--add-opens",
                 "java.base/sun.nio.ch=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), Main.class.getName(),
-                Files.createDirectory(directory.resolve("data")).toString()).redirectErrorStream(true).start();
+                Files.createDirectory(directory.resolve("data")).toString(), Boolean.toString(loadedEarly))
+                .redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes());
         assertEquals(7, process.waitFor(), output);
         try (Stream<Path> left = Files.list(temporary)) {
