@@ -8,9 +8,15 @@
   <description>Runs authentication providers that users have written for ZooKeeper, apart from the server's own classes.</description>
 
   <dependencies>
-    <dependency><groupId>org.lockstep</groupId><artifactId>wire-compat</artifactId></dependency>
+    <dependency>
+      <groupId>org.lockstep</groupId><artifactId>wire-compat</artifactId>
+      <exclusions><exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- To compile against. The one that runs is the user's, in a class loader that only the provider sees. -->
-    <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>provided</scope></dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>provided</scope>
+      <exclusions><exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- The compiler wants it: one of a provider's methods names a class of it. -->
     <dependency><groupId>javax.servlet</groupId><artifactId>javax.servlet-api</artifactId><version>3.1.0</version><scope>provided</scope></dependency>
   </dependencies>

@@ -56,7 +56,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     static SimConfig of(long seed, PlantedBug bug, long endNanos) {
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 1);
         int members = random.nextInt(4) == 0 ? 5 : 3;
-        FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(3)];
+        FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
         int observers = Math.max(0, random.nextInt(5) - 2);
         SimConfig config = new SimConfig(seed, members, observers, policy, bug, trouble(random), load(random),
                 machines(random, members), endNanos);

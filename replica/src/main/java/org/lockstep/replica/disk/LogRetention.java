@@ -20,12 +20,12 @@ public final class LogRetention {
 
     private final long keptBytesMax;
     /** Checkpoints, oldest first, some way apart: the first is where the log begins for those who are away. */
-    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+    private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private Position last = Position.START;
     private Position beforeLast = Position.START;
     private long appliedBytes;
 
-    private record Mark(Position at, long appliedBytes) {}
+    private record Step(Position at, long appliedBytes) {}
 
     public LogRetention(long keptBytesMax) {
         this.keptBytesMax = keptBytesMax;
@@ -40,11 +40,11 @@ public final class LogRetention {
     public void checkpointed(Position at) {
         beforeLast = last;
         last = at;
-        if (marks.isEmpty() || appliedBytes - marks.getLast().appliedBytes() >= keptBytesMax / STEPS) {
-            marks.add(new Mark(at, appliedBytes));
+        if (steps.isEmpty() || appliedBytes - steps.getLast().appliedBytes() >= keptBytesMax / STEPS) {
+            steps.add(new Step(at, appliedBytes));
         }
-        while (marks.size() > 1 && appliedBytes - marks.getFirst().appliedBytes() > keptBytesMax) {
-            marks.poll();
+        while (steps.size() > 1 && appliedBytes - steps.getFirst().appliedBytes() > keptBytesMax) {
+            steps.poll();
         }
     }
 
@@ -59,7 +59,7 @@ public final class LogRetention {
      */
     public Position floor(boolean complete, boolean alone, Position needed, Collection<Position> holds) {
         Position recent = alone ? last : beforeLast;
-        Position kept = marks.isEmpty() ? Position.START : marks.getFirst().at();
+        Position kept = steps.isEmpty() ? Position.START : steps.getFirst().at();
         Position wanted = !complete ? kept : needed == null ? recent : needed;
         Position least = lesser(recent, wanted.compareTo(kept) < 0 ? kept : wanted);
         for (Position held : holds) {

@@ -1,8 +1,6 @@
 package org.lockstep.server.admin;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -105,10 +103,11 @@ public final class SettingsText {
         return (bytes >> 20) + "MB";
     }
 
+    /** The kernel's: to ask a name server could hold the main event loop for longer than the others wait for a heartbeat. */
     private static String hostName() {
         try {
-            return InetAddress.getLocalHost().getCanonicalHostName();
-        } catch (UnknownHostException e) {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).trim();
+        } catch (IOException e) {
             return "<NA>";
         }
     }
