@@ -206,7 +206,7 @@ for address in "${ADDRESSES[@]}"; do
     [[ ${address##*:} != "$TLS_PORT" ]] || require_cli
 done
 twice=$(shared_address)
-[[ -z $twice ]] || die 3 "Error: several servers seem to be at $twice; end each server.N line with ;PORT, or give HOST:PORT of each"
+[[ -z $twice ]] || die 3 "Error: several servers seem to be at $twice; end each server.N line with ;PORT"
 ask_all
 "print_$FORMAT"
 if ((PLACED == 0)); then

@@ -178,8 +178,8 @@ final class Medium {
         if (view != null) {
             int members = view.members().size();
             retention.checkpointed(checkpointed);
-            Position needless = roomIsScarce.getAsBoolean() ? retention.floor(true, members == 1, null, holds)
-                    : retention.floor(members == view.voters().size(), members == 1, incarnation.core().neededByFollowers(), holds);
+            boolean awaitsNobody = members == view.voters().size() || roomIsScarce.getAsBoolean();
+            Position needless = retention.floor(awaitsNobody, members == 1, incarnation.core().neededByFollowers(), holds);
             Position flushedByAll = incarnation.core().flushedByMembers();
             log.deleteBelow(needless.compareTo(flushedByAll) < 0 ? needless : flushedByAll);
         } else if (observer) {

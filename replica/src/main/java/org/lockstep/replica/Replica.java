@@ -173,7 +173,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         notes.send(serverId, note);
     }
 
-    /** While {@code value} holds no log is kept for servers that are away or slow: they copy a state instead. */
+    /** While {@code value} holds no log is kept for servers that are away: they copy a state instead. */
     public void setRoomIsScarce(BooleanSupplier value) {
         medium.setRoomIsScarce(value);
     }

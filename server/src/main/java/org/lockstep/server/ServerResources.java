@@ -367,7 +367,8 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
 
     @Override
     public OutgoingState exportState(int chunkBytes, long growthBytesMax) {
-        return store.export(chunkBytes, growthBytesMax);
+        // Another server's copy is not worth this one's disk.
+        return store.export(chunkBytes, Math.min(growthBytesMax, directory.path().toFile().getUsableSpace() / 2));
     }
 
     @Override

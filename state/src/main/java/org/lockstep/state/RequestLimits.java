@@ -42,6 +42,8 @@ public final class RequestLimits {
     /** How long it takes until what was written over lately is paid for, from {@link #toldNanos} on. */
     private long overwriteDebtNanos;
     private long toldNanos;
+    /** By the request that is checked, while growth is refused. */
+    private long overwrittenBytes;
 
     /**
      * @param aclEntriesMax the most entries that a list may have when each {@code auth} is replaced by who the sender is
@@ -93,6 +95,7 @@ public final class RequestLimits {
         quotas = 0;
         ephemeralBytes = 0;
         otherKeptBytes = 0;
+        overwrittenBytes = 0;
         try {
             int err = switch (RequestType.of(opcode)) {
                 case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> create(opcode);
@@ -109,6 +112,9 @@ public final class RequestLimits {
                         ADD_WATCH, CHECK_WATCHES, REMOVE_WATCHES, SET_WATCHES, SET_WATCHES2, WHO_AM_I, PING, AUTH, SASL,
                         UNKNOWN -> ErrorCode.OK;
             };
+            if (err == ErrorCode.OK && overwrittenBytes > 0) {
+                return overwrite();
+            }
             return err != ErrorCode.OK || ephemeralBytes + otherKeptBytes == 0 ? err : keptPaths(sessionId);
         } catch (MalformedRecordException e) {
             return ErrorCode.OK;
@@ -134,15 +140,16 @@ public final class RequestLimits {
         }
         Entry entry = store.find(new String(in.buffer(), pathStart, pathBytes, StandardCharsets.UTF_8));
         boolean grows = entry != null && entry.node() != null && dataBytes > entry.node().dataLength();
-        return grows ? refuseGrowth() : overwrite(pathBytes + Math.max(dataBytes, 0));
+        overwrittenBytes += pathBytes + Math.max(dataBytes, 0) + OVERWRITE_OVERHEAD_BYTES;
+        return grows ? refuseGrowth() : ErrorCode.OK;
     }
 
     /** The data does not grow by it, but the log does, and the state's file while it has the old pages too. */
-    private int overwrite(int bytes) {
+    private int overwrite() {
         if (overwriteDebtNanos > OVERWRITE_DEBT_NANOS_MAX) {
             return refuseGrowth();
         }
-        overwriteDebtNanos += (bytes + OVERWRITE_OVERHEAD_BYTES) * OVERWRITE_NANOS_PER_BYTE;
+        overwriteDebtNanos += overwrittenBytes * OVERWRITE_NANOS_PER_BYTE;
         return ErrorCode.OK;
     }
 

@@ -192,7 +192,8 @@ class RequestLimitsTest {
     @Test
     void whileTheDiskIsLowOnlyALittleIsWrittenOver() {
         limits.refuseGrowth(true, 0);
-        assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/none", 400_000)));
+        assertEquals(ErrorCode.OK, check(OpCode.MULTI, Identities.NONE, multi(4, OpCode.SET_DATA,
+                out -> out.writeString("/none").writeBuffer(new byte[100_000]).writeInt(-1))));
         limits.refuseGrowth(true, 500_000_000);
         assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.SET_DATA, Identities.NONE, setData("/", 0)));
         limits.refuseGrowth(true, 700_000_000);

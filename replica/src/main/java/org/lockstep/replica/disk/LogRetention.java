@@ -52,7 +52,7 @@ public final class LogRetention {
      * The place up to which slots may go. Who is in the view may come back with a state that is a checkpoint older; for who is
      * away, or follows from an older place, see above.
      *
-     * @param complete whether all voters are in the view
+     * @param complete whether all voters are in the view, or nothing is to be kept for the others
      * @param alone whether nobody else is in the view
      * @param needed the place behind which followers may still ask; null for none
      * @param holds places behind which somebody is copying a state: these are kept whatever it takes, for a while

@@ -29,6 +29,8 @@ import org.lockstep.state.StateOptions;
 
 /** A machine with its disk, on which a server is started, killed and started again. */
 final class Machine {
+    /** In one of so many runs no log is kept for who is away. */
+    private static final int SCARCE_ROOM_SEEDS = 10;
     private final Simulation simulation;
     private final World world;
     private final SimConfig config;
@@ -199,6 +201,7 @@ final class Machine {
         }, applied, new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
         desk = new Desk(simulation, this, begun, replica, lostWrites);
         replica.setViewListener(desk);
+        replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0);
         replica.start(found);
     }
 
