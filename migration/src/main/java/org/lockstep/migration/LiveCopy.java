@@ -29,7 +29,8 @@ final class LiveCopy implements Runnable {
     private static final int SESSIONS_AT_ONCE = 5_000;
     private static final int OTHER_COPY_MILLIS = 5_000;
     private static final int TRUNCATIONS_MAX = 5;
-    private static final int REFUSALS_MAX = 20;
+    /** Ten seconds at least. */
+    private static final int REFUSALS_MAX = 100;
 
     private volatile OldEnsemble old;
     private final MigrationLink link;

@@ -9,9 +9,9 @@ import java.util.Comparator;
  * @param currentEpoch of the last leader whose history it took on
  * @param lastZxid of its last transaction
  * @param highestEpoch that it has heard of
- * @param changedMillis when its directory was changed last, which tells one restore of a backup from another; 0 for unknown
+ * @param nonce drawn for this takeover: two from the same files, as of one backup, must not make the same ids
  */
-record Legacy(int serverId, long currentEpoch, long lastZxid, long highestEpoch, long changedMillis) {
+record Legacy(int serverId, long currentEpoch, long lastZxid, long highestEpoch, long nonce) {
     /** As in ZooKeeper's elections: whoever is the last of a majority has every transaction that was acknowledged. */
     static final Comparator<Legacy> PROGRESS = Comparator.comparingLong(Legacy::currentEpoch).thenComparingLong(Legacy::lastZxid)
             .thenComparingInt(Legacy::serverId);
@@ -27,8 +27,12 @@ record Legacy(int serverId, long currentEpoch, long lastZxid, long highestEpoch,
                 Long.parseLong(fields[3]), fields.length == FIELDS ? Long.parseLong(fields[4]) : 0);
     }
 
+    boolean isAsFarAs(Legacy other) {
+        return PROGRESS.compare(this, other) == 0 && highestEpoch == other.highestEpoch;
+    }
+
     @Override
     public String toString() {
-        return serverId + ":" + currentEpoch + ":" + lastZxid + ":" + highestEpoch + ":" + changedMillis;
+        return serverId + ":" + currentEpoch + ":" + lastZxid + ":" + highestEpoch + (nonce == 0 ? "" : ":" + nonce);
     }
 }

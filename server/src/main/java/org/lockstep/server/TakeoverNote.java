@@ -15,7 +15,7 @@ import java.util.Properties;
  * What a server remembers of a takeover, in a file beside ZooKeeper's data: whoever dies in the midst of one decides as before.
  *
  * @param newestFile the highest zxid in the names of ZooKeeper's files then: a higher one says that it has run since
- * @param servers all that this server has agreed on with the others; null for a server alone
+ * @param servers all that this server has agreed on with the others, before that only its own; null for a server alone
  * @param done whether the data directory was made: if it is gone, its disk has been replaced
  */
 record TakeoverNote(long newestFile, Legacies servers, boolean done) {

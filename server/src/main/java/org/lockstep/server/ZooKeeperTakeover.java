@@ -3,6 +3,7 @@ package org.lockstep.server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.UUID;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.log.DataDirectory;
@@ -109,10 +110,16 @@ final class ZooKeeperTakeover {
         EnsembleConfig ensemble = config.ensemble();
         int self = ensemble.myId();
         ZooKeeperData data = read();
-        Legacy own = new Legacy(self, data.currentEpoch(), data.lastZxid(), data.epoch(),
-                dataDir.resolve("version-2").toFile().lastModified());
+        Legacy own = new Legacy(self, data.currentEpoch(), data.lastZxid(), data.epoch(), random.nextLong());
+        Legacy noted = note == null || note.servers() == null ? null : note.servers().byServer().get(self);
         long newestFile = newestFile();
-        boolean agreed = note != null && note.servers() != null && own.equals(note.servers().byServer().get(self));
+        boolean agreed = false;
+        if (noted != null && noted.isAsFarAs(own)) {
+            own = noted;
+            agreed = note.servers().byServer().size() > 1;
+        } else { // before anybody hears of it
+            new TakeoverNote(newestFile, Legacies.of(List.of(own)), false).write(dataDir);
+        }
         try (LegacyTalk talk = new LegacyTalk(ensemble, own, agreed ? note.servers() : null,
                 all -> new TakeoverNote(newestFile, all, false).write(dataDir))) {
             make(data, talk.agree());
