@@ -7,7 +7,7 @@ package org.lockstep.replica.sim;
 enum PlantedFault {
     EFFECT_BEFORE_ITS_RECORD("Incarnation", "if (send.afterRecord() <= storedUpTo) {\n                send(send);",
             "if (true) {\n send(send);"),
-    REPLY_BEFORE_THE_APPLY("Applier", "        applyCommand();\n        ownApplied", "        own.turn(i).onPlace(reply);\n"
+    REPLY_BEFORE_THE_APPLY("Applier", "        applyCommand();\n        ownApplied", "        own.pending(i).onPlace(reply);\n"
             + "        applyCommand();\n        if (true) return;\n        ownApplied"),
     BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;"),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true"),
