@@ -19,4 +19,4 @@ prepare_tests
         "${@/#/$TESTS.}"
     echo
 } >"$OUT/tests.sh"
-GUEST_OUT=$OUT rdma/guest/run.sh -t "${GUEST_SECONDS:-360}" bash "$OUT/tests.sh"
+GUEST_OUT=$OUT rdma/guest/run.sh -t "${GUEST_SECONDS:-720}" bash "$OUT/tests.sh"

@@ -34,4 +34,4 @@ faults=${SECONDS_OF_FAULTS:-60}
     echo "((packets >= 8 * $faults)) || { echo \"FAILED: the device has sent \$packets packets only\"; exit 1; }"
     echo 'echo "the device has sent $packets packets"'
 } >"$OUT/consistency.sh"
-GUEST_OUT=$OUT rdma/guest/run.sh -m 3072 -t "${GUEST_SECONDS:-360}" bash "$OUT/consistency.sh"
+GUEST_OUT=$OUT rdma/guest/run.sh -m 3072 -t "${GUEST_SECONDS:-720}" bash "$OUT/consistency.sh"

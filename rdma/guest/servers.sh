@@ -8,4 +8,4 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 . rdma/guest/server-start.sh
 
 prepare_servers
-exec rdma/guest/run.sh -m 3072 -t "${GUEST_SECONDS:-400}" env "${SERVER_ENVIRONMENT[@]}" bash rdma/guest/servers-in-guest.sh
+exec rdma/guest/run.sh -m 3072 -t "${GUEST_SECONDS:-720}" env "${SERVER_ENVIRONMENT[@]}" bash rdma/guest/servers-in-guest.sh

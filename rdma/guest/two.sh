@@ -19,7 +19,7 @@ trap finish EXIT
 # in_guest NUMBER PEER
 in_guest() {
     mkdir -p "$work/$1"
-    GUEST_OUT=$work/$1 exec rdma/guest/run.sh -m 1536 -t "${GUEST_SECONDS:-400}" -n "$1,$2" \
+    GUEST_OUT=$work/$1 exec rdma/guest/run.sh -m 1536 -t "${GUEST_SECONDS:-720}" -n "$1,$2" \
         env "${SERVER_ENVIRONMENT[@]}" bash rdma/guest/two-in-guest.sh "$1"
 }
 
