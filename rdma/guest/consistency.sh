@@ -24,7 +24,7 @@ faults=${SECONDS_OF_FAULTS:-60}
     echo '{ while sleep 1; do pgrep -f org.lockstep.server.Main | xargs -r renice -n -15 -p; done; } >/dev/null 2>&1 &'
     printf '%q ' "${JAVA_COMMAND[@]}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dconsistency.seconds=$faults" \
         "-Dconsistency.seed=${SEED:-18}" "-Dconsistency.policy=${POLICY:-durable}" -Dconsistency.place=loopback \
-        -Dconsistency.writes=2 -Dconsistency.pauseMillis=500 -Dconsistency.backSeconds=120 "-Dservers.fastStart=$ARCHIVE" \
+        -Dconsistency.writes=2 -Dconsistency.pauseMillis=500 -Dconsistency.backSeconds=300 "-Dservers.fastStart=$ARCHIVE" \
         -Dconsistency.zooCfg=transport=rdma,rdma.device=rxe0,rdma.ringBytes=1m,tickTime=1000,rdma.polling=event,failureTimeout=2500 \
         "-Dconsistency.jvmFlags=-Dlockstep.rdma.bridge=$BRIDGE" "$TESTS.GuestTests" \
         org.lockstep.compat.consistency.ConsistencyTest

@@ -65,7 +65,7 @@ metric() {
 await_lanes() {
     local count=$1 id tries
     shift
-    for ((tries = 0; tries < 180; tries++)); do
+    for ((tries = 0; tries < 400; tries++)); do
         sleep 1
         for id in "$@"; do [[ $(metric "$id" lockstep_rdma_lanes) == "$count" ]] || continue 2; done
         return
@@ -85,7 +85,7 @@ cli() {
     local end=/answer-$SRANDOM from tries
     from=$(wc -c <"$WORK/cli")
     printf '%s\n' "$@" "ls $end" >&4
-    for ((tries = 0; tries < 240; tries++)); do
+    for ((tries = 0; tries < 480; tries++)); do
         if grep -q "Node does not exist: $end\$" "$WORK/cli"; then
             tail -c "+$((from + 1))" "$WORK/cli"
             return

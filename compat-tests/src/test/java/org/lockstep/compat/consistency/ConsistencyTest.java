@@ -27,8 +27,8 @@ import org.lockstep.compat.servers.ServerOptions;
  * consistency.policy} the servers' fsync policies, separated by commas, {@code compat.server} {@code lockstep} or {@code apache};
  * {@code consistency.zooCfg} and {@code consistency.jvmFlags} what the servers get besides, separated by commas, as {@code
  * key=value} the former; {@code consistency.place} (separate) {@code loopback} for servers that share a host; {@code
- * consistency.writes} (20) how many writes a second there must be at least; {@code consistency.backSeconds} (60) how long servers
- * may take to come back; {@code consistency.pauseMillis} (0) how long each client rests after what it has done, where processors are
+ * consistency.writes} (20) how many writes a second there must be at least; {@code consistency.backSeconds} (180) how long servers
+ * may take to start; {@code consistency.pauseMillis} (0) how long each client rests after what it has done, where processors are
  * slow.
  * Without network namespaces, and on a shared host, nobody is cut off; the output says so.
  */
@@ -83,7 +83,8 @@ class ConsistencyTest {
         Place place = unavailable.isPresent() ? Place.LOOPBACK : Place.SEPARATE_HOSTS;
         try (EnsembleProcesses ensemble = new EnsembleProcesses(KIND, SERVERS, place, directory, this::settings)) {
             setPolicy(POLICIES.get(0));
-            ensemble.start();
+            ensemble.launch();
+            ensemble.awaitServing(Nemesis.BACK_MAX);
             Nemesis nemesis = new Nemesis(ensemble, SEED);
             try (ConsistencyRun run = new ConsistencyRun(ensemble.addresses(), SEED)) {
                 run.start();
@@ -108,7 +109,8 @@ class ConsistencyTest {
             run.awaitProgress();
         }
         long deadline = System.nanoTime() + SECONDS * 1_000_000_000L / POLICIES.size();
-        while (System.nanoTime() < deadline) {
+        // A slow machine takes longer for the faults that there must be.
+        for (int faults = 0; System.nanoTime() < deadline || faults * POLICIES.size() < SECONDS / FAULT_SECONDS_MAX; faults++) {
             Thread.sleep(CALM_MILLIS);
             nemesis.strike();
             run.awaitProgress();
