@@ -220,17 +220,19 @@ class CostlyRequestsTest {
         RawClient lister = session();
         lister.send(0, OpCode.create, new CreateRequest("/between", null, OPEN_ACL_UNSAFE, 0));
         assertEquals(0, lister.readReply().getErr());
-        List<RawClient> holders = List.of(session(), session(), session());
-        for (int i = 1; i <= 60; i++) {
-            String name = i + "x".repeat(530_000);
+        List<RawClient> holders = List.of(session(), session(), session(), session(), session());
+        for (int i = 1; i <= 50; i++) {
+            String name = i + "x".repeat(LARGE_BYTES);
             RawClient holder = holders.get(i % holders.size());
             holder.send(1, OpCode.exists, new ExistsRequest("/watched" + name, true));
             assertEquals(Code.NONODE.intValue(), holder.readReply().getErr());
-            holder.send(2, OpCode.create, new CreateRequest("/between/" + name, null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL.toFlag()));
+            holder.send(2, OpCode.create, new CreateRequest("/held" + name, null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL.toFlag()));
             assertEquals(0, holder.readReply().getErr());
-            if (i >= 35 && i % 5 == 0) {
+            lister.send(1, OpCode.create, new CreateRequest("/between/" + name, null, OPEN_ACL_UNSAFE, 0));
+            assertEquals(0, lister.readReply().getErr());
+            if (i % 10 == 0) {
                 lister.send(3, OpCode.getChildren, new GetChildrenRequest("/between", false));
-                assertEquals(Code.MARSHALLINGERROR.intValue(), lister.readReply().getErr());
+                assertEquals((i < 20 ? Code.OK : Code.MARSHALLINGERROR).intValue(), lister.readReply().getErr());
             }
         }
         for (RawClient holder : holders) {
