@@ -125,11 +125,12 @@ make_ensemble() {
     clients=$BLOCK
     [[ -z $FIRST_PORT || $clients == "$FIRST_PORT" ]] \
         || die 1 "Error: of the ports $FIRST_PORT to $((FIRST_PORT + COUNT - 1)) not all are free; choose another -p"
-    find_ports 2888
+    # Two ensembles that are made at the same moment need a ZK_ENSEMBLE_PORTS_FROM each.
+    find_ports "${ZK_ENSEMBLE_PORTS_FROM:-2888}"
     quorum=$BLOCK
-    find_ports 3888
+    find_ports "${ZK_ENSEMBLE_PORTS_FROM:-3888}"
     election=$BLOCK
-    find_ports 8080
+    find_ports "${ZK_ENSEMBLE_PORTS_FROM:-8080}"
     ADMIN_PORT=$BLOCK
     for ((id = 1; id <= COUNT; id++)); do
         lines+=("server.$id=$HOST:$((quorum + id - 1)):$((election + id - 1));$HOST:$((clients + id - 1))")

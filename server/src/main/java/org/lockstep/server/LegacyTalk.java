@@ -45,6 +45,7 @@ final class LegacyTalk implements AutoCloseable {
     private final List<PeerAddress> others;
     private final Memory memory;
     private final ServerSocket door;
+    private final Thread answering;
     private final SortedMap<Integer, Legacy> known = new TreeMap<>();
     /** Who has written down everything. */
     private final Set<Integer> ready = new TreeSet<>();
@@ -73,7 +74,7 @@ final class LegacyTalk implements AutoCloseable {
         } catch (IOException e) {
             throw PeerPortError.of(ensemble, e);
         }
-        Thread answering = new Thread(this::answerAll, "lockstep-takeover");
+        answering = new Thread(this::answerAll, "lockstep-takeover");
         answering.setDaemon(true);
         answering.start();
     }
@@ -222,5 +223,10 @@ final class LegacyTalk implements AutoCloseable {
     @Override
     public void close() throws IOException {
         door.close();
+        try {
+            answering.join(TIMEOUT_MILLIS); // the port is free only when nobody waits at it any more
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -60,6 +60,11 @@ public final class ServerOptions {
         return this;
     }
 
+    /** For an ensemble in which nobody is meant to fail: a busy machine does not pass for a dead server. */
+    public ServerOptions patient() {
+        return set("failureTimeout", "6000").set("slowTimeout", "30000");
+    }
+
     public ServerOptions tickTimeMillis(int value) {
         return set("tickTime", Integer.toString(value));
     }

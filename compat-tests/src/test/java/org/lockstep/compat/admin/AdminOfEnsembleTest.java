@@ -51,7 +51,7 @@ class AdminOfEnsembleTest {
                 ports.add(FreePorts.next());
                 jmxPorts.add(FreePorts.next());
                 Jmx.flags(jmxPorts.get(jmxPorts.size() - 1)).forEach(options::jvmFlag);
-                options.heapMegabytes(128).set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")
+                options.patient().heapMegabytes(128).set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")
                         .set("admin.serverPort", Integer.toString(ports.get(ports.size() - 1)));
             }));
             ENSEMBLES.get(kind).launch();

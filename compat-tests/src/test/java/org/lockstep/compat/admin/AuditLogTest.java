@@ -68,7 +68,7 @@ class AuditLogTest {
         String session = Long.toHexString(client.getSessionId());
         client.close();
         List<String> entries = List.of();
-        for (int i = 0; i < 100 && entries.stream().noneMatch(line -> line.contains("OnSessionClose")); i++) {
+        for (int i = 0; i < 1200 && entries.stream().filter(line -> line.contains("OnSessionClose")).count() < 3; i++) {
             Thread.sleep(50);
             entries = Files.readAllLines(server.logFile()).stream().map(ENTRY::matcher).filter(Matcher::find)
                     .map(found -> found.group().replace(session, "SESSION")).toList();

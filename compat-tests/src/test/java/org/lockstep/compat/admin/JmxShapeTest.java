@@ -147,6 +147,9 @@ class JmxShapeTest {
             BEANS.get(i).beans().invoke(bean, "terminateSession", new Object[0], new String[0]);
             expired.await();
             client.close();
+            while (BEANS.get(i).beans().isRegistered(bean)) { // it goes a moment later, and no other test may find it
+                Thread.sleep(50);
+            }
         }
     }
 }

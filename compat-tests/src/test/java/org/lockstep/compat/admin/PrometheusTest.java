@@ -50,7 +50,7 @@ class PrometheusTest {
         List<Integer> ports = new ArrayList<>();
         ensemble = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, directory, options -> {
             ports.add(FreePorts.next());
-            options.heapMegabytes(128)
+            options.patient().heapMegabytes(128)
                     .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                     .set("metricsProvider.httpHost", "127.0.0.1")
                     .set("metricsProvider.httpPort", Integer.toString(ports.get(ports.size() - 1)));
@@ -105,6 +105,9 @@ class PrometheusTest {
     private static JsonNode ask(String path) throws Exception {
         HttpResponse<String> response = HTTP.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
                 HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() == 503) {
+            throw new IOException("it listens, and is not ready yet: " + response.body());
+        }
         assertEquals(200, response.statusCode(), response.body());
         return JSON.readTree(response.body()).get("data");
     }

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,12 +19,15 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
+import org.lockstep.wire.door.FreePorts;
 
 /** Runs a script of bin/ as an operator would, with the classes that the tests were built with as the server. */
 public final class ScriptRunner {
     private static final int LIMIT_SECONDS = 180;
     static final Path BIN =
             Path.of(System.getProperty("basedir", System.getProperty("user.dir"))).resolveSibling("bin");
+    /** Scripts find ports free seconds before their servers bind them: those of two test processes must look in other places. */
+    private static final int PORTS_FROM = 4000 + FreePorts.rangeNumber() * 50;
 
     private final Path directory;
     private final Path script;
@@ -50,9 +54,11 @@ public final class ScriptRunner {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, Arrays.stream(classPath.split(File.pathSeparator))
                 .map(entry -> Path.of(entry).toUri().toString()).collect(Collectors.joining(" ")));
-        try (OutputStream jar = Files.newOutputStream(directory.resolve("server.jar"))) {
+        Path next = directory.resolve("server.jar.new"); // a JVM may be starting from the one that is there
+        try (OutputStream jar = Files.newOutputStream(next)) {
             new JarOutputStream(jar, manifest).close();
         }
+        Files.move(next, directory.resolve("server.jar"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Runs the script and waits for its end. */
@@ -76,6 +82,9 @@ public final class ScriptRunner {
         environment.put("ZOO_LOG_DIR", directory.resolve("logs").toString());
         environment.put("ZK_SERVER_HEAP", "128");
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("JVMFLAGS", "-XX:TieredStopAtLevel=1");
+        environment.put("ZK_ENSEMBLE_PORTS_FROM", Integer.toString(PORTS_FROM));
+        environment.put("ZK_ENSEMBLE_WAIT_TENTHS", "1200");
         environment.putAll(variables);
         // Files, not pipes: a server that was started keeps what it has inherited.
         Path out = directory.resolve(name + ".stdout");

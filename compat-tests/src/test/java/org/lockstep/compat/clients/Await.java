@@ -14,7 +14,7 @@ final class Await {
     /** Long enough for any healthy server on a busy machine: only a failing test waits so long. */
     static final Duration LIMIT = Duration.ofSeconds(120);
 
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Await() {}
 

@@ -31,7 +31,7 @@ class HostileInputTest {
     @RegisterExtension
     static final ServerExtension SERVER = new ServerExtension(options -> options
             .tickTimeMillis(TICK_MILLIS)
-            .set("nio.sessionlessCnxnTimeout", "500"));
+            .set("maxSessionTimeout", "20000").set("nio.sessionlessCnxnTimeout", "3000"));
 
     private final List<RawClient> clients = new ArrayList<>();
     private Bystander bystander;

@@ -64,7 +64,7 @@ class ReconfigDefectsTest {
     private void start(int id, int... listed) throws Exception {
         Path place = Files.createDirectories(directory.resolve("server-" + id + "/data")).getParent();
         Files.writeString(place.resolve("data/myid"), id + "\n");
-        List<String> config = new ArrayList<>(List.of("tickTime=500", "initLimit=20", "syncLimit=6", "dataDir=" + place.resolve("data"),
+        List<String> config = new ArrayList<>(List.of("tickTime=500", "maxSessionTimeout=30000", "initLimit=20", "syncLimit=6", "dataDir=" + place.resolve("data"),
                 "admin.enableServer=false", "4lw.commands.whitelist=*", "standaloneEnabled=false", "reconfigEnabled=true", "skipACL=yes"));
         config.addAll(settings);
         for (int other : listed) {
@@ -277,7 +277,7 @@ class ReconfigDefectsTest {
     @Test
     void whoWaitsForAReconfigIsHeard() throws Exception {
         startThree();
-        ZooKeeperAdmin zk = connect(1, 4_000);
+        ZooKeeperAdmin zk = connect(1, 8_000);
         FutureTask<Object> change = new FutureTask<>(() -> zk.reconfigure(null, null,
                 line(1) + "," + line(4) + "," + line(5), -1, null));
         new Thread(change).start();

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.admin.AdminHttp;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.wire.door.FreePorts;
 
@@ -76,6 +77,7 @@ class TlsClientTest {
 
     @Test
     void theAdminServerTakesBoth() throws Exception {
+        AdminHttp.awaitListening(server.process, ADMIN_PORT);
         assertEquals(200, adminStatus("https", ADMIN_PORT, server.keys));
         assertEquals(200, adminStatus("http", ADMIN_PORT, server.keys));
     }
@@ -189,6 +191,7 @@ class TlsClientTest {
             Await.open("both connections", connected);
             secure.create("/x", new byte[3], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             assertEquals(3, plain.getData("/x", false, null).length);
+            AdminHttp.awaitListening(other.process, adminPort);
             assertEquals(200, adminStatus("https", adminPort, other.keys));
             assertThrows(IOException.class, () -> adminStatus("http", adminPort, other.keys));
             other.closeClients();

@@ -91,6 +91,9 @@ class DiskFullTest {
             ZooKeeper client = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> { });
             int count = fill(client);
             assertEquals("1", figure(server));
+            for (int i = 0; i < 1200 && !server.logTail().contains("The disk is nearly full"); i++) {
+                Thread.sleep(PAUSE_MILLIS);
+            }
             assertTrue(server.logTail().contains("The disk is nearly full"), server::logTail);
 
             assertEquals(DATA_BYTES, client.getData("/n0", false, null).length);

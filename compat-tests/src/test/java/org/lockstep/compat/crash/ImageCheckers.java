@@ -10,7 +10,8 @@ import java.util.List;
 
 /** Runs {@link ImageChecker} in processes of their own, each with a share of the images. */
 final class ImageCheckers {
-    private static final int SHARES = 2;
+    /** With fewer, starting a second process takes longer than it saves. */
+    private static final int SHARED_IMAGES_MIN = 500;
     private static final Path MEMORY = Path.of("/dev/shm");
 
     private ImageCheckers() {}
@@ -32,20 +33,24 @@ final class ImageCheckers {
         try {
             List<Process> shares = new ArrayList<>();
             List<Path> outputs = new ArrayList<>();
-            for (int share = 0; share < SHARES; share++) {
+            for (int share = 0; share < sharesOf(count); share++) {
                 Path output = scratch.resolve("checker-" + mode + share + ".log");
                 outputs.add(output);
                 shares.add(start(recording, images, seed, count, share, mode, output));
             }
             List<String> broken = new ArrayList<>();
             int[] sums = new int[3];
-            for (int share = 0; share < SHARES; share++) {
+            for (int share = 0; share < sharesOf(count); share++) {
                 collect(shares.get(share), outputs.get(share), sums, broken);
             }
             return new Outcome(sums[0], sums[1], sums[2], broken);
         } finally {
             deleteTree(images);
         }
+    }
+
+    private static int sharesOf(int images) {
+        return images < SHARED_IMAGES_MIN ? 1 : 2;
     }
 
     private static Process start(Recording recording, Path images, long seed, int count, int share, String mode, Path output)
@@ -57,7 +62,7 @@ final class ImageCheckers {
                 "-Dlogback.configurationFile=" + logging(images, "WARN"),
                 "-cp", System.getProperty("java.class.path"), ImageChecker.class.getName(),
                 recording.policy().key(), recording.trace().toString(), recording.history().toString(), images.toString(),
-                String.valueOf(seed), String.valueOf(count), String.valueOf(share), String.valueOf(SHARES), mode);
+                String.valueOf(seed), String.valueOf(count), String.valueOf(share), String.valueOf(sharesOf(count)), mode);
         return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
     }
 

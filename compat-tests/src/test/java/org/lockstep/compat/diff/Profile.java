@@ -29,7 +29,7 @@ enum Profile {
     /** But for one profile, session timeouts are long and nothing is reaped, so that only steps change the state. */
     void configure(ServerOptions options) {
         options.tickTimeMillis(this == SHORT_LIVED ? 200 : 10_000).heapMegabytes(256).logLevel("ERROR");
-        options.set("forceSync", "no");
+        options.patient().set("forceSync", "no").set("loneClientSpinMicros", "0");
         options.set("DigestAuthenticationProvider.superDigest", SUPER_DIGEST);
         options.jvmFlag("-Dznode.container.checkIntervalMs=" + (this == SHORT_LIVED ? 200 : 3_600_000));
         options.jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");

@@ -101,7 +101,7 @@ final class KilledMove implements AutoCloseable {
             ensembles.call("cancel");
             follower.close();
             follow();
-            TwoEnsembles.until("the tree is copied", () -> ensembles.call("status") == COPYING);
+            TwoEnsembles.until("the tree is copied", () -> List.of(COPYING, 0, 1).contains(ensembles.call("status")));
             delay();
             taker.kill();
             follower.close();

@@ -52,7 +52,7 @@ class LiveMigrationTest {
 
     private static void copyAndCallOff(TwoEnsembles ensembles) throws Exception {
         FutureTask<Integer> following = follow(ensembles);
-        TwoEnsembles.until("something is copied", () -> ensembles.call("status") != NO_MIGRATION);
+        TwoEnsembles.until("something is copied", () -> !List.of(NO_MIGRATION, FAILED).contains(ensembles.call("status")));
         assertEquals(0, ensembles.call("cancel"));
         assertEquals(FAILED, following.get());
         assertEquals(NO_MIGRATION, ensembles.call("status"));

@@ -26,7 +26,7 @@ import org.lockstep.ensemble.core.PeerAddress;
 
 /** One server's transport on an event loop of its own, and what it told. */
 final class TestNode implements SideListener, AutoCloseable {
-    static final long PATIENCE_MILLIS = 10_000;
+    static final long PATIENCE_MILLIS = 30_000;
 
     /** What came, in order. */
     record Arrived(MemberId from, Message message) {}

@@ -163,14 +163,12 @@ class ObserverTest {
                 ensemble.start(id);
             }
             ensemble.awaitView(1, 1, 2, 3);
-            try (TestClient there = new TestClient(ensemble.clientPort(1))) {
-                letGo(ensemble);
-                ensemble.start(OBSERVER);
-                try (TestClient here = clientOfObserver(ensemble)) {
-                    assertSees(here, "/round0-0");
-                    assertSees(here, "/round7-99");
-                    create(here, "own", 20, 10);
-                }
+            letGo(ensemble);
+            ensemble.start(OBSERVER);
+            try (TestClient here = clientOfObserver(ensemble); TestClient there = new TestClient(ensemble.clientPort(1))) {
+                assertSees(here, "/round0-0");
+                assertSees(here, "/round7-99");
+                create(here, "own", 20, 10);
                 assertSees(there, "/own19");
             }
             assertTrue(ensemble.startedOver(OBSERVER), "the log reached back to the beginning: nothing was copied");

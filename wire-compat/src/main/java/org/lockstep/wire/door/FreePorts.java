@@ -52,6 +52,11 @@ public final class FreePorts {
                 .findFirst().orElseThrow(() -> new IllegalStateException("no free port from " + OWN + " to " + (OWN + PORTS - 1)));
     }
 
+    /** Which range this process has, from 0 to 69; no other that runs has the same. */
+    public static int rangeNumber() {
+        return (OWN - FIRST) / PORTS;
+    }
+
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
