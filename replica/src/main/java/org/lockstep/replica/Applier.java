@@ -10,6 +10,7 @@ import org.lockstep.state.BatchReader;
 import org.lockstep.state.Command;
 import org.lockstep.state.Reply;
 import org.lockstep.state.StateMachine;
+import org.lockstep.state.Turn;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
@@ -35,6 +36,9 @@ final class Applier implements MemberLog.Visitor, AppliedRequest {
     private int replayCount;
     /** Null but while a slot of this server is applied. */
     private SlotInFlight ownSlot;
+    /** How many of those who wait for {@link #ownSlot} have had their place. */
+    private int ownPlaces;
+    private boolean inSlot;
 
     /**
      * @param applied where {@code state} stands in the order
@@ -74,7 +78,8 @@ final class Applier implements MemberLog.Visitor, AppliedRequest {
     /** Applies a slot that the log hands out, for which nobody here waits. */
     @Override
     public void slot(Slot slot) {
-        apply(slot, null, true);
+        begin(slot, null, true);
+        goOn(Turn.ENDLESS);
         replayCount++;
     }
 
@@ -86,54 +91,96 @@ final class Applier implements MemberLog.Visitor, AppliedRequest {
     }
 
     /**
-     * Applies {@code slot}.
+     * {@code slot} is the next; {@link #goOn} applies it.
      *
      * @param own who waits for its requests, when it is a slot of this server; else null
-     * @return whether a {@code sync} is in it
      */
-    boolean apply(Slot slot, SlotInFlight own) {
-        return apply(slot, own, false);
+    void begin(Slot slot, SlotInFlight own) {
+        begin(slot, own, false);
     }
 
-    private boolean apply(Slot slot, SlotInFlight own, boolean again) {
-        if (slot.position().compareTo(applied) <= 0) {
+    private void begin(Slot slot, SlotInFlight own, boolean again) {
+        if (inSlot || slot.position().compareTo(applied) <= 0) {
             throw new IllegalStateException("slot " + slot.position() + " comes behind " + applied + ", out of order");
         }
         applied = slot.position();
+        inSlot = true;
+        ownSlot = own;
+        ownPlaces = 0;
         sawSync = false;
-        byte[] payload = slot.payload();
         deadly.slotBegins(applied, again);
         try {
-            batch.wrap(payload, 0, payload.length);
-            if (own == null) {
-                while (batch.next(command)) {
-                    applyCommand();
+            batch.wrap(slot.payload(), 0, slot.payload().length);
+        } catch (MalformedRecordException e) {
+            throw noBatch(e);
+        }
+    }
+
+    /** Whether a slot is begun and not finished: the state is at no place of the order then. */
+    boolean isInSlot() {
+        return inSlot;
+    }
+
+    /** The slot that is begun and not finished, if it is of this server; else null. */
+    SlotInFlight ownSlot() {
+        return ownSlot;
+    }
+
+    /** Whether there was a {@code sync} in the last slot. */
+    boolean sawSync() {
+        return sawSync;
+    }
+
+    /** Applies the slot that is begun, as far as {@code turn} goes; true when it is finished. */
+    boolean goOn(Turn turn) {
+        try {
+            while (state.isHalfApplied() || nextCommand()) {
+                if (!applyCommand(turn)) {
+                    return false;
                 }
-            } else {
-                ownSlot = own;
-                for (int i = 0; i < own.pendingCount(); i++) {
-                    applyOwn(own, i);
+                commandApplied();
+                if (turn.isOver(0)) {
+                    return false;
                 }
-                ownSlot = null;
             }
         } catch (MalformedRecordException e) {
-            throw new IllegalStateException("slot " + slot.position() + " holds no batch: " + e.getMessage()
-                    + "; its checksum is right, so it was written by another version", e);
+            throw noBatch(e);
         }
+        inSlot = false;
+        ownSlot = null;
         deadly.slotEnds();
         if (digests.isDue()) {
             digests.note(state.digest());
         }
-        return sawSync;
+        return true;
     }
 
-    private void applyCommand() throws MalformedRecordException {
+    private IllegalStateException noBatch(MalformedRecordException e) {
+        return new IllegalStateException("slot " + applied + " holds no batch: " + e.getMessage()
+                + "; its checksum is right, so it was written by another version", e);
+    }
+
+    /** The reads that stand before it are answered. They end no turn: more would join them between two, and the slot never end. */
+    private boolean nextCommand() throws MalformedRecordException {
+        while (ownSlot != null && ownSlot.isLocalRead(ownPlaces)) {
+            ownSlot.pending(ownPlaces++).onPlace(null);
+        }
+        boolean more = batch.next(command);
+        if (ownSlot != null && more != ownPlaces < ownSlot.pendingCount()) {
+            throw new IllegalStateException("slot " + applied + " does not hold as many requests as were sent in it");
+        }
+        return more;
+    }
+
+    private boolean applyCommand(Turn turn) throws MalformedRecordException {
+        if (state.isHalfApplied()) {
+            return state.goOn(command, reply, turn);
+        }
         if (command.opcode == OpCode.COMPARE_DIGEST) {
             if (!digests.hear(applied.rank(), command.body(body))) {
                 throw new StateDiffersException(applied);
             }
-            deadly.ends();
-            return;
+            return true;
         }
         sawSync |= command.opcode == OpCode.SYNC;
         if (deadly.deaths() > 1) {
@@ -143,10 +190,17 @@ final class Applier implements MemberLog.Visitor, AppliedRequest {
         if (command.leftOut || deadly.isLeftOut()) {
             LOG.error("Request {} is left out: {}", deadly.next(), RequestText.of(command));
             state.leaveOut(command, reply);
-        } else {
-            state.apply(batch.timeMillis(), command, reply);
+            return true;
         }
+        return state.apply(batch.timeMillis(), command, reply, turn);
+    }
+
+    private void commandApplied() {
         deadly.ends();
+        if (ownSlot != null) {
+            ownApplied.accept(command.idsLength() + command.bodyLength());
+            ownSlot.pending(ownPlaces++).onPlace(reply);
+        }
     }
 
     private void tellOfDeaths() {
@@ -172,18 +226,5 @@ final class Applier implements MemberLog.Visitor, AppliedRequest {
     @Override
     public long securedNanos() {
         return ownSlot.securedNanos;
-    }
-
-    private void applyOwn(SlotInFlight own, int i) throws MalformedRecordException {
-        if (own.isLocalRead(i)) {
-            own.pending(i).onPlace(null);
-            return;
-        }
-        if (!batch.next(command)) {
-            throw new IllegalStateException("slot " + applied + " holds fewer requests than were sent in it");
-        }
-        applyCommand();
-        ownApplied.accept(command.idsLength() + command.bodyLength());
-        own.pending(i).onPlace(reply);
     }
 }

@@ -38,6 +38,11 @@ public final class FreshReads {
         boolean comeBehind(long viewId, long order);
     }
 
+    /** Says something of a read. */
+    interface ReadTest {
+        boolean test(int opcode, byte[] record, int offset, int length);
+    }
+
     /** Of a read that waits for a marker instead of a place in a view. */
     private static final long OUTSIDE = -1;
 
@@ -59,6 +64,11 @@ public final class FreshReads {
         public void everything() {
             writes.touchEverything();
         }
+
+        @Override
+        public void ephemerals() {
+            writes.touchSome();
+        }
     };
     private final TouchedPaths.Visitor ofRead = new TouchedPaths.Visitor() {
         @Override
@@ -74,6 +84,7 @@ public final class FreshReads {
     private List<Waiting> waiting = new ArrayList<>();
     private List<Waiting> looking = new ArrayList<>();
     private final Consumer<Runnable> marker;
+    private final ReadTest hangsOnSessions;
     private long awaited;
     private boolean shared;
     /** In its view: no row goes out, so nothing is ever told. */
@@ -88,8 +99,11 @@ public final class FreshReads {
      * @param lease whether this server is certainly in the view at this time of {@code clock}
      * @param ownPlaces where this server's next read would have its turn among the slots
      * @param marker orders a request that does nothing, and runs what it is given when that is applied
+     * @param hangsOnSessions whether the end of a session could change the answer to a read
      */
-    FreshReads(LongSupplier clock, boolean local, LongPredicate lease, OwnPlaces ownPlaces, Consumer<Runnable> marker) {
+    FreshReads(LongSupplier clock, boolean local, LongPredicate lease, OwnPlaces ownPlaces, Consumer<Runnable> marker,
+            ReadTest hangsOnSessions) {
+        this.hangsOnSessions = hangsOnSessions;
         this.clock = clock;
         this.ownPlaces = ownPlaces;
         this.marker = marker;
@@ -99,7 +113,8 @@ public final class FreshReads {
 
     /** Reads that never wait. */
     public static FreshReads none() {
-        return new FreshReads(() -> 0, true, now -> true, (viewId, order) -> false, then -> { });
+        return new FreshReads(() -> 0, true, now -> true, (viewId, order) -> false, then -> { },
+                (opcode, record, offset, length) -> true);
     }
 
     // ---- for those who serve clients
@@ -115,9 +130,19 @@ public final class FreshReads {
         awaited = Order.NONE;
         if (!writes.isEmpty()) {
             paths.ofRead(opcode, record, offset, length, ofRead);
+            awaitSessionEnds(opcode, record, offset, length);
         }
         // The clock is asked for each read: a process that was stopped must not go by the time before.
         return writes.isApplied(writes.viewId(), awaited) && lease.test(clock.getAsLong()) ? NOTHING : awaited;
+    }
+
+    /** The state can say whether they matter to a read only if nothing else is about to change what that looks at. */
+    private void awaitSessionEnds(int opcode, byte[] record, int offset, int length) {
+        long lastEnd = writes.lastTouchingSome();
+        if (!writes.isApplied(writes.viewId(), lastEnd)
+                && (!writes.isApplied(writes.viewId(), awaited) || hangsOnSessions.test(opcode, record, offset, length))) {
+            awaited = Math.max(awaited, lastEnd);
+        }
     }
 
     /**

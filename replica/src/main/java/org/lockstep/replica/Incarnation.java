@@ -3,6 +3,7 @@ package org.lockstep.replica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
@@ -10,12 +11,14 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Row;
+import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.BaseTransfers;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.state.Turn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +48,12 @@ final class Incarnation implements TransportListener {
 
         /** The effect is one about the order, or the state, or what clients are told. */
         void perform(Effect effect);
+
+        /** Applies a slot that is stable; false when {@code turn} has ended before it: it is delivered again then. */
+        boolean deliver(Slot slot, boolean isOwn, Turn turn);
+
+        /** Others are served before the rest of what is stable is applied. */
+        void rests();
 
         /** All that could be applied is: replies may leave. */
         void turnDone();
@@ -81,6 +90,8 @@ final class Incarnation implements TransportListener {
     private final ArrayDeque<Effect.Send> gated = new ArrayDeque<>();
     private final Runnable turnTask = this::onPolled;
     private final Runnable payTask = this::payRows;
+    private final Runnable wakeTask = this::wake;
+    private final Supplier<Turn> turns;
     private Transport transport;
     private BaseTransfers transfers;
     private Runnable endTicks;
@@ -89,6 +100,8 @@ final class Incarnation implements TransportListener {
     private boolean turnDue;
     private boolean inTurn;
     private boolean resting;
+    /** The first of {@link #later} is a slot that is half applied. */
+    private boolean inSlot;
     private long stableBytes;
     private int beginningViews;
     private boolean unflushed;
@@ -96,6 +109,7 @@ final class Incarnation implements TransportListener {
 
     Incarnation(MainLoop loop, EnsembleMember core, Host host, FatalHandler fatal) {
         this.loop = loop;
+        this.turns = loop.newTurns();
         this.core = core;
         this.host = host;
         this.fatal = fatal;
@@ -121,11 +135,6 @@ final class Incarnation implements TransportListener {
 
     boolean isOver() {
         return over;
-    }
-
-    /** Whether others are served before the rest of what is stable is applied. */
-    boolean isResting() {
-        return resting;
     }
 
     /** Payload bytes that are stable and not applied. */
@@ -319,6 +328,7 @@ final class Incarnation implements TransportListener {
     /** Takes turns until all that is stable is applied. */
     void turnToTheEnd() {
         do {
+            resting = false;
             turn();
         } while (resting && !over);
     }
@@ -329,7 +339,6 @@ final class Incarnation implements TransportListener {
             return;
         }
         inTurn = true;
-        resting = false;
         try {
             do {
                 host.offer();
@@ -451,37 +460,59 @@ final class Incarnation implements TransportListener {
     }
 
     private boolean canApply() {
-        return !over && !resting && !later.isEmpty() && host.isReadyFor(later.peek());
+        // A read that comes between two views would be measured by the slots of the next, and miss the end of the last.
+        return !over && (!resting || beginningViews > 0) && !later.isEmpty() && host.isReadyFor(later.peek());
     }
 
     private void applyLater() {
         boolean any = canApply();
         long end = any ? loop.nanoTime() + APPLY_NANOS_MAX : 0;
+        Turn turn = any ? turns.get() : null;
         while (canApply()) {
-            Effect effect = later.poll();
-            count(effect, -1);
-            if (effect instanceof Effect.Excluded excluded) {
+            if (later.peek() instanceof Effect.Excluded excluded) {
                 end();
                 host.excluded(excluded);
                 return;
             }
-            if (transport != null && effect instanceof Effect.BeginView begin) {
-                transport.setEnsembleId(begin.view().ensembleId());
-                transport.beginView(begin.view());
-            } else if (transport != null && effect instanceof Effect.FollowView follow) {
-                transport.setEnsembleId(follow.view().ensembleId());
-            } else if (transport != null && effect instanceof Effect.StandsIn standsIn) {
-                transport.setEnsembleId(standsIn.view().ensembleId());
-            }
-            host.perform(effect);
-            // A read that comes between two views would be measured by the slots of the next, and miss the end of the last.
-            if (loop.nanoTime() > end && !later.isEmpty() && beginningViews == 0) {
+            boolean wasInSlot = inSlot; // some wait for its end, and are served before the next one is half applied
+            applyFirst(beginningViews > 0 ? Turn.ENDLESS : turn);
+            if (!later.isEmpty() && !resting && (inSlot || wasInSlot || loop.nanoTime() > end)) {
                 resting = true;
-                scheduleTurn();
+                loop.schedule(wakeTask, 0);
             }
+        }
+        if (resting) {
+            host.rests();
         }
         if (any) {
             host.turnDone();
         }
+    }
+
+    private void wake() {
+        resting = false;
+        turnGuarded();
+    }
+
+    private void applyFirst(Turn turn) {
+        Effect effect = later.poll();
+        count(effect, -1);
+        if (effect instanceof Effect.Deliver deliver) {
+            inSlot = !host.deliver(deliver.slot(), deliver.own(), turn);
+            if (inSlot && !over) {
+                later.addFirst(effect);
+                count(effect, 1);
+            }
+            return;
+        }
+        if (transport != null && effect instanceof Effect.BeginView begin) {
+            transport.setEnsembleId(begin.view().ensembleId());
+            transport.beginView(begin.view());
+        } else if (transport != null && effect instanceof Effect.FollowView follow) {
+            transport.setEnsembleId(follow.view().ensembleId());
+        } else if (transport != null && effect instanceof Effect.StandsIn standsIn) {
+            transport.setEnsembleId(standsIn.view().ensembleId());
+        }
+        host.perform(effect);
     }
 }

@@ -32,7 +32,7 @@ final class Medium {
     private final ReplicaOptions options;
     private final boolean observer;
     private final BooleanSupplier isAheadOfLog;
-    private final BooleanSupplier awaitsLog;
+    private final BooleanSupplier mustWait;
     private final Runnable roomMade;
     private final long unflushedBytesMax;
     private final long unwrittenBytesMax;
@@ -49,17 +49,18 @@ final class Medium {
     /**
      * @param observer whether this server is never in a view
      * @param isAheadOfLog outside every view: whether the state holds what the log has not heard of yet
-     * @param awaitsLog whether the log is to have something first that only an older state would find out again
+     * @param mustWait whether no checkpoint may begin now: a slot is half applied, or the log is to have something first that
+     *     only an older state would find out again
      * @param roomMade runs when {@link #isBehind} may no longer hold
      */
     Medium(MainLoop loop, StateMachine state, CheckpointStore store, LogSide log, ReplicaOptions options, boolean observer,
-            BooleanSupplier isAheadOfLog, BooleanSupplier awaitsLog, Runnable roomMade, FatalHandler fatal) {
+            BooleanSupplier isAheadOfLog, BooleanSupplier mustWait, Runnable roomMade, FatalHandler fatal) {
         this.state = state;
         this.log = log;
         this.options = options;
         this.observer = observer;
         this.isAheadOfLog = isAheadOfLog;
-        this.awaitsLog = awaitsLog;
+        this.mustWait = mustWait;
         this.roomMade = roomMade;
         this.retention = new LogRetention(options.logKeptBytes());
         this.checkpointer = new Checkpointer("lockstep-checkpoint", loop, state, store, this::letGo, this::makeRoom, fatal);
@@ -145,7 +146,7 @@ final class Medium {
 
     /** Writes the state as it stands now, at {@code applied}; when the log is flushed up to there, if it must be. */
     void checkpoint(Position applied) {
-        if (awaitsLog.getAsBoolean() || view == null && isAheadOfLog.getAsBoolean()) {
+        if (mustWait.getAsBoolean() || view == null && isAheadOfLog.getAsBoolean()) {
             return; // at the next start the log would look older than the state
         }
         // Outside a view what is applied is stable: all members have it, and this log is not counted on.

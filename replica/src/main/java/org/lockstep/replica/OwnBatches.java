@@ -33,6 +33,8 @@ final class OwnBatches {
     private final ArrayDeque<SlotInFlight> full = new ArrayDeque<>();
     private final ArrayDeque<SlotInFlight> inFlight = new ArrayDeque<>();
     private SlotInFlight building;
+    /** The slot that is half applied, between two of its turns; null for none, and for that of another server. */
+    private SlotInFlight interrupted;
     private long lastBatchMillis;
     private int outstandingCount;
     private int inFlightCount;
@@ -114,6 +116,7 @@ final class OwnBatches {
     /** Gives {@code read} its turn behind the last request taken in; false when none is outstanding. */
     boolean addRead(Pending read) {
         SlotInFlight last = building != null ? building : !full.isEmpty() ? full.peekLast() : inFlight.peekLast();
+        last = last != null ? last : interrupted;
         if (last != null) {
             last.addLocalRead(read);
         }
@@ -196,6 +199,11 @@ final class OwnBatches {
         return own;
     }
 
+    /** Clients are served while {@code slot} is half applied, so their reads may have to go behind it; null when that is over. */
+    void interrupted(SlotInFlight slot) {
+        interrupted = slot;
+    }
+
     /** A request of the slot being delivered is applied; {@code bytes} are those of its identities and of its body. */
     void applied(int bytes) {
         outstandingCount--;
@@ -206,6 +214,7 @@ final class OwnBatches {
     /** Forgets everything: the clients are dropped, nobody waits any more. */
     void drop() {
         building = null;
+        interrupted = null;
         full.clear();
         inFlight.clear();
         outstandingCount = 0;

@@ -1,6 +1,7 @@
 package org.lockstep.replica;
 
 import com.codahale.metrics.MetricRegistry;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -31,6 +32,7 @@ import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Identities;
 import org.lockstep.state.Membership;
 import org.lockstep.state.StateMachine;
+import org.lockstep.state.Turn;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.slf4j.Logger;
@@ -75,6 +77,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private final CurrentView view;
     private final long outstandingBytesMax;
     private final Notes notes = new Notes();
+    private final ArrayDeque<Runnable> awaitingWhole = new ArrayDeque<>();
     private Incarnation incarnation;
     private FollowedCopy followed;
     private Membership membership;
@@ -111,10 +114,10 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.log = new LogSide(loop, log, resources::openLog, options.policy().isLazy(), this,
                 new FlushWatch(options.fsyncWarningMillis(), registry), fatal);
         this.freshReads = new FreshReads(loop::nanoTime, options.localReads(), now -> incarnation.core().mayRead(now),
-                own::readsComeBehind, this::orderMarker);
+                own::readsComeBehind, this::orderMarker, state::hangsOnSessions);
         this.view = new CurrentView(state, applier, barriers, digests, lostWrites, this.log, freshReads, options.zxidsPerView());
         this.medium = new Medium(loop, state, store, this.log, options, resources.isObserver(), () -> followed.isAhead(),
-                view::hasUnkeptLosses, this::roomMade, fatal);
+                () -> view.hasUnkeptLosses() || applier.isInSlot(), this::roomMade, fatal);
         this.copies = new OrderCopies(loop, this.log, medium, state, applier::applied, view::record);
         this.held = new HeldRequest(loop, resources.deadlyRequests(), this.log, applier, medium, resources::otherServerIds,
                 this::goOn);
@@ -295,6 +298,21 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     }
 
     @Override
+    public void whenWhole(Runnable task) {
+        if (applier.isInSlot()) {
+            awaitingWhole.add(task);
+        } else {
+            task.run();
+        }
+    }
+
+    private void serveAwaitingWhole() {
+        while (!awaitingWhole.isEmpty() && !applier.isInSlot()) {
+            awaitingWhole.poll().run();
+        }
+    }
+
+    @Override
     public FreshReads freshReads() {
         return freshReads;
     }
@@ -336,7 +354,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     @Override
     public boolean isReadyFor(Effect effect) {
         if (effect instanceof Effect.Deliver deliver) {
-            return !held.holds(deliver.slot());
+            return applier.isInSlot() || !held.holds(deliver.slot());
         }
         if (!(effect instanceof Effect.BeginView begin && begin.fromDisk())) {
             return true;
@@ -348,9 +366,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
 
     @Override
     public void perform(Effect effect) {
-        if (effect instanceof Effect.Deliver deliver) {
-            deliver(deliver.slot(), deliver.own());
-        } else if (effect instanceof Effect.BeginView begin) {
+        if (effect instanceof Effect.BeginView begin) {
             view.begin(begin.view(), incarnation.core().self());
             medium.setIncarnation(incarnation, begin.view());
             followed.drop();
@@ -370,15 +386,18 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     }
 
     @Override
+    public void rests() {
+        freshReads.servedBehind();
+    }
+
+    @Override
     public void turnDone() {
         long applied = loop.nanoTime();
         if (delivering) {
             delivering = false;
             metrics.apply.update(applied - deliveryNanos, TimeUnit.NANOSECONDS);
         }
-        if (incarnation.isResting()) {
-            freshReads.servedBehind();
-        }
+        serveAwaitingWhole();
         freshReads.look();
         afterDelivery.run();
         metrics.reply.update(loop.nanoTime() - applied, TimeUnit.NANOSECONDS);
@@ -394,15 +413,27 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         }
     }
 
-    private void deliver(Slot slot, boolean isOwn) {
+    @Override
+    public boolean deliver(Slot slot, boolean isOwn, Turn turn) {
         if (!delivering) {
             delivering = true;
             beforeDelivery.run();
             deliveryNanos = loop.nanoTime();
         }
-        boolean hasSync = applier.apply(slot, isOwn ? own.delivered(slot) : null);
+        if (!applier.isInSlot()) {
+            applier.begin(slot, isOwn ? own.delivered(slot) : null);
+        }
+        boolean whole = applier.goOn(turn);
+        own.interrupted(applier.ownSlot());
+        if (whole) {
+            delivered(slot);
+        }
+        return whole;
+    }
+
+    private void delivered(Slot slot) {
         freshReads.applied(slot.position());
-        if (hasSync && options.policy().syncFlushes()) {
+        if (applier.sawSync() && options.policy().syncFlushes()) {
             incarnation.barrier(slot.position());
         }
         medium.applied(slot.payload().length);
@@ -416,7 +447,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         Membership now = state.membership();
         ViewRecord decided = incarnation.core().decided();
         boolean changed = now.version() != membership.version();
-        if (!changed && decided == roleSeenIn) {
+        if (applier.isInSlot() || !changed && decided == roleSeenIn) {
             return;
         }
         membership = now;
@@ -537,7 +568,9 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
 
     /** Begins to bring the state on the medium to where it stands now, unless that is being done. It is also done now and then. */
     public void checkpoint() {
-        if (!stopping) { // timers run on until the event loop ends, which is after the threads they need
+        if (applier.isInSlot()) {
+            whenWhole(this::checkpoint);
+        } else if (!stopping) { // timers run on until the event loop ends, which is after the threads they need
             medium.checkpoint(applier.applied());
         }
     }
@@ -603,6 +636,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         });
         log.settle();
         onLoop(() -> {
+            incarnation.turnToTheEnd();
             incarnation.end();
             replay.end();
             log.dropHeldBack();
@@ -613,7 +647,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         log.execute(held -> held.flush(end.viewId(), end.index() < 0 ? Order.NONE : Order.of(end.index(), end.rank())));
         boolean logIsWhole = log.close();
         medium.stop();
-        if (logIsWhole && !fatal.hasFailed()) { // else the state could get ahead of it, or hold half a slot
+        if (logIsWhole && !fatal.hasFailed() && !applier.isInSlot()) { // else the state could get ahead of it, or hold half a slot
             onLoop(() -> medium.writeLast(applier.applied()));
         }
     }

@@ -37,6 +37,11 @@ public interface RequestOrder {
     /** Calls {@code read} after everything submitted so far; at once when nothing is outstanding. */
     void afterOwnWrites(Pending read);
 
+    /** Runs {@code task} when no slot is half applied; at once when none is. */
+    default void whenWhole(Runnable task) {
+        task.run();
+    }
+
     /** What a read waits for so that it sees what the clients of other servers were told. */
     FreshReads freshReads();
 

@@ -1,5 +1,6 @@
 package org.lockstep.replica;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.lang.ref.WeakReference;
@@ -8,17 +9,24 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
+import org.lockstep.state.BatchWriter;
+import org.lockstep.state.Identities;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
 
 class FreshReadsTest {
     private static final UUID DISK = new UUID(4, 1);
     private static final ViewRecord ALONE = new ViewRecord(1, new UUID(4, 4), List.of(new MemberId(1, DISK, 1)),
             List.of(new Voter(1, DISK)), ViewRecord.Origin.BOOTSTRAP, null, null);
 
-    private final FreshReads reads = new FreshReads(System::nanoTime, false, now -> true, (viewId, order) -> false, then -> { });
+    private final FreshReads reads = new FreshReads(System::nanoTime, false, now -> true, (viewId, order) -> false, then -> { },
+            (opcode, record, offset, length) -> this.hangsOnSessions);
+    private boolean hangsOnSessions;
 
     /** A server alone sends no rows, so it never tells anybody what it has secured. */
     @Test
@@ -30,6 +38,33 @@ class FreshReadsTest {
             System.gc();
         }
         assertNull(payload.get(), "the heap fills with all that was ever written");
+    }
+
+    @Test
+    void theEndOfASessionHoldsOnlyReadsThatItMayConcern() {
+        UUID other = new UUID(4, 2);
+        reads.viewBegan(new ViewRecord(1, new UUID(4, 4), List.of(new MemberId(1, DISK, 1), new MemberId(2, other, 1)),
+                List.of(new Voter(1, DISK), new Voter(2, other)), ViewRecord.Origin.BOOTSTRAP, null, null));
+        tell(0, OpCode.CREATE, new JuteWriter().writeString("/new").writeBuffer(null).writeInt(0).writeInt(1));
+        tell(1, OpCode.CLOSE_SESSION, new JuteWriter());
+
+        assertEquals(FreshReads.NOTHING, awaitedFor("/old"));
+        assertEquals(Order.of(1, 0), awaitedFor("/new"), "it may be an ephemeral of that session by then");
+        hangsOnSessions = true;
+        assertEquals(Order.of(1, 0), awaitedFor("/old"));
+    }
+
+    private void tell(long index, int opcode, JuteWriter body) {
+        BatchWriter batch = new BatchWriter();
+        batch.begin(0);
+        batch.add(opcode, 1, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
+        reads.received(List.of(new Effect.Secure(new Slot(new Position(1, index, 0), batch.toByteArray()))));
+        reads.servedBehind();
+    }
+
+    private long awaitedFor(String path) {
+        JuteWriter record = new JuteWriter().writeString(path).writeBoolean(false);
+        return reads.awaitedBy(OpCode.EXISTS, record.array(), 0, record.length());
     }
 
     private WeakReference<byte[]> write(long index) {

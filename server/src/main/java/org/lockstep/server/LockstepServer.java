@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -502,7 +503,9 @@ public final class LockstepServer implements AutoCloseable {
             return null;
         }
         try {
-            return loop.submit(() -> question.apply(seen)).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+            FutureTask<T> answer = new FutureTask<>(() -> question.apply(seen));
+            loop.execute(() -> replica.whenWhole(answer));
+            return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException | RejectedExecutionException e) {
             return null;
         } catch (ExecutionException e) {

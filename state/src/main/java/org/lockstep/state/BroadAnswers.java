@@ -1,72 +1,112 @@
 package org.lockstep.state;
 
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import org.lockstep.wire.JuteWriter;
 
 /**
- * Answers about very many nodes, kept until something about them changes: everybody waits while one is put together, so whoever
- * asks for the same again and again must not have it done again and again. Not thread-safe.
+ * The {@link Survey surveys} that are kept, within bounds: whoever asks for the same again and again must not have it done again
+ * and again, also when it changes in between. Not thread-safe.
  */
 final class BroadAnswers {
-    private static final int COUNTS_MAX = 64;
+    /** Each of them looks at every node that comes or goes. */
+    private static final int COUNTS_MAX = 16;
 
+    private final Overlay overlay;
     private final long listingBytesMax;
-    /** The one not asked for longest first. */
-    private final LinkedHashMap<String, Listing> listings = new LinkedHashMap<>(16, 0.75f, true);
+    /** The one not asked for longest first, as in {@link #counts}. */
+    private final Map<String, Listing> listings = new LinkedHashMap<>();
+    private final Map<String, SubtreeCount> counts = new LinkedHashMap<>();
     private long listingBytes;
-    private final Map<String, Integer> counts = new HashMap<>();
-    private long countedAt;
 
-    /** The encoded names of a node's children, as of the last one that came or went. */
-    private record Listing(long czxid, long pzxid, int childCount, byte[] encoded) {
-        boolean isOf(Node node) {
-            return czxid == node.czxid && pzxid == node.pzxid && childCount == node.childCount;
-        }
-    }
-
-    BroadAnswers(long listingBytesMax) {
+    BroadAnswers(Overlay overlay, long listingBytesMax) {
+        this.overlay = overlay;
         this.listingBytesMax = listingBytesMax;
     }
 
-    /** Writes the names of the children of {@code node}; false when they are not known. */
-    boolean writeListing(String path, Node node, JuteWriter out) {
-        Listing listing = listings.get(path);
-        if (listing == null || !listing.isOf(node)) {
-            return false;
-        }
-        out.writeRaw(listing.encoded, 0, listing.encoded.length);
-        return true;
+    boolean hasListing(String path) {
+        return isDone(listings.get(path));
     }
 
-    /** Keeps the listing that {@code out} holds from {@code start} on, unless it is larger than all of them may be. */
-    void keepListing(String path, Node node, JuteWriter out, int start) {
-        int length = out.length() - start;
-        if (length > listingBytesMax) {
-            return;
-        }
-        byte[] encoded = new byte[length];
-        System.arraycopy(out.array(), start, encoded, 0, length);
-        Listing before = listings.put(path, new Listing(node.czxid, node.pzxid, node.childCount, encoded));
-        listingBytes += length - (before == null ? 0 : before.encoded.length);
-        for (Iterator<Listing> eldest = listings.values().iterator(); listingBytes > listingBytesMax;) {
-            listingBytes -= eldest.next().encoded.length;
-            eldest.remove();
-        }
+    boolean hasCount(String path) {
+        return isDone(counts.get(path));
     }
 
-    /** The number of nodes below {@code path}, or -1; {@code at} tells one shape of the tree from another. */
-    int count(String path, long at) {
-        return at == countedAt ? counts.getOrDefault(path, -1) : -1;
+    private static boolean isDone(Survey survey) {
+        return survey != null && survey.isDone();
     }
 
-    void keepCount(String path, long at, int count) {
-        if (at != countedAt || counts.size() == COUNTS_MAX) {
-            counts.clear();
-            countedAt = at;
+    /** The listing that is kept, or a new one; {@link #goOn} completes it. */
+    Listing listing(String path) {
+        Listing listing = listings.remove(path);
+        if (listing == null) {
+            listing = new Listing(overlay, path, listingBytesMax);
+            listingBytes += listing.costBytes();
         }
+        listings.put(path, listing);
+        if (listing.names() != null) { // one that was too large is tried again when much has changed
+            listing.unaskedChanges = 0;
+        }
+        return listing;
+    }
+
+    /** As {@link #listing}, for the number of nodes below {@code path}. */
+    SubtreeCount count(String path) {
+        SubtreeCount count = counts.remove(path);
+        if (counts.size() == COUNTS_MAX) {
+            drop(counts.values().iterator().next());
+        }
+        count = count == null ? new SubtreeCount(overlay, path) : count;
         counts.put(path, count);
+        count.unaskedChanges = 0;
+        return count;
+    }
+
+    /** As {@link Survey#goOn}; other listings go when this one needs their room. */
+    boolean goOn(Survey survey, Turn turn) {
+        if (!(survey instanceof Listing listing)) {
+            return survey.goOn(turn);
+        }
+        long before = listing.costBytes();
+        listing.goOn(turn);
+        charge(listing.costBytes() - before);
+        return listing.isDone();
+    }
+
+    /** {@code child} has come or gone. */
+    void follow(Entry parent, Entry child) {
+        if (!counts.isEmpty()) {
+            counts.values().removeIf(count -> !count.follow(parent.path, child.node() != null));
+        }
+        Listing listing = listings.isEmpty() ? null : listings.get(parent.path);
+        if (listing != null) {
+            long before = listing.costBytes();
+            listing.follow(child);
+            charge(listing.costBytes() - before);
+            if (listing.isOutworn()) {
+                drop(listing);
+            }
+        }
+    }
+
+    private void charge(long bytes) {
+        listingBytes += bytes;
+        while (listingBytes > listingBytesMax) {
+            drop(listings.values().iterator().next());
+        }
+    }
+
+    /** It is not kept any more, if it still was. */
+    void drop(Survey survey) {
+        if (survey instanceof Listing listing && listings.remove(listing.path, listing)) {
+            listingBytes -= listing.costBytes();
+        }
+        counts.remove(survey.path, survey);
+        survey.giveUp();
+    }
+
+    /** For when nodes come that do not have as many children as they say. */
+    void dropCounts() {
+        List.copyOf(counts.values()).forEach(this::drop);
     }
 }

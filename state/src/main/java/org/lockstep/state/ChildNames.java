@@ -6,8 +6,8 @@ import org.lockstep.wire.JuteWriter;
 
 /** The names of all children of one node, kept for nodes that are listed often, with the listing's last encoding. */
 final class ChildNames {
-    /** A node with more children is listed from the base each time. */
-    static final int CHILDREN_MAX = 1 << 16;
+    /** A node with more children gets a {@link Listing}: these are gathered and encoded in one go. */
+    static final int CHILDREN_MAX = 1 << 12;
     static final int BYTES_PER_NAME = 112;
 
     private final Set<String> names = new HashSet<>();

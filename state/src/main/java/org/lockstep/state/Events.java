@@ -15,6 +15,7 @@ final class Events {
     private AclList[] acls = new AclList[16];
     private AclList[] parentAcls = new AclList[16];
     private int count;
+    private int fired;
 
     Events(Watches watches) {
         this.watches = watches;
@@ -55,11 +56,10 @@ final class Events {
         parentAcls = Arrays.copyOf(parentAcls, size);
     }
 
-    /** Fires the watches, in the order of the changes. */
-    void fire(long zxid) {
-        int fired = count;
-        count = 0;
-        for (int i = 0; i < fired; i++) {
+    /** Fires the watches, in the order of the changes; false when the turn has ended before the last. */
+    boolean fire(long zxid, Turn turn) {
+        while (fired < count) {
+            int i = fired++;
             String path = entries[i].path;
             switch (kinds[i]) {
                 case CREATED -> watches.created(path, acls[i], parents[i].path, parentAcls[i], zxid);
@@ -68,7 +68,13 @@ final class Events {
             }
             entries[i] = null;
             parents[i] = null;
+            if (turn.isOver(watches.takeSteps() + (i == 0 ? 0 : 1)) && fired < count) {
+                return false;
+            }
         }
+        count = 0;
+        fired = 0;
+        return true;
     }
 
     /** Forgets what a failed command did. */

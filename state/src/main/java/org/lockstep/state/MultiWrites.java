@@ -23,6 +23,10 @@ final class MultiWrites {
     private final Caller caller;
     private final JuteReader scan = new JuteReader();
     private boolean pathMissing;
+    private int count;
+    private int succeeded;
+    /** Of the request that was executed last. */
+    private int outcome;
 
     MultiWrites(Tree tree, AccessControl access, Writes writes, WriteRequest request, Caller caller) {
         this.access = access;
@@ -38,54 +42,65 @@ final class MultiWrites {
      * Does the multi in {@code in} and appends its results to {@code out}.
      *
      * @return OK also when a request in it failed and nothing was done: the results say so. An error only for a multi that as a
-     *     whole makes no sense
-     * @param count the number of requests in it, from {@link #scan}
-     * @throws MalformedRecordException when it cannot be decoded; nothing was done
+     *     whole makes no sense. After {@link OrderedRequests#UNFINISHED}, {@link #goOn} is to follow
+     * @param requests the number of requests in it, from {@link #scan}
      */
-    int execute(int count, JuteReader in, JuteWriter out) throws MalformedRecordException {
+    int execute(int requests, JuteReader in, JuteWriter out, Turn turn) {
         store.begin();
-        int err = ErrorCode.OK;
-        int done = 0;
-        try {
-            while (done < count && err == ErrorCode.OK) {
-                access.plugged().beginPart(done);
-                err = executeNext(in, out);
-                done += err == ErrorCode.OK ? 1 : 0;
+        count = requests;
+        succeeded = 0;
+        outcome = ErrorCode.OK;
+        return goOn(in, out, turn);
+    }
+
+    /** As {@link #execute}, with {@code in} and {@code out} as the last turn has left them. */
+    int goOn(JuteReader in, JuteWriter out, Turn turn) {
+        while (succeeded < count && (outcome == ErrorCode.OK || outcome == OrderedRequests.UNFINISHED)) {
+            int start = in.position();
+            access.plugged().beginPart(succeeded);
+            outcome = outcome == ErrorCode.OK ? executeNext(in, out, turn) : writes.execute(request, out, turn);
+            succeeded += outcome == ErrorCode.OK ? 1 : 0;
+            if (outcome == OrderedRequests.UNFINISHED
+                    || outcome == ErrorCode.OK && turn.isOver(1 + (in.position() - start) / Turn.BYTES_PER_STEP)) {
+                return OrderedRequests.UNFINISHED;
             }
-        } catch (MalformedRecordException e) {
-            rollBack();
-            throw e;
         }
-        if (err == ErrorCode.OK) {
-            store.commit();
-            writeHeader(out, RESULT_ERROR, true, -1);
-            return ErrorCode.OK;
+        if (outcome != ErrorCode.OK) {
+            return fail(out, access.plugged().isOpen() ? Turn.ENDLESS : turn); // the next read would forget what is to be asked
         }
-        rollBack();
-        if (err != ErrorCode.QUOTA_EXCEEDED) {
-            quotas.takeExcess(); // nothing came of it
-        }
-        if (err == ErrorCode.MARSHALLING_ERROR) {
-            return err;
-        }
-        out.reset();
-        writeFailure(out, count, done, err);
+        store.commit();
+        writeHeader(out, RESULT_ERROR, true, -1);
         return ErrorCode.OK;
     }
 
-    private void rollBack() {
-        store.rollBack();
+    private int fail(JuteWriter out, Turn turn) {
         events.clear();
+        if (!store.rollBack(turn)) {
+            return OrderedRequests.UNFINISHED;
+        }
+        if (outcome != ErrorCode.QUOTA_EXCEEDED) {
+            quotas.takeExcess(); // nothing came of it
+        }
+        if (outcome == ErrorCode.MARSHALLING_ERROR) {
+            return outcome;
+        }
+        out.reset();
+        writeFailure(out, count, succeeded, outcome);
+        return ErrorCode.OK;
     }
 
-    private int executeNext(JuteReader in, JuteWriter out) throws MalformedRecordException {
-        int type = in.readInt();
-        in.readBoolean();
-        in.readInt();
-        request.decode(type, in, caller);
-        request.opcode = effectiveType(type, request.flags);
+    private int executeNext(JuteReader in, JuteWriter out, Turn turn) {
+        try {
+            int type = in.readInt();
+            in.readBoolean();
+            in.readInt();
+            request.decode(type, in, caller);
+            request.opcode = effectiveType(type, request.flags);
+        } catch (MalformedRecordException e) {
+            return ErrorCode.MARSHALLING_ERROR;
+        }
         writeHeader(out, resultType(request.opcode), false, ErrorCode.OK);
-        return writes.execute(request, out);
+        return writes.execute(request, out, turn);
     }
 
     /**

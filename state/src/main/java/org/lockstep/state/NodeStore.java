@@ -160,10 +160,11 @@ final class NodeStore {
         undo.clear();
     }
 
-    void rollBack() {
+    /** False when the turn has ended before all was taken back: it is to be called again. */
+    boolean rollBack(Turn turn) {
         recording = false;
-        undo.unwind(this::restore);
         digest.reset(digestBefore);
+        return undo.unwind(this::restore, turn);
     }
 
     private void restore(Entry entry, Node before, Entry parent) {

@@ -3,8 +3,6 @@ package org.lockstep.state;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.lockstep.wire.Paths;
 
@@ -41,7 +39,6 @@ final class Overlay {
     private final ArrayDeque<Entry> clean = new ArrayDeque<>();
     private long cleanBytes;
     private long keptNames;
-    private long touchCount;
     private int debt;
 
     private record Written(int generation, ArrayList<Entry> entries) {}
@@ -49,7 +46,7 @@ final class Overlay {
     Overlay(StateBase base, long cacheBytesMax) {
         this.base = base;
         this.cacheBytesMax = cacheBytesMax;
-        this.answers = new BroadAnswers(cacheBytesMax / 2);
+        this.answers = new BroadAnswers(this, cacheBytesMax / 2);
         // Names of children also hang on changed nodes, which the budget for clean ones does not cover.
         this.keptNamesMax = cacheBytesMax / (2 * ChildNames.BYTES_PER_NAME);
     }
@@ -122,7 +119,7 @@ final class Overlay {
 
     /** Notes that {@code child} came into being or vanished, for listings of {@code parent}, which changed with it. */
     void touch(Entry parent, Entry child) {
-        touchCount++;
+        answers.follow(parent, child);
         parent.link(child, generation);
         ChildNames names = parent.names;
         if (names != null) {
@@ -138,11 +135,6 @@ final class Overlay {
                 dropNames(parent);
             }
         }
-    }
-
-    /** How often a node has come into being or vanished: while this stays, so does the tree's shape. */
-    long touchCount() {
-        return touchCount;
     }
 
     /** Whether the child {@code path} exists: true or false when the heap alone knows, null when it does not. */
@@ -193,38 +185,26 @@ final class Overlay {
         }
     }
 
-    /** As {@link #forEachChild(Entry, Consumer)} for a node got by {@link #peek}. */
-    void forEachChild(String path, Node node, Consumer<String> visitor) {
-        Entry entry = entries.get(path);
-        if (entry != null) {
-            forEachChild(entry, visitor);
-        } else if (node.childCount > 0) {
-            base.forEachChild(path, visitor);
-        }
-    }
-
     private void scan(Entry parent, Consumer<String> visitor) {
-        Set<String> touched = new HashSet<>();
-        collect(parent, generation, touched, visitor);
-        collect(parent, generation - 1, touched, visitor);
-        // The base may or may not hold the generation that is being written: the heap has the last word on what changed.
-        base.forEachChild(parent.path, name -> {
-            if (!touched.contains(name)) {
-                visitor.accept(name);
-            }
-        });
+        new ChildWalk(this, parent.path).goOn(Turn.ENDLESS, visitor);
     }
 
-    private void collect(Entry parent, int of, Set<String> touched, Consumer<String> visitor) {
-        if (of <= doneGeneration) {
-            return;
-        }
-        for (Entry child = parent.firstTouched(of); child != null; child = child.nextTouched(of)) {
-            String name = Paths.nameOf(child.path);
-            if (touched.add(name) && child.node() != null) {
-                visitor.accept(name);
-            }
-        }
+    /** What the heap has for {@code path}, which may be that there is no such node; else null. */
+    Entry inHeap(String path) {
+        return entries.get(path);
+    }
+
+    StateBase base() {
+        return base;
+    }
+
+    /** The one that changes belong to now. */
+    int generation() {
+        return generation;
+    }
+
+    boolean isInBase(int someGeneration) {
+        return someGeneration <= doneGeneration;
     }
 
     boolean isDirty() {
@@ -261,8 +241,8 @@ final class Overlay {
     }
 
     /**
-     * Pays for the entries that earlier commands brought in. Only between commands: what a command has found must stay in the
-     * map until it has changed it.
+     * Pays for the entries that earlier commands brought in. Only between commands, or their turns: what a command has found
+     * must stay in the map until it has changed it.
      */
     void settleDebt() {
         if (debt > 0) {

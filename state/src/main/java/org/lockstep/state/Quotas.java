@@ -12,6 +12,7 @@ final class Quotas {
     private QuotaExcess excess;
     /** What is below the quota that is about to be made. */
     private QuotaRecord measured;
+    private Subtree measuring;
 
     Quotas(NodeStore store, boolean enforce) {
         this.store = store;
@@ -71,23 +72,30 @@ final class Quotas {
 
     /**
      * For a node that is about to be created: when it is the statistics node of a quota, measures what that is to hold.
-     * BADARGUMENTS when there are too many nodes for it.
+     * BADARGUMENTS when there are too many nodes for it. After {@link OrderedRequests#UNFINISHED} it is to be called again.
      */
-    int measure(String path) {
+    int measure(String path, Turn turn) {
+        if (measuring == null && !beginMeasuring(path)) {
+            return ErrorCode.OK;
+        }
+        if (!measuring.goOn(turn)) {
+            return OrderedRequests.UNFINISHED;
+        }
+        boolean tooLarge = measuring.isTooLarge();
+        measuring = null;
+        return tooLarge ? ErrorCode.BAD_ARGUMENTS : ErrorCode.OK;
+    }
+
+    /** False when there is nothing to walk over. */
+    private boolean beginMeasuring(String path) {
         String quotaPath = path.endsWith(NodeStore.STATS_NAME) ? NodeStore.quotaPathOf(path, NodeStore.STATS_NAME) : null;
-        if (quotaPath == null) {
-            measured = null;
-            return ErrorCode.OK;
+        measured = quotaPath == null ? null : new QuotaRecord(0, 0);
+        Node top = quotaPath == null ? null : store.overlay.peek(quotaPath);
+        if (top != null) {
+            measured.add(1, top.dataLength());
+            measuring = new Subtree(store.overlay, quotaPath, node -> measured.add(1, node.dataLength()));
         }
-        QuotaRecord sum = new QuotaRecord(0, 0);
-        measured = sum;
-        Node top = store.overlay.peek(quotaPath);
-        if (top == null) {
-            return ErrorCode.OK;
-        }
-        sum.add(1, top.dataLength());
-        boolean all = new Subtree(store.overlay).forEach(quotaPath, node -> sum.add(1, node.dataLength()));
-        return all ? ErrorCode.OK : ErrorCode.BAD_ARGUMENTS;
+        return top != null;
     }
 
     /** {@code entry} is new: when it is a statistics node, fills it with what was {@linkplain #measure measured}. */

@@ -82,6 +82,42 @@ final class Reads {
         return entry != null && may(entry, perms, identities);
     }
 
+    /** The node at {@code path}, unless it is certain that the holder of {@code identities} cannot read it; then null. */
+    Entry maybeReadable(String path, Identities identities) {
+        Entry entry = store.find(path);
+        return entry != null && (identities.holdsPlugged() || may(entry, Perms.READ, identities)) ? entry : null;
+    }
+
+    /** The path of a read that is about a single node, which is none of the system's; else null. */
+    private String ordinaryPath(int opcode, JuteReader in) {
+        try {
+            String path = switch (opcode) {
+                case OpCode.GET_DATA, OpCode.EXISTS, OpCode.GET_ACL, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 -> readPath(in);
+                default -> "";
+            };
+            return path.isEmpty() || path.startsWith(NodeStore.QUOTA_ROOT) ? null : path; // statistics change without a zxid
+        } catch (MalformedRecordException e) {
+            return null;
+        }
+    }
+
+    /** False only if this local request cannot show anything of what the request with {@code zxid} has done so far. */
+    boolean mayShow(long zxid, int opcode, JuteReader in) {
+        String path = ordinaryPath(opcode, in);
+        if (path == null) {
+            return opcode != OpCode.PING && opcode != OpCode.WHO_AM_I;
+        }
+        Entry entry = store.overlay.inHeap(path);
+        return entry != null && (entry.node() == null || entry.node().mzxid == zxid || entry.node().pzxid == zxid);
+    }
+
+    /** As {@link StateMachine#hangsOnSessions}. */
+    boolean hangsOnSessions(int opcode, JuteReader in) {
+        String path = ordinaryPath(opcode, in);
+        Entry entry = path == null ? null : store.find(path);
+        return path == null || entry != null && (entry.node().childCount > 0 || Owner.isSession(entry.node().owner));
+    }
+
     int getData(String path, Identities identities, Watcher watcher, JuteWriter out) {
         Entry entry = store.find(path);
         if (entry == null) {
@@ -145,10 +181,12 @@ final class Reads {
             names.writeTo(out);
             return;
         }
-        if (store.overlay.answers.writeListing(entry.path, entry.node(), out)) {
+        Listing listing = store.overlay.answers.listing(entry.path);
+        store.overlay.answers.goOn(listing, Turn.ENDLESS);
+        if (listing.count() == entry.node().childCount) {
+            listing.names().writeTo(out);
             return;
         }
-        int start = out.length();
         out.writeInt(entry.node().childCount);
         int[] written = new int[1];
         store.overlay.forEachChild(entry, name -> {
@@ -159,7 +197,6 @@ final class Reads {
             throw new IllegalStateException("damaged state: node " + entry.path + " counts " + entry.node().childCount
                     + " children, but " + written[0] + " are there");
         }
-        store.overlay.answers.keepListing(entry.path, entry.node(), out, start);
     }
 
     private int getAcl(String path, Identities identities, JuteWriter out) {
@@ -207,18 +244,28 @@ final class Reads {
         } else if (path.equals("/")) {
             out.writeInt((int) store.nodeCount - 1);
         } else {
-            long shape = store.overlay.touchCount();
-            int count = store.overlay.answers.count(path, shape);
-            if (count < 0) {
-                int[] counted = new int[1];
-                if (!new Subtree(store.overlay).forEach(entry.path, node -> counted[0]++)) {
-                    return ErrorCode.MARSHALLING_ERROR;
-                }
-                count = counted[0];
-                store.overlay.answers.keepCount(path, shape, count);
+            int count = countBelow(entry);
+            if (count == SubtreeCount.TOO_LARGE) {
+                return ErrorCode.MARSHALLING_ERROR;
             }
             out.writeInt(count);
         }
         return ErrorCode.OK;
+    }
+
+    private int countBelow(Entry top) {
+        SubtreeCount count = store.overlay.answers.hasCount(top.path) ? null : quickCount(top);
+        if (count == null) {
+            count = store.overlay.answers.count(top.path);
+            count.goOn(Turn.ENDLESS);
+        }
+        return count.count();
+    }
+
+    /** The count of a subtree that is too small for it to be kept; null for any other. */
+    SubtreeCount quickCount(Entry top) {
+        int[] left = {Preparation.QUICK_STEPS};
+        SubtreeCount count = new SubtreeCount(store.overlay, top.path);
+        return top.node().childCount < left[0] && count.goOn(steps -> (left[0] -= steps) < 0) ? count : null;
     }
 }

@@ -14,6 +14,7 @@ final class SessionWrites {
     private final Tree tree;
     private final NodeStore store;
     private SessionListener listener = NOBODY;
+    private SessionEnd ending;
 
     SessionWrites(Tree tree) {
         this.tree = tree;
@@ -74,12 +75,22 @@ final class SessionWrites {
         return ErrorCode.OK;
     }
 
-    int close(long sessionId, int attach, long zxid) {
+    /** May come to {@link OrderedRequests#UNFINISHED}: then {@link #goOnClosing} is to follow. */
+    int close(long sessionId, int attach, long zxid, Turn turn) {
         int err = check(sessionId, attach);
-        if (err == ErrorCode.OK) {
-            tree.closeSession(store.sessions.get(sessionId), zxid, listener);
+        if (err != ErrorCode.OK) {
+            return err;
         }
-        return err;
+        ending = new SessionEnd(tree, store.sessions.get(sessionId), zxid, listener);
+        return goOnClosing(turn);
+    }
+
+    int goOnClosing(Turn turn) {
+        if (!ending.goOn(turn)) {
+            return OrderedRequests.UNFINISHED;
+        }
+        ending = null;
+        return ErrorCode.OK;
     }
 
     /** Passes on which sessions were heard of; those that have moved or ended since are left out. */

@@ -150,7 +150,7 @@ final class SourceTree implements TransactionTarget {
         Node above = parent.node();
         int cversion = parentCversion == -1 ? above.cversion + 1 : parentCversion;
         boolean counts = cversion > above.cversion;
-        tree.quotas.measure(path);
+        tree.quotas.measure(path, Turn.ENDLESS);
         store.replace(parent, above.withChildren(counts ? cversion : above.cversion, 1, counts ? node.czxid : above.pzxid));
         Entry entry = store.overlay.vacant(path);
         store.replace(entry, node, parent);

@@ -1,5 +1,9 @@
 package org.lockstep.state;
 
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
 /**
  * The durable state below the overlay, as of the last completed checkpoint. The state machine owns this interface; {@code log/}
  * implements it over LMDB, tests over a map.
@@ -12,7 +16,25 @@ public interface StateBase {
     Node find(String path);
 
     /** Hands the name of every child of {@code path} to {@code visitor}, in no particular order. */
-    void forEachChild(String path, java.util.function.Consumer<String> visitor);
+    void forEachChild(String path, Consumer<String> visitor);
+
+    /**
+     * As {@link #forEachChild}, until {@code visitor} returns false, in an order of names that is the same at each call. What is done
+     * here will do for a small base.
+     *
+     * @param from where to begin, whether or not there is such a child; null for the first
+     * @return where to go on; null behind the last
+     */
+    default String someChildren(String path, String from, Predicate<String> visitor) {
+        TreeSet<String> names = new TreeSet<>();
+        forEachChild(path, names::add);
+        for (String name : from == null ? names : names.tailSet(from)) {
+            if (!visitor.test(name)) {
+                return names.higher(name);
+            }
+        }
+        return null;
+    }
 
     /** Every entry of a small table, read once when the state machine opens. */
     void forEach(Table table, EntryVisitor visitor);

@@ -29,24 +29,16 @@ public final class StateMachine {
     private final Overlay overlay;
     private final NodeStore store;
     private final Watches watches;
-    private final Events events;
-    private final Caller caller = new Caller();
-    private final PathDecoder paths = new PathDecoder();
-    private final JuteReader body = new JuteReader();
-    private final WriteRequest request;
+    private final JuteReader peeked = new JuteReader();
     private final PluggedSchemes plugged;
     private final WriteQuestions writeQuestions;
-    private final Writes writes;
-    private final MultiWrites multi;
-    private final SessionWrites sessionWrites;
-    private final Tree tree;
+    private final OrderedRequests ordered;
     private final Reads reads;
     private final LocalRequests local;
     private final ReapCandidates reapCandidates;
     private final Migration migration;
     private final MembershipWrites membership;
 
-    private long lastZxid;
     private long frozenZxid;
     private byte[] mark;
     private Checkpoint outstanding;
@@ -66,25 +58,22 @@ public final class StateMachine {
         overlay = new Overlay(base, options.cacheBytesMax());
         store = new NodeStore(overlay);
         watches = new Watches(access);
-        events = new Events(watches);
-        tree = new Tree(store, new Quotas(store, options.enforceQuota()), events);
-        request = new WriteRequest(paths, access);
-        writes = new Writes(tree, access, options, caller);
+        Tree tree = new Tree(store, new Quotas(store, options.enforceQuota()), new Events(watches));
+        PathDecoder paths = new PathDecoder();
+        ordered = new OrderedRequests(tree, access, paths, options);
         plugged = access.plugged();
         writeQuestions = new WriteQuestions(store, access, paths);
-        multi = new MultiWrites(tree, access, writes, request, caller);
-        sessionWrites = new SessionWrites(tree);
         reads = new Reads(store, access, watches, paths);
         local = new LocalRequests(store, access, watches, reads);
         reapCandidates = new ReapCandidates(store);
-        migration = new Migration(tree);
-        membership = new MembershipWrites(tree, access);
+        migration = ordered.migration;
+        membership = ordered.membership;
         Opening opening = new Opening(base, store);
         opening.run();
         migration.restore(opening.migration());
         membership.restore(opening.membership());
-        lastZxid = opening.lastZxid();
-        frozenZxid = lastZxid;
+        ordered.lastZxid = opening.lastZxid();
+        frozenZxid = ordered.lastZxid;
         mark = opening.mark();
     }
 
@@ -120,7 +109,7 @@ public final class StateMachine {
      * @param membershipVersion of the membership that the view was made for
      */
     public void beginView(long viewId, long membershipVersion) {
-        lastZxid = Math.max(lastZxid, baseOf(viewId));
+        ordered.lastZxid = Math.max(ordered.lastZxid, baseOf(viewId));
         membership.viewBegan(membershipVersion);
     }
 
@@ -149,51 +138,57 @@ public final class StateMachine {
         return migration.keepsTimeOf(sessionId);
     }
 
-    /** The zxid of the last ordered request applied; what lastProcessedZxid is to ZooKeeper. */
+    /** The zxid of the last ordered request that is applied whole; what lastProcessedZxid is to ZooKeeper. */
     public long lastZxid() {
-        return lastZxid;
+        return ordered.isHalfApplied() ? ordered.lastZxid - 1 : ordered.lastZxid;
     }
 
     /** Applies one ordered request. Watches fire from within. */
     public void apply(long timeMillis, Command command, Reply reply) {
-        overlay.settleDebt();
-        reply.body.reset();
-        reply.questions = null;
-        caller.is(command);
-        plugged.begin(command);
-        int err;
-        try {
-            err = plugged.isHeldUp(command) ? holdUp() : dispatch(timeMillis, command, reply.body);
-        } catch (MalformedRecordException e) {
-            err = ErrorCode.MARSHALLING_ERROR;
-        }
-        if (plugged.isOpen()) { // somebody was refused for it, so nothing was done
-            err = UNDECIDED;
-            reply.questions = plugged.holdUp(command);
-        } else if (err == UNDECIDED) {
-            reply.questions = List.of();
-        }
-        if (err == ErrorCode.OK) {
-            events.fire(lastZxid);
-            if (command.opcode == OpCode.CLOSE_SESSION || command.opcode == OpCode.EXPIRE_SESSION) {
-                sessionWrites.announceClosed(command.sessionId);
-            } else if (command.opcode == OpCode.ATTACH_SESSION || command.opcode == OpCode.CREATE_SESSION) {
-                sessionWrites.announceAttached(command.sessionId);
-            }
-        } else {
-            reply.body.reset();
-            events.clear();
-        }
-        QuotaExcess excess = tree.quotas.takeExcess();
-        reply.quotaExcess = err == ErrorCode.OK || err == ErrorCode.QUOTA_EXCEEDED ? excess : null;
-        reply.err = err;
-        reply.zxid = lastZxid;
-        store.digest.add(lastZxid, (long) command.opcode << 32 ^ err);
+        ordered.apply(timeMillis, command, reply, Turn.ENDLESS);
     }
 
-    private int holdUp() {
-        lastZxid++;
-        return UNDECIDED;
+    /**
+     * Applies one ordered request as far as {@code turn} goes.
+     *
+     * @return false when it is half applied. Until {@link #goOn} has finished it, {@code command} and {@code reply} are to stay as they
+     *     are, nothing else may be applied or frozen, and nothing be read that it {@link #isInTheWayOf}
+     */
+    public boolean apply(long timeMillis, Command command, Reply reply, Turn turn) {
+        return ordered.apply(timeMillis, command, reply, turn);
+    }
+
+    /** Gives the request that is half applied another turn; true when it is finished. */
+    public boolean goOn(Command command, Reply reply, Turn turn) {
+        return ordered.goOn(command, reply, turn);
+    }
+
+    public boolean isHalfApplied() {
+        return ordered.isHalfApplied();
+    }
+
+    /**
+     * Whether this local request has to wait for one that is half applied. One that need not is answered as of the moment before: what
+     * it looks at has not changed yet, and a watch that it sets fires if that still does.
+     */
+    public boolean isInTheWayOf(int opcode, byte[] record, int offset, int length) {
+        return ordered.isHalfApplied() && reads.mayShow(ordered.lastZxid, opcode, peeked.wrap(record, offset, length));
+    }
+
+    /** False only if the answer to this read stays the same whichever sessions end. */
+    public boolean hangsOnSessions(int opcode, byte[] record, int offset, int length) {
+        return reads.hangsOnSessions(opcode, peeked.wrap(record, offset, length));
+    }
+
+    /** Whether this local request would take long now, and would not after {@link #prepare}. */
+    public boolean needsPreparation(int opcode, Identities identities, byte[] record, int offset, int length) {
+        return Preparation.concerns(opcode)
+                && new Preparation(reads, overlay, opcode, identities, peeked.wrap(record, offset, length)).isNeeded();
+    }
+
+    /** @param record of a read; kept */
+    public Preparation prepare(int opcode, Identities identities, byte[] record) {
+        return new Preparation(reads, overlay, opcode, identities, new JuteReader(record));
     }
 
     /**
@@ -214,121 +209,7 @@ public final class StateMachine {
 
     /** In place of {@link #apply} for a request that no server survives: it fails, and nothing of it is looked at. */
     public void leaveOut(Command command, Reply reply) {
-        reply.body.reset();
-        plugged.begin(command);
-        reply.questions = null;
-        reply.quotaExcess = null;
-        reply.err = ErrorCode.SYSTEM_ERROR;
-        reply.zxid = ++lastZxid;
-        store.digest.add(lastZxid, (long) command.opcode << 32 ^ reply.err);
-    }
-
-    private int dispatch(long timeMillis, Command command, JuteWriter out) throws MalformedRecordException {
-        if (migration.refuses(command)) {
-            return ErrorCode.NOT_READ_ONLY;
-        }
-        JuteReader in = command.body(body);
-        int attach = command.attach;
-        long sessionId = command.sessionId;
-        return switch (RequestType.of(command.opcode)) {
-            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, DELETE_CONTAINER, SET_DATA, SET_ACL -> {
-                request.decode(command.opcode, in, caller);
-                lastZxid++;
-                writes.begin(lastZxid, timeMillis, sessionId);
-                int err = sessionWrites.check(sessionId, attach);
-                yield err != ErrorCode.OK ? err : writes.execute(request, out);
-            }
-            case MULTI -> multi(timeMillis, command, in, out);
-            case RECONFIG -> reconfig(in, sessionId, attach);
-            case CHANGE_MEMBERSHIP -> changeMembership(timeMillis, command, in, out);
-            case MIGRATE -> migrate(timeMillis, command, in, out);
-            case SYNC -> sync(in, sessionId, attach, out);
-            case CREATE_SESSION -> {
-                int timeoutMillis = in.readInt();
-                SessionOwner owner = SessionOwner.read(in);
-                lastZxid++;
-                yield sessionWrites.create(sessionId, timeoutMillis, owner);
-            }
-            case ATTACH_SESSION -> sessionWrites.attach(sessionId, attach, in.readInt(), SessionOwner.read(in), out);
-            case CLOSE_SESSION, EXPIRE_SESSION -> sessionWrites.close(sessionId, attach, ++lastZxid);
-            case REAP_NODE -> {
-                String path = paths.read(in);
-                long pzxidSeen = in.readLong();
-                yield tree.reap(path, pzxidSeen, ++lastZxid, timeMillis);
-            }
-            case MARKER -> ErrorCode.OK;
-            case SESSIONS_HEARD -> sessionWrites.heard(in);
-            case DISK_ROOM -> {
-                sessionWrites.listener().diskRoomTold(in.readInt(), in.readBoolean());
-                yield ErrorCode.OK;
-            }
-            case COMPARE_DIGEST, EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER,
-                    GET_EPHEMERALS, MULTI_READ, ADD_WATCH, CHECK_WATCHES, REMOVE_WATCHES, SET_WATCHES, SET_WATCHES2, WHO_AM_I,
-                    PING, AUTH, SASL, UNKNOWN -> ErrorCode.UNIMPLEMENTED;
-        };
-    }
-
-    private int multi(long timeMillis, Command command, JuteReader in, JuteWriter out) throws MalformedRecordException {
-        int count = 0;
-        MalformedRecordException broken = null;
-        try {
-            count = multi.scan(in);
-        } catch (MalformedRecordException e) {
-            broken = e;
-        }
-        if (count == MultiWrites.NULL_ACL) {
-            return ErrorCode.MARSHALLING_ERROR;
-        }
-        lastZxid++;
-        if (broken != null) {
-            throw broken;
-        }
-        writes.begin(lastZxid, timeMillis, command.sessionId);
-        int err = sessionWrites.check(command.sessionId, command.attach);
-        return err != ErrorCode.OK ? err : multi.execute(count, in, out);
-    }
-
-    private int migrate(long timeMillis, Command command, JuteReader in, JuteWriter out) throws MalformedRecordException {
-        lastZxid++;
-        int err = sessionWrites.check(command.sessionId, command.attach);
-        err = err != ErrorCode.OK ? err : migration.execute(caller.identities(), timeMillis, in, out);
-        if (err == ErrorCode.OK && migration.isToTakeOver()) {
-            lastZxid = migration.takeOver(lastZxid, timeMillis, sessionWrites.listener());
-            migration.status().writeTo(out.reset());
-        }
-        return err;
-    }
-
-    /** As a server takes it that cannot change its ensemble. */
-    private int reconfig(JuteReader in, long sessionId, int attach) throws MalformedRecordException {
-        in.skipBuffer();
-        in.skipBuffer();
-        in.skipBuffer();
-        in.readLong();
-        lastZxid++;
-        if (!options.reconfigEnabled()) {
-            return ErrorCode.RECONFIG_DISABLED;
-        }
-        int err = sessionWrites.check(sessionId, attach);
-        return err != ErrorCode.OK ? err : ErrorCode.UNIMPLEMENTED;
-    }
-
-    private int changeMembership(long timeMillis, Command command, JuteReader in, JuteWriter out) throws MalformedRecordException {
-        MembershipChange change = MembershipChange.read(in);
-        lastZxid++;
-        boolean byServer = command.sessionId == 0;
-        int err = byServer ? ErrorCode.OK : sessionWrites.check(command.sessionId, command.attach);
-        return err != ErrorCode.OK ? err
-                : membership.change(change, byServer ? null : caller.identities(), lastZxid, timeMillis, out);
-    }
-
-    private int sync(JuteReader in, long sessionId, int attach, JuteWriter out) throws MalformedRecordException {
-        String path = paths.read(in);
-        int err = sessionWrites.check(sessionId, attach);
-        if (err == ErrorCode.OK) {
-            out.writeString(path);
-        }
-        return err;
+        ordered.leaveOut(command, reply);
     }
 
     /**
@@ -382,9 +263,14 @@ public final class StateMachine {
         return options;
     }
 
-    /** Drops all watches of a connection that is gone. */
-    public void removeWatcher(Watcher watcher) {
-        watches.removeAll(watcher);
+    /** Ends all watches of a connection that is gone; false when they are so many that {@link #dropEndedWatches} is to follow. */
+    public boolean removeWatcher(Watcher watcher) {
+        return watches.removeAll(watcher);
+    }
+
+    /** Lets go of the watches of connections that are gone; true when none is left. */
+    public boolean dropEndedWatches(Turn turn) {
+        return watches.dropLeft(turn);
     }
 
     /**
@@ -395,13 +281,16 @@ public final class StateMachine {
         if (outstanding != null) {
             throw new IllegalStateException("a checkpoint is already under way");
         }
+        if (ordered.isHalfApplied()) {
+            throw new IllegalStateException("a request is half applied");
+        }
         overlay.trim(TRIM_STEPS_PER_FREEZE);
-        if (!store.isChanged() && lastZxid == frozenZxid && Arrays.equals(newMark, mark)) {
+        if (!store.isChanged() && ordered.lastZxid == frozenZxid && Arrays.equals(newMark, mark)) {
             return null;
         }
         int generation = overlay.freeze();
-        frozenZxid = lastZxid;
-        Meta meta = new Meta(lastZxid, store.nodeCount, store.dataBytes, store.digest.value(), migration.status(),
+        frozenZxid = ordered.lastZxid;
+        Meta meta = new Meta(ordered.lastZxid, store.nodeCount, store.dataBytes, store.digest.value(), migration.status(),
                 membership.membership());
         outstanding = new OverlayCheckpoint(generation, overlay.frozen(), store.takeChanges(), meta, newMark);
         return outstanding;
@@ -462,7 +351,7 @@ public final class StateMachine {
 
     /** Sets who hears of sessions that move and end; one listener at a time. */
     public void setSessionListener(SessionListener listener) {
-        sessionWrites.setListener(listener);
+        ordered.sessionWrites.setListener(listener);
     }
 
     /**

@@ -1,44 +1,78 @@
 package org.lockstep.state;
 
 import java.util.ArrayDeque;
-import java.util.function.Consumer;
 
-/** Walks over all nodes below one, with little of them in the heap: the tree may be larger. Not thread-safe. */
+/** Walks over all nodes below one, in turns, with little of them in the heap: the tree may be larger. Not thread-safe. */
 final class Subtree {
     /**
-     * What the paths of nodes with children may take, all together: those wait for their turn in the heap. The same on every
-     * server, as an ordered request may depend on it, and the sum does not depend on the order in which nodes are found.
+     * What the paths of nodes with children may take, all together: those wait in the heap. The same on every server, as an
+     * ordered request may depend on it, and the sum does not depend on the order in which nodes are found.
      */
     static final long BYTES_MAX = 32 << 20;
     private static final int PATH_COST_BYTES = 100;
 
+    /** Hears what is found. */
+    interface Visitor {
+        void node(Node node);
+
+        /** Whether the children of this node are yet to be gone through. */
+        default boolean isNewParent(String path) {
+            return true;
+        }
+
+        /** The children of this node come next. */
+        default void enters(String path) {}
+    }
+
     private final Overlay overlay;
+    private final Visitor visitor;
     private final ArrayDeque<String> open = new ArrayDeque<>();
+    private ChildWalk children;
     private long bytes;
 
-    Subtree(Overlay overlay) {
+    /** {@code visitor} will hear of all that is below {@code top}. */
+    Subtree(Overlay overlay, String top, Visitor visitor) {
         this.overlay = overlay;
+        this.visitor = visitor;
+        addParent(top);
     }
 
-    /** Hands out the nodes below {@code top}, which exists; false when there are too many for that, of which some were handed out. */
-    boolean forEach(String top, Consumer<Node> visitor) {
-        add(top);
-        while (!open.isEmpty() && bytes <= BYTES_MAX) {
-            String path = open.removeLast();
-            overlay.forEachChild(path, overlay.peek(path), name -> {
-                String child = path + '/' + name;
-                Node node = overlay.peek(child);
-                visitor.accept(node);
-                if (node.childCount > 0 && bytes <= BYTES_MAX) {
-                    add(child);
-                }
-            });
+    /** True when all nodes were handed out, or it has turned out that there are {@linkplain #isTooLarge too many}. */
+    boolean goOn(Turn turn) {
+        while ((children != null || !open.isEmpty()) && !isTooLarge()) {
+            if (children == null) {
+                visitor.enters(open.getLast());
+                children = new ChildWalk(overlay, open.removeLast());
+            }
+            if (!children.goOn(turn, name -> visit(children.pathOf(name), turn))) {
+                return false;
+            }
+            children = null;
+            if (turn.isOver(1)) {
+                return open.isEmpty();
+            }
         }
-        return bytes <= BYTES_MAX;
+        return true;
     }
 
-    private void add(String path) {
-        open.add(path);
-        bytes += PATH_COST_BYTES + path.length();
+    private void visit(String path, Turn turn) {
+        Node node = overlay.peek(path);
+        visitor.node(node);
+        if (node.childCount > 0) {
+            addParent(path);
+        }
+        turn.isOver(node.dataLength() / Turn.BYTES_PER_STEP); // the walk over the children asks again
+    }
+
+    /** What is below {@code path} is to be walked over. */
+    void addParent(String path) {
+        if (!isTooLarge() && visitor.isNewParent(path)) {
+            open.add(path);
+            bytes += PATH_COST_BYTES + path.length();
+        }
+    }
+
+    boolean isTooLarge() {
+        return bytes > BYTES_MAX;
     }
 }

@@ -31,6 +31,11 @@ public final class TouchedPaths {
 
         /** Maybe every node. */
         void everything();
+
+        /** Maybe every ephemeral, and what {@linkplain StateMachine#hangsOnSessions hangs on} one. */
+        default void ephemerals() {
+            everything();
+        }
     }
 
     /** What a slot's batch may change. */
@@ -51,9 +56,8 @@ public final class TouchedPaths {
                     OpCode.COMPARE_DIGEST, OpCode.DISK_ROOM -> { }
             case OpCode.REAP_NODE -> nodeAndParent(in, touched);
             case OpCode.MULTI -> ofMulti(in, touched);
-            // The end of a session takes its ephemerals along.
-            case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION, OpCode.RECONFIG, OpCode.MIGRATE,
-                    OpCode.CHANGE_MEMBERSHIP -> touched.everything();
+            case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION -> touched.ephemerals();
+            case OpCode.RECONFIG, OpCode.MIGRATE, OpCode.CHANGE_MEMBERSHIP -> touched.everything();
             default -> ofSingle(opcode, in, touched);
         }
     }

@@ -1,8 +1,5 @@
 package org.lockstep.state;
 
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.Set;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.Paths;
 
@@ -11,11 +8,6 @@ import org.lockstep.wire.Paths;
  * all checks. Not thread-safe.
  */
 final class Tree {
-    private static final Comparator<Entry> BY_CREATION = (one, other) -> {
-        int byZxid = Long.compare(one.node().czxid, other.node().czxid);
-        return byZxid != 0 ? byZxid : one.path.compareTo(other.path); // those of one multi
-    };
-
     final NodeStore store;
     final Quotas quotas;
     final Events events;
@@ -44,7 +36,7 @@ final class Tree {
     }
 
     /** What a deletion is but for the parent's own node. */
-    private void vanish(Entry parent, Entry entry) {
+    void vanish(Entry parent, Entry entry) {
         Node node = entry.node();
         store.replace(entry, null, parent);
         quotas.account(entry.path, -1, -node.dataLength());
@@ -82,34 +74,5 @@ final class Tree {
         }
         delete(store.find(Paths.parentOf(path)), entry, zxid);
         return ErrorCode.OK;
-    }
-
-    /**
-     * Deletes a session's ephemerals and then the session. Everybody waits meanwhile, and there may be a hundred thousand: the
-     * order is that of their creation, in which they mostly stand already, and on the heap, too.
-     */
-    void closeSession(Session session, long zxid, SessionListener listener) {
-        Entry[] entries = inOrderOfCreation(session.takeEphemerals());
-        for (int i = 0; i < entries.length;) {
-            Entry parent = store.find(Paths.parentOf(entries[i].path));
-            int first = i;
-            do {
-                vanish(parent, entries[i]);
-                listener.ephemeralDeleted(session.id, entries[i++].path);
-            } while (i < entries.length && parent.isParentOf(entries[i]));
-            store.replace(parent, parent.node().withChild(0, first - i, zxid));
-        }
-        store.removeSession(session.id);
-    }
-
-    /** The one order that every member has, whatever its history. */
-    private Entry[] inOrderOfCreation(Set<String> paths) {
-        Entry[] entries = new Entry[paths.size()];
-        int count = 0;
-        for (String path : paths) {
-            entries[count++] = store.find(path);
-        }
-        Arrays.sort(entries, BY_CREATION);
-        return entries;
     }
 }

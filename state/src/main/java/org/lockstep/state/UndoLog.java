@@ -20,12 +20,16 @@ final class UndoLog {
         parents.add(parent);
     }
 
-    /** Hands out what was added, newest first, and forgets it. */
-    void unwind(Restorer restorer) {
+    /** Hands out what was added, newest first, and forgets it; false when the turn has ended before. */
+    boolean unwind(Restorer restorer, Turn turn) {
         for (int i = entries.size() - 1; i >= 0; i--) {
-            restorer.restore(entries.get(i), before.get(i), parents.get(i));
+            Entry parent = parents.remove(i);
+            restorer.restore(entries.remove(i), before.remove(i), parent);
+            if (parent == null && turn.isOver(1)) { // never between a child and the parent that counts it
+                return false;
+            }
         }
-        clear();
+        return true;
     }
 
     void clear() {

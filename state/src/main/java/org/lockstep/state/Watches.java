@@ -1,5 +1,6 @@
 package org.lockstep.state;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -20,6 +21,7 @@ final class Watches {
     static final int TYPE_ANY = 3;
     static final int TYPE_PERSISTENT = 4;
     static final int TYPE_RECURSIVE = 5;
+    private static final int DROPPED_AT_ONCE_MAX = 512;
     private static final int ALL_MODES = PathWatches.STANDARD | PathWatches.PERSISTENT | PathWatches.RECURSIVE;
 
     private final AccessControl access;
@@ -32,6 +34,9 @@ final class Watches {
     private long bytes;
     private long refusedCount;
     private long firing;
+    private long steps;
+    /** Of connections that are gone, with watches yet to be dropped. */
+    private final ArrayDeque<WatcherState> leaving = new ArrayDeque<>();
 
     private static final class Table {
         final Map<String, PathWatches> byPath = new HashMap<>();
@@ -76,6 +81,10 @@ final class Watches {
 
     private boolean add(Table table, String path, Watcher watcher, int mode) {
         WatcherState state = watchers.computeIfAbsent(watcher, WatcherState::new);
+        if (!leaving.isEmpty()) { // nobody is refused for the watches of those who are gone, and they do not pile up
+            long bytesWanted = bytes - HeapShare.costBytes(path);
+            dropLeft(dropped -> bytes <= bytesWanted);
+        }
         PathWatches watches = table.byPath.get(path);
         int before = watches == null ? 0 : watches.modesOf(state);
         if (before == 0) {
@@ -171,17 +180,37 @@ final class Watches {
         bytes -= cost;
     }
 
-    /** Drops every watch of a connection. */
-    void removeAll(Watcher watcher) {
+    /** A connection is gone and hears nothing any more; false when it has so many watches that {@link #dropLeft} is to follow. */
+    boolean removeAll(Watcher watcher) {
         WatcherState state = watchers.remove(watcher);
-        if (state != null) {
-            for (String path : state.dataPaths.toArray(new String[0])) {
-                remove(data, path, state, ALL_MODES);
-            }
-            for (String path : state.childPaths.toArray(new String[0])) {
-                remove(child, path, state, ALL_MODES);
+        if (state == null) {
+            return true;
+        }
+        state.isGone = true;
+        if (state.dataPaths.size() + state.childPaths.size() > DROPPED_AT_ONCE_MAX) {
+            leaving.add(state);
+            return false;
+        }
+        return drop(data, state, Turn.ENDLESS) && drop(child, state, Turn.ENDLESS);
+    }
+
+    /** True when no watch is left of connections that are gone. */
+    boolean dropLeft(Turn turn) {
+        while (!leaving.isEmpty() && drop(data, leaving.peek(), turn) && drop(child, leaving.peek(), turn)) {
+            leaving.poll();
+        }
+        return leaving.isEmpty();
+    }
+
+    private boolean drop(Table table, WatcherState state, Turn turn) {
+        Set<String> paths = pathsOf(table, state);
+        while (!paths.isEmpty()) {
+            remove(table, paths.iterator().next(), state, ALL_MODES);
+            if (turn.isOver(1)) {
+                return false;
             }
         }
+        return true;
     }
 
     /** A node came into being below {@code parentPath}. */
@@ -251,7 +280,7 @@ final class Watches {
     }
 
     private void target(WatcherState state) {
-        if (state.lastFiring != firing) {
+        if (state.lastFiring != firing && !state.isGone) {
             state.lastFiring = firing;
             targets.add(state);
         }
@@ -267,7 +296,15 @@ final class Watches {
                 state.watcher.onEventInDoubt(type, path, zxid, access.plugged().take());
             }
         }
+        steps += targets.size() * (1L + path.length() / Turn.BYTES_PER_STEP);
         targets.clear();
+    }
+
+    /** What the events have taken since this was asked last, as a {@link Turn} counts. */
+    int takeSteps() {
+        int taken = (int) Math.min(steps, Short.MAX_VALUE);
+        steps = 0;
+        return taken;
     }
 
     /** Watches for which there was no room. */

@@ -38,10 +38,13 @@ final class Writes {
         sessionId = commandSessionId;
     }
 
-    /** Checks and does {@code request}; appends its result record to {@code out}. */
-    int execute(WriteRequest request, JuteWriter out) {
+    /**
+     * Checks and does {@code request}; appends its result record to {@code out}. One that makes a quota may come to
+     * {@link OrderedRequests#UNFINISHED}, and is to be executed again then.
+     */
+    int execute(WriteRequest request, JuteWriter out, Turn turn) {
         return switch (request.opcode) {
-            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> create(request, out);
+            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> create(request, out, turn);
             case OpCode.DELETE -> delete(request);
             case OpCode.DELETE_CONTAINER -> deleteContainer(request);
             case OpCode.SET_DATA -> setData(request, out);
@@ -56,7 +59,7 @@ final class Writes {
         return access.isOpen(acl, perms) || access.allows(acl, perms, caller.identities(), request.path, request.acl);
     }
 
-    private int create(WriteRequest request, JuteWriter out) {
+    private int create(WriteRequest request, JuteWriter out, Turn turn) {
         int err = checkFlags(request);
         if (err != ErrorCode.OK) {
             return err;
@@ -79,7 +82,7 @@ final class Writes {
         }
         boolean sequential = CreateFlags.isSequential(request.flags);
         String path = sequential ? request.path + suffix(parent.node().cversion) : request.path;
-        err = checkNewPath(parent, path, request.data);
+        err = checkNewPath(parent, path, request.data, turn);
         if (err == ErrorCode.OK) {
             Node node = tree.create(parent, path, request.data, request.acl, ownerOf(request), zxid, timeMillis);
             out.writeString(path);
@@ -105,7 +108,7 @@ final class Writes {
         return fits ? ErrorCode.OK : ErrorCode.BAD_ARGUMENTS;
     }
 
-    private int checkNewPath(Entry parent, String path, byte[] data) {
+    private int checkNewPath(Entry parent, String path, byte[] data, Turn turn) {
         if (!Paths.isValid(path)) {
             return ErrorCode.BAD_ARGUMENTS;
         }
@@ -116,7 +119,7 @@ final class Writes {
             return ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
         }
         int err = tree.quotas.check(path, 1, data == null ? 0 : data.length);
-        return err != ErrorCode.OK ? err : tree.quotas.measure(path);
+        return err != ErrorCode.OK ? err : tree.quotas.measure(path, turn);
     }
 
     private boolean exists(Entry parent, String path) {

@@ -5,12 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.OpCode;
 
-/** A node with more children than the heap keeps names: its listing is put together once, and anew when it has changed. */
+/** A node with more children than the heap keeps names: its listing is put together once, and follows its changes. */
 class BroadAnswersTest {
-    private static final int CHILDREN = 500;
+    private static final int CHILDREN = 600;
 
     private final Rig rig = new Rig(new StateOptions(false, true, true, 40_000));
 
@@ -24,36 +23,31 @@ class BroadAnswersTest {
         rig.checkpoint();
     }
 
-    private int countBelow(String path) {
-        return Rig.decode(rig.read(OpCode.GET_ALL_CHILDREN_NUMBER, Rig.body(out -> out.writeString(path)), null).body(),
-                JuteReader::readInt);
-    }
-
     @Test
-    void aListingIsMadeAgainOnlyWhenAChildHasComeOrGone() {
+    void aListingIsMadeOnce() {
         assertEquals(CHILDREN, rig.children("/p").size());
         long scans = rig.base.scans;
         rig.made("/q/other", 0);
         assertEquals(0, rig.apply(OpCode.SET_DATA, Rig.setBody("/p", "changed", -1)));
         assertEquals(CHILDREN, rig.children("/p").size());
-        assertEquals(scans, rig.base.scans, "it was made again");
         rig.made("/p/new", 0);
         assertTrue(rig.children("/p").contains("new"));
         assertEquals(0, rig.apply(OpCode.DELETE, Rig.pathVersion("/p/c7", -1)));
         assertEquals(CHILDREN, rig.children("/p").size());
         assertTrue(!rig.children("/p").contains("c7"));
+        assertEquals(scans, rig.base.scans, "it was made again");
     }
 
     @Test
-    void aCountIsMadeAgainOnlyWhenTheTreeHasGrownOrShrunk() {
-        assertEquals(CHILDREN, countBelow("/p"));
+    void aCountIsMadeOnce() {
+        assertEquals(CHILDREN, rig.countBelow("/p"));
         long scans = rig.base.scans;
         assertEquals(0, rig.apply(OpCode.SET_DATA, Rig.setBody("/p/c7", "changed", -1)));
-        assertEquals(CHILDREN, countBelow("/p"));
-        assertEquals(scans, rig.base.scans, "it was made again");
+        assertEquals(CHILDREN, rig.countBelow("/p"));
         rig.made("/p/c7/below", 0);
-        assertEquals(CHILDREN + 1, countBelow("/p"));
+        assertEquals(CHILDREN + 1, rig.countBelow("/p"));
         assertEquals(0, rig.apply(OpCode.DELETE, Rig.pathVersion("/p/c7/below", -1)));
-        assertEquals(CHILDREN, countBelow("/p"));
+        assertEquals(CHILDREN, rig.countBelow("/p"));
+        assertEquals(scans, rig.base.scans, "it was made again");
     }
 }

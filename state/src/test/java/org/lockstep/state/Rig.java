@@ -26,6 +26,8 @@ final class Rig {
     long timeMillis = 1_000_000;
     Identities identities = Identities.NONE;
     long sessionId = SESSION;
+    Turn turn = Turn.ENDLESS;
+    Runnable betweenTurns = () -> {};
 
     Rig() {
         this(StateOptions.DEFAULTS);
@@ -56,7 +58,9 @@ final class Rig {
         } catch (MalformedRecordException e) {
             throw new AssertionError(e);
         }
-        machine.apply(timeMillis, command, reply);
+        for (boolean done = machine.apply(timeMillis, command, reply, turn); !done; done = machine.goOn(command, reply, turn)) {
+            betweenTurns.run();
+        }
         return reply.err;
     }
 
@@ -203,6 +207,10 @@ final class Rig {
             throw new AssertionError("a name twice in " + names);
         }
         return set;
+    }
+
+    int countBelow(String path) {
+        return decode(read(OpCode.GET_ALL_CHILDREN_NUMBER, path, null).body(), JuteReader::readInt);
     }
 
     void checkpoint() {

@@ -157,6 +157,12 @@ public final class JuteWriter {
         return writeString(id.id());
     }
 
+    /** So many more bytes will be written: the array grows once for all of them. */
+    public JuteWriter reserve(int bytes) {
+        ensure(bytes);
+        return this;
+    }
+
     private void ensure(int bytes) {
         if (buffer.length - position < bytes) {
             if ((long) position + bytes > bytesMax) {

@@ -22,7 +22,7 @@ public final class UnappliedWrites {
 
     /** Knows what slots touch. */
     public interface Footprints {
-        /** Calls {@link #touch} or {@link #touchEverything} for all that {@code payload} may change. */
+        /** Calls {@link #touch}, {@link #touchSome} or {@link #touchEverything} for all that {@code payload} may change. */
         void tell(byte[] payload);
     }
 
@@ -32,6 +32,7 @@ public final class UnappliedWrites {
     private final long[] told = new long[Order.RANKS_MAX];
     private final long[] lastTouching = new long[CELLS];
     private long lastTouchingAll;
+    private long lastTouchingSome;
     private long last;
     private long applied;
     private long viewId;
@@ -49,6 +50,7 @@ public final class UnappliedWrites {
         Arrays.fill(told, -1);
         Arrays.fill(lastTouching, Order.NONE);
         lastTouchingAll = Order.NONE;
+        lastTouchingSome = Order.NONE;
         last = Order.NONE;
         applied = Order.NONE;
     }
@@ -149,6 +151,17 @@ public final class UnappliedWrites {
     public void touch(int hash) {
         int cell = cell(hash);
         lastTouching[cell] = Math.max(lastTouching[cell], reading);
+    }
+
+    /** It may change what is not known by a hash, but by its kind: the reader can tell whether that is its concern. */
+    public void touchSome() {
+        lastTouchingSome = Math.max(lastTouchingSome, reading);
+    }
+
+    /** As {@link #lastTouching}, of what {@link #touchSome} was told. */
+    public long lastTouchingSome() {
+        readFootprints();
+        return lastTouchingSome;
     }
 
     /** It may change anything. */

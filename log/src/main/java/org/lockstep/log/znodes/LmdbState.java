@@ -11,6 +11,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
@@ -190,6 +191,17 @@ public final class LmdbState implements StateBase, AutoCloseable {
         synchronized (readLock) {
             try {
                 reader.forEachChild(activeTxn(), path, visitor);
+            } catch (LmdbException e) {
+                throw unreadable(env.file(), e);
+            }
+        }
+    }
+
+    @Override
+    public String someChildren(String path, String from, Predicate<String> visitor) {
+        synchronized (readLock) {
+            try {
+                return reader.someChildren(activeTxn(), path, from, visitor);
             } catch (LmdbException e) {
                 throw unreadable(env.file(), e);
             }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.GetOp;
@@ -63,15 +64,31 @@ final class StateReader {
     }
 
     void forEachChild(Txn<ByteBuffer> txn, String path, Consumer<String> visitor) {
+        someChildren(txn, path, null, name -> {
+            visitor.accept(name);
+            return true;
+        });
+    }
+
+    /** See {@link LmdbState#someChildren}. */
+    String someChildren(Txn<ByteBuffer> txn, String path, String from, Predicate<String> visitor) {
         keys.setChildrenOf(path);
         byte[] parent = Arrays.copyOf(keys.bytes(), keys.length()); // the visitor may look for nodes, which changes the keys
+        if (from != null) {
+            keys.set((path.length() == 1 ? path : path + "/") + from);
+        }
         try (Cursor<ByteBuffer> cursor = nodes.openCursor(txn)) {
+            boolean wanted = true;
             boolean more = cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE);
             while (more && NodeKeys.isBelow(parent, cursor.key())) {
-                boolean hashed = NodeKeys.isHashed(cursor.key());
-                visitor.accept(hashed ? records.longName(cursor.val()) : NodeKeys.wholeName(cursor.key()));
+                String name = NodeKeys.isHashed(cursor.key()) ? records.longName(cursor.val()) : NodeKeys.wholeName(cursor.key());
+                if (!wanted) {
+                    return name;
+                }
+                wanted = visitor.test(name);
                 more = cursor.next();
             }
         }
+        return null;
     }
 }

@@ -3,6 +3,9 @@ package org.lockstep.replica.loop;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.lockstep.state.TimedTurns;
+import org.lockstep.state.Turn;
 
 /**
  * What a replica runs on: the main event loop, which is one thread that runs tasks in the order in which they came; its clocks;
@@ -16,7 +19,7 @@ public interface MainLoop extends Executor {
     /** The wall clock, as {@link System#currentTimeMillis}. */
     long timeMillis();
 
-    /** Runs {@code task} once, {@code delayMillis} from now. */
+    /** Runs {@code task} once, {@code delayMillis} from now; even with 0 not before the sockets were looked at. */
     void schedule(Runnable task, long delayMillis);
 
     /** Runs {@code task} again and again, {@code pauseMillis} after it has ended, until the answer is run. */
@@ -34,6 +37,11 @@ public interface MainLoop extends Executor {
                 done.run();
             }
         }));
+    }
+
+    /** Turns for long work on this loop, one after the other. */
+    default Supplier<Turn> newTurns() {
+        return new TimedTurns(this::nanoTime);
     }
 
     /** Whether the caller is on this loop. */

@@ -1,6 +1,7 @@
 package org.lockstep.replica.sim;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -18,6 +19,7 @@ import org.lockstep.wire.Perms;
 final class Client {
     private static final int EPHEMERAL = 1;
     private static final int ANY_VERSION = -1;
+    private static final byte[] IN_BETWEEN = {};
 
     /** Hears an answer. */
     interface Answer {
@@ -179,13 +181,14 @@ final class Client {
     private void askNow() {
         SplittableRandom random = world.random();
         String register = "/r" + random.nextInt(simulation.config().registers());
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(13)) {
             case 0, 1, 2 -> read(register, random.nextInt(4) == 0);
             case 3, 4 -> write(register, ANY_VERSION);
             case 5, 6 -> write(register, checker.versionOf(register));
             case 7, 8 -> create(0);
             case 9 -> create(EPHEMERAL);
             case 10 -> lookAtOwn();
+            case 11 -> writeTogether(register, "/r" + random.nextInt(simulation.config().registers()));
             default -> send(OpCode.SYNC, new JuteWriter().writeString(register), (err, zxid, body) -> {});
         }
     }
@@ -239,6 +242,21 @@ final class Client {
         });
     }
 
+    /** A multi that writes one register thrice, and may fail at its end: nobody must see what stands there in between. */
+    private void writeTogether(String register, String checked) {
+        JuteWriter multi = new JuteWriter();
+        for (byte[] data : List.of(IN_BETWEEN, IN_BETWEEN, data())) {
+            multi.writeInt(OpCode.SET_DATA).writeBoolean(false).writeInt(-1).writeString(register).writeBuffer(data).writeInt(ANY_VERSION);
+        }
+        multi.writeInt(OpCode.CHECK).writeBoolean(false).writeInt(-1).writeString(checked).writeInt(world.oneIn(3) ? 0 : ANY_VERSION);
+        send(OpCode.MULTI, multi.writeInt(-1).writeBoolean(true).writeInt(-1), (err, zxid, body) -> {
+            SimulationFailure.require(err == ErrorCode.OK, "a multi on %s fails: %d", register, err);
+            if (ByteBuffer.wrap(body).getInt() == OpCode.SET_DATA) {
+                checker.made(register, err, zxid);
+            }
+        });
+    }
+
     private void read(String register, boolean watch) {
         long floor = simulation.machine(server).isObserver() ? checker.floorOf(register, zxidSeen) : checker.floorOf(register);
         send(OpCode.GET_DATA, new JuteWriter().writeString(register).writeBoolean(watch), (err, zxid, body) -> {
@@ -249,6 +267,7 @@ final class Client {
             JuteReader in = new JuteReader(body);
             byte[] data = readBuffer(in);
             Stat stat = Stat.read(in);
+            SimulationFailure.require(data.length > IN_BETWEEN.length, "client %d sees half a multi at %s", number, register);
             checker.seen(register, floor, stat, data);
             Long known = watched.get(register);
             SimulationFailure.require(known == null || known >= stat.mzxid(),

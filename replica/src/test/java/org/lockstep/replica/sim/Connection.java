@@ -20,7 +20,7 @@ final class Connection implements Watcher {
     private boolean held;
     private final ArrayDeque<Runnable> output = new ArrayDeque<>();
     private final ArrayDeque<Runnable> behindRead = new ArrayDeque<>();
-    private boolean reading;
+    private int heldReads;
 
     Connection(World world, Client client, SimProcess process) {
         this.world = world;
@@ -48,7 +48,7 @@ final class Connection implements Watcher {
 
     /** At the server: {@code request} waits for a read that is held. */
     void inTurn(Runnable request) {
-        if (reading) {
+        if (heldReads > 0) {
             behindRead.add(request);
         } else {
             request.run();
@@ -56,12 +56,12 @@ final class Connection implements Watcher {
     }
 
     void holdForRead() {
-        reading = true;
+        heldReads++;
     }
 
     void readDone() {
-        reading = false;
-        while (!reading && !behindRead.isEmpty()) {
+        heldReads--;
+        while (heldReads == 0 && !behindRead.isEmpty()) {
             behindRead.poll().run();
         }
     }

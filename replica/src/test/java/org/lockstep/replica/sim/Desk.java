@@ -56,7 +56,8 @@ final class Desk implements ViewListener, SessionListener {
         this.state = order.state();
         this.cutOff = machine.isObserver();
         state.setSessionListener(this);
-        order.setAroundDelivery(() -> {}, () -> simulation.checker().applied(machine, order.applied(), state));
+        order.setAroundDelivery(() -> {},
+                () -> order.whenWhole(() -> simulation.checker().applied(machine, order.applied(), state)));
         lookedAt = process.nanoTime();
         process.repeat(this::look, LOOK_MILLIS);
     }
@@ -369,6 +370,12 @@ final class Desk implements ViewListener, SessionListener {
     private void readInTurn(Connection connection, int opcode, byte[] body, Client.Answer answer) {
         if (connection.waitingCount > 0) {
             queue(connection, opcode, body, answer);
+        } else if (state.isInTheWayOf(opcode, body, 0, body.length)) {
+            connection.holdForRead();
+            order.whenWhole(() -> {
+                readNow(connection, opcode, body, answer);
+                connection.readDone();
+            });
         } else {
             readNow(connection, opcode, body, answer);
         }

@@ -7,8 +7,9 @@ package org.lockstep.replica.sim;
 enum PlantedFault {
     EFFECT_BEFORE_ITS_RECORD("Incarnation", "if (send.afterRecord() <= storedUpTo) {\n                send(send);",
             "if (true) {\n send(send);"),
-    REPLY_BEFORE_THE_APPLY("Applier", "        applyCommand();\n        ownApplied", "        own.pending(i).onPlace(reply);\n"
-            + "        applyCommand();\n        if (true) return;\n        ownApplied"),
+    REPLY_BEFORE_THE_APPLY("Applier", "if (!applyCommand(turn)) {\n                    return false;\n                }\n"
+            + "                commandApplied();", "commandApplied();\n applyCommand(Turn.ENDLESS);"),
+    READ_OVERTAKES_HALF_A_SLOT("OwnBatches", "last = last != null ? last : interrupted;", ""),
     BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;"),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true"),
     STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", ""),

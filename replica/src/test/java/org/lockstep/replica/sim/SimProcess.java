@@ -3,8 +3,10 @@ package org.lockstep.replica.sim;
 import java.util.ArrayDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.state.Turn;
 
 /** A process: its main loop, its clock and its workers. It can stand still, and die at any moment. */
 final class SimProcess implements MainLoop {
@@ -142,6 +144,16 @@ final class SimProcess implements MainLoop {
         begin.accept(() -> over[0] = true);
         world.await(() -> over[0] || dead, "what server " + machine.serverId() + " waits for");
         requireAlive();
+    }
+
+    /** They end anywhere, and take long enough for something to come meanwhile. */
+    @Override
+    public Supplier<Turn> newTurns() {
+        return () -> steps -> {
+            boolean over = world.oneIn(steps > 0 ? 3 : 20);
+            spend(over ? world.some(World.MILLI) : 0);
+            return over;
+        };
     }
 
     @Override

@@ -26,6 +26,7 @@ import org.lockstep.server.traffic.SlowRequests;
 import org.lockstep.server.traffic.Traffic;
 import org.lockstep.server.traffic.TrafficCounts;
 import org.lockstep.state.StateMachine;
+import org.lockstep.state.TimedTurns;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ConnectRequest;
@@ -68,7 +69,10 @@ public final class ClientDesk implements Reception, ViewListener {
     private final Requests requests;
     private final Set<DeskConnection> connections = new LinkedHashSet<>();
     private final ConnectionLimits limits;
-    private final List<DeskConnection> dirty = new ArrayList<>();
+    private final Chores chores;
+    private final Chores.Chore endedWatches;
+    private final Flushes flushes;
+    private final LongReads longReads;
     private final List<DeskConnection> paused = new ArrayList<>();
     private final UnreadOutput unread;
     private final WaitingReads waitingReads;
@@ -109,12 +113,16 @@ public final class ClientDesk implements Reception, ViewListener {
         this.decodeTime = Meters.timer(metrics, "write.decode");
         this.order = order;
         this.state = order.state();
+        this.chores = new Chores(this::afterOthers, new TimedTurns(clock::exactNanos));
+        this.endedWatches = state::dropEndedWatches;
+        this.flushes = new Flushes(unread, chores);
+        this.longReads = new LongReads(chores);
         SessionIds ids = new SessionIds(options.serverId(), System.currentTimeMillis());
         this.fullDisks = new FullDisks(order, options.serverId(), clock);
         this.sessions = new Sessions(order, this::options, clock, fullDisks);
         this.handshakes = new Handshakes(order, this::options, clock, ids, sessions, lostWrites);
         this.readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
-        this.requests = new Requests(this, order, sessions, waitingReads, this::options);
+        this.requests = new Requests(this, order, sessions, waitingReads, longReads, this::options);
         attention = new Attention(clock.nanos());
         order.setQuiet(() -> attention.isQuiet(System.nanoTime()));
         order.setRoomMade(this::resumePaused);
@@ -433,7 +441,10 @@ public final class ClientDesk implements Reception, ViewListener {
         waitingReads.gone(connection);
         attention.gone(connection);
         limits.closed(channel.remoteAddress().getAddress());
-        state.removeWatcher(connection);
+        longReads.gone(connection);
+        if (!state.removeWatcher(connection)) {
+            chores.add(endedWatches);
+        }
         if (connection.session != null && connection.session.connection == connection) {
             connection.session.connection = null;
         }
@@ -458,12 +469,14 @@ public final class ClientDesk implements Reception, ViewListener {
         return clock;
     }
 
-    /** Output was written to {@code connection}, perhaps outside of its own read burst; it is flushed after the delivery. */
+    /** A reply was written to {@code connection}, perhaps outside of its own read burst; it is flushed after the delivery. */
     void wrote(DeskConnection connection) {
-        if (!connection.awaitsFlush) {
-            connection.awaitsFlush = true;
-            dirty.add(connection);
-        }
+        flushes.replied(connection);
+    }
+
+    /** The same for an event. */
+    void notified(DeskConnection connection) {
+        flushes.notified(connection);
     }
 
     /** Ends connections, this or others, when too much waits for clients that do not read. */
@@ -473,13 +486,7 @@ public final class ClientDesk implements Reception, ViewListener {
 
     /** Events may have gone to any connection: flush those, then let paused ones read on. */
     private void afterDelivery() {
-        for (int i = 0; i < dirty.size(); i++) {
-            DeskConnection connection = dirty.get(i);
-            connection.awaitsFlush = false;
-            connection.channel.flush();
-            unread.look(connection);
-        }
-        dirty.clear();
+        flushes.afterDelivery();
         resumePaused();
     }
 

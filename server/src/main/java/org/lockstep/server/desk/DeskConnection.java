@@ -13,6 +13,7 @@ import org.lockstep.state.Identities;
 import org.lockstep.state.Watcher;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.door.ClientConnection;
+import org.lockstep.wire.door.ClientConnection.Pause;
 
 /** A connection with its session, its identities, and the requests of it that wait for their turn. */
 final class DeskConnection implements Watcher {
@@ -35,6 +36,8 @@ final class DeskConnection implements Watcher {
     boolean closesItself;
     /** It is on the desk's list of connections to flush after the delivery. */
     boolean awaitsFlush;
+    /** It is in line for the flush of its events. */
+    boolean hasUnflushedEvent;
     /** What waits for the client, as {@link UnreadOutput} last saw it. */
     long unreadBytes;
     /** The log has said that a request of it was above a limit. */
@@ -51,6 +54,9 @@ final class DeskConnection implements Watcher {
     boolean awaitsRead;
     /** What it has sent while it waits for other servers to belong to the ensemble; null when it does not. */
     Deque<Runnable> behindReconfig;
+    /** Requests that were taken in already when a read before them was {@linkplain #putOff put off}. */
+    final Deque<Runnable> behindRead = new ArrayDeque<>(1);
+    private boolean putOff;
     private int holds;
     /** Events that a provider has yet to allow: so many of the holds are theirs. */
     private int eventsInDoubt;
@@ -70,7 +76,7 @@ final class DeskConnection implements Watcher {
     public void onEvent(int type, String path, long zxid) {
         channel.event(type, path, zxid);
         countSent();
-        desk.wrote(this);
+        desk.notified(this);
         desk.lookAtOutput(this); // now: before the delivery has ended, memory may have
     }
 
@@ -105,6 +111,36 @@ final class DeskConnection implements Watcher {
     @Override
     public long sessionId() {
         return session == null ? 0 : session.id;
+    }
+
+    /**
+     * A read cannot be answered now, and nothing may overtake it.
+     *
+     * @param answer answers it, or puts it off again
+     * @return to be run when its time has come
+     */
+    Runnable putOff(Runnable answer) {
+        putOff = true;
+        channel.pauseReading(Pause.HELD_READ);
+        return () -> {
+            if (!channel.isOpen()) {
+                return;
+            }
+            desk.clock().refresh();
+            putOff = false;
+            answer.run();
+            while (!putOff && !behindRead.isEmpty() && channel.isOpen()) {
+                behindRead.poll().run();
+            }
+            if (!putOff) {
+                channel.resumeReading(Pause.HELD_READ);
+            }
+            desk.onReadComplete(channel);
+        };
+    }
+
+    boolean isPutOff() {
+        return putOff;
     }
 
     /** From here on nothing leaves for this client until as many {@link #release} calls have come. */

@@ -2,7 +2,6 @@ package org.lockstep.server.desk;
 
 import java.util.Arrays;
 import org.lockstep.replica.FreshReads;
-import org.lockstep.wire.door.ClientConnection.Pause;
 
 /**
  * Reads that must wait for what others have written. Where their client has something under way already, and this server writes that
@@ -10,7 +9,6 @@ import org.lockstep.wire.door.ClientConnection.Pause;
  * requests keep their order, and at most one of each waits.
  */
 final class HeldReads {
-    private final ClientDesk desk;
     private final FreshReads fresh;
     private final Answering answering;
     private final Answering queueing;
@@ -24,9 +22,8 @@ final class HeldReads {
      * @param answering answers a read behind what its connection has under way
      * @param queueing answers it behind what this server has under way
      */
-    HeldReads(ClientDesk desk, FreshReads fresh, Answering answering, Answering queueing) {
+    HeldReads(FreshReads fresh, Answering answering, Answering queueing) {
         this.queueing = queueing;
-        this.desk = desk;
         this.fresh = fresh;
         this.answering = answering;
     }
@@ -41,36 +38,17 @@ final class HeldReads {
             queueing.answer(connection, xid, opcode, frame, offset, length, receivedNanos);
             return true;
         }
-        connection.channel.pauseReading(Pause.HELD_READ);
+        byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
+        Runnable answer = connection.putOff(() -> answering.answer(connection, xid, opcode, record, 0, length, receivedNanos));
         // Half of the session's timeout: its client finds another server in the other half.
-        fresh.hold(awaited, new Held(connection, xid, opcode, Arrays.copyOfRange(frame, offset, offset + length), receivedNanos),
-                connection.session.timeoutMillis / 2);
+        fresh.hold(awaited, new Held(connection, answer), connection.session.timeoutMillis / 2);
         return true;
     }
 
-    private final class Held implements FreshReads.Held {
-        private final DeskConnection connection;
-        private final int xid;
-        private final int opcode;
-        private final byte[] record;
-        private final long receivedNanos;
-
-        Held(DeskConnection connection, int xid, int opcode, byte[] record, long receivedNanos) {
-            this.connection = connection;
-            this.xid = xid;
-            this.opcode = opcode;
-            this.record = record;
-            this.receivedNanos = receivedNanos;
-        }
-
+    private record Held(DeskConnection connection, Runnable answer) implements FreshReads.Held {
         @Override
         public void ready() {
-            if (connection.channel.isOpen()) {
-                desk.clock().refresh();
-                answering.answer(connection, xid, opcode, record, 0, record.length, receivedNanos);
-                connection.channel.resumeReading(Pause.HELD_READ);
-                desk.onReadComplete(connection.channel);
-            }
+            answer.run();
         }
 
         @Override

@@ -45,6 +45,7 @@ final class Requests {
     private final Authentication authentication;
     private final WaitingReads waitingReads;
     private final HeldReads heldReads;
+    private final LongReads longReads;
     private SaslTalks saslTalks;
     /** Null without providers of a user's own. */
     private ProviderTalks providerTalks;
@@ -58,16 +59,17 @@ final class Requests {
     private final JuteWriter out = new JuteWriter()
             .limit((int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, Runtime.getRuntime().maxMemory() / ANSWER_HEAP_PARTS));
 
-    Requests(ClientDesk desk, RequestOrder order, Sessions sessions, WaitingReads waitingReads,
+    Requests(ClientDesk desk, RequestOrder order, Sessions sessions, WaitingReads waitingReads, LongReads longReads,
             Supplier<DeskOptions> options) {
         this.waitingReads = waitingReads;
+        this.longReads = longReads;
         this.desk = desk;
         this.order = order;
         this.state = order.state();
         this.sessions = sessions;
         this.quotaLine = new QuotaLine(desk);
         this.authentication = new Authentication(options);
-        this.heldReads = new HeldReads(desk, order.freshReads(), this::answerInOrder, this::queue);
+        this.heldReads = new HeldReads(order.freshReads(), this::answerInOrder, this::queue);
         ClientLimits atStart = options.get().limits();
         this.limits = state.requestLimits(atStart.maxAclEntries(), atStart.keptPaths());
         state.limitWatches(atStart.watches());
@@ -107,6 +109,11 @@ final class Requests {
 
     void receive(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length) {
         RequestType type = RequestType.of(opcode);
+        if (connection.isPutOff()) {
+            byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
+            connection.behindRead.add(() -> receive(connection, xid, opcode, record, 0, length));
+            return;
+        }
         if (connection.writes != null && !type.changesNodes()) { // it waits until they are through
             byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
             connection.writes.hold(() -> receive(connection, xid, opcode, record, 0, length));
@@ -145,6 +152,10 @@ final class Requests {
                 refuse(connection, xid, opcode, ErrorCode.BAD_ARGUMENTS, "too many quotas are being made; try again later",
                         nowNanos);
             }
+        } else if (state.needsPreparation(opcode, connection.identities, frame, offset, length)) {
+            byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
+            longReads.add(connection, state.prepare(opcode, connection.identities, record),
+                    () -> answerLocal(connection, xid, opcode, record, 0, length, nowNanos));
         } else {
             if (WatchPieces.isNeeded(opcode, length)) {
                 connection.channel.pauseReading(Pause.WATCHES); // nothing may come behind it before it is answered
@@ -164,6 +175,9 @@ final class Requests {
             long nowNanos) {
         if (connection.waitingCount > 0) {
             queue(connection, xid, opcode, frame, offset, length, nowNanos);
+        } else if (state.isInTheWayOf(opcode, frame, offset, length)) {
+            byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
+            order.whenWhole(connection.putOff(() -> answer(connection, xid, opcode, record, 0, length, nowNanos)));
         } else {
             answer(connection, xid, opcode, frame, offset, length, nowNanos);
         }
@@ -416,7 +430,7 @@ final class Requests {
     }
 
     private void setNext(DeskConnection connection, int xid, int opcode, byte[] record, long receivedNanos, WatchPieces pieces) {
-        desk.afterOthers(() -> {
+        desk.afterOthers(() -> order.whenWhole(() -> {
             if (!connection.channel.isOpen()) {
                 return; // its watches are gone, and must not come back
             }
@@ -430,7 +444,7 @@ final class Requests {
                 return;
             }
             watchesSet(connection, xid, opcode, record, receivedNanos, err, state.refusedWatchCount() != refusedWatches);
-        });
+        }));
     }
 
     private void watchesSet(DeskConnection connection, int xid, int opcode, byte[] record, long receivedNanos, int err,

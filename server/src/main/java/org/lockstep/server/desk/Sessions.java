@@ -355,7 +355,8 @@ public final class Sessions implements SessionListener {
 
     /** The client has sent what this server has not read yet, since it cannot keep up. */
     private static boolean isKeptWaiting(LocalSession session) {
-        return session.connection != null && (session.connection.channel.isPaused(Pause.OUTSTANDING_LIMIT)
+        return session.connection != null && (session.connection.isPutOff()
+                || session.connection.channel.isPaused(Pause.OUTSTANDING_LIMIT)
                 || session.connection.channel.isPaused(Pause.WATCHES) || session.connection.channel.isPaused(Pause.RECONFIG));
     }
 
