@@ -80,13 +80,14 @@ final class Stage {
     private void kill(int id) {
         MemberId dead = servers.get(id).kill();
         underWay.removeIf(letter -> letter.from().equals(dead) || letter.to() == id);
-        servers.values().stream().filter(server -> !isCut(server.id(), id)).forEach(server -> server.hearOfDeath(dead));
+        servers.values().stream().filter(server -> !isCut(server.id(), id))
+                .forEach(server -> server.input(core -> core.processGone(dead)));
     }
 
     private void mend(List<Integer> pair) {
         cuts.remove(pair);
-        servers.get(pair.get(0)).connected(pair.get(1));
-        servers.get(pair.get(1)).connected(pair.get(0));
+        servers.get(pair.get(0)).input(core -> core.connection(pair.get(1), true));
+        servers.get(pair.get(1)).input(core -> core.connection(pair.get(0), true));
     }
 
     private boolean isCut(int a, int b) {
@@ -115,7 +116,7 @@ final class Stage {
         do {
             while (!underWay.isEmpty()) {
                 Letter letter = underWay.poll();
-                servers.get(letter.to()).receive(letter.from(), letter.message());
+                servers.get(letter.to()).input(core -> core.message(letter.from(), letter.message()));
             }
             servers.values().forEach(StageServer::payRows);
         } while (!underWay.isEmpty());

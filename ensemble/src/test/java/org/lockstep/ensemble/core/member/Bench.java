@@ -6,13 +6,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import org.lockstep.ensemble.core.AppliedOrder;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemoryLog;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.ScriptedServer;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -25,8 +24,9 @@ public final class Bench {
     public final List<EnsembleMember> members = new ArrayList<>();
     /** Per process, the values of delivered slots that it knows as its own. */
     final List<List<Integer>> own = new ArrayList<>();
-    final List<Effect> others = new ArrayList<>();
-    private final List<AppliedOrder> applied = new ArrayList<>();
+    /** All that any of them has asked for. */
+    final List<Effect> effects = new ArrayList<>();
+    private final List<Server> servers = new ArrayList<>();
     /** Whether logs have forgotten everything, so that nobody can be fed from one. */
     boolean logsAreShort;
     /** What is lost on its way. */
@@ -43,7 +43,6 @@ public final class Bench {
     private Effect.Install unfinished;
     private final ArrayDeque<Letter> underWay = new ArrayDeque<>();
     private final boolean[] silent;
-    private final boolean[] owing;
     private final EnsembleOptions options;
     private long nowNanos;
 
@@ -55,13 +54,13 @@ public final class Bench {
 
     public Bench(EnsembleOptions options, int count) {
         silent = new boolean[count];
-        owing = new boolean[count];
-        for (int i = 0; i < count; i++) {
-            members.add(new EnsembleMember(new MemberId(i + 1, new UUID(i + 1, 0), 1), options, Recovered.BLANK));
-            own.add(new ArrayList<>());
-            applied.add(new AppliedOrder());
-        }
         this.options = options;
+        for (int id : ids(count)) {
+            members.add(null);
+            own.add(new ArrayList<>());
+            servers.add(new Server(id));
+        }
+        servers.forEach(Server::start);
     }
 
     public static List<Integer> ids(int count) {
@@ -84,9 +83,8 @@ public final class Bench {
         nowNanos += millis * MILLI;
         for (int i = 0; i < members.size(); i++) {
             if (!silent[i]) {
-                members.get(i).tick(nowNanos);
+                servers.get(i).input(core -> core.tick(nowNanos));
             }
-            perform(i);
         }
     }
 
@@ -106,59 +104,50 @@ public final class Bench {
 
     boolean isExcluded(int index) {
         MemberId self = members.get(index).self();
-        return others.stream().anyMatch(effect -> effect instanceof Effect.Excluded out && out.view().rankOf(self) < 0);
+        return effects.stream().anyMatch(effect -> effect instanceof Effect.Excluded out && out.view().rankOf(self) < 0);
     }
 
     /** The server comes back with a blank disk. */
     void replace(int index) {
         silent[index] = false;
-        members.set(index, new EnsembleMember(new MemberId(index + 1, new UUID(index + 1, 1), 2), options, Recovered.BLANK));
         own.get(index).clear();
-        applied.get(index).clear();
+        servers.get(index).replaceDisk();
+        servers.get(index).start();
     }
 
     /** An observer's process ends, and another begins with its state. */
     void restart(int index) {
         silent[index] = false;
-        members.set(index, new EnsembleMember(new MemberId(index + 1, new UUID(index + 1, 0), 2), options,
-                Recovered.BLANK.withApplied(applied.get(index).place())));
-        others.clear();
-    }
-
-    private static MemberId nextProcess(MemberId before) {
-        return new MemberId(before.serverId(), before.diskId(), before.incarnation() + 1);
+        servers.get(index).start();
+        effects.clear();
     }
 
     void connect(int a, int b) {
-        members.get(a).connection(b + 1, true);
-        members.get(b).connection(a + 1, true);
-        perform(a);
-        perform(b);
+        servers.get(a).input(core -> core.connection(b + 1, true));
+        servers.get(b).input(core -> core.connection(a + 1, true));
     }
 
     /** The install that was held back is done. */
     void endInstall() {
-        members.get(installing).recordStored(unfinished.recordNumber());
-        perform(installing);
+        Server server = servers.get(installing);
         installing = -1;
+        server.input(core -> server.perform(unfinished));
     }
 
     void submit(int index, int value) {
-        members.get(index).submit(new byte[] {(byte) value});
-        perform(index);
+        servers.get(index).input(core -> core.submit(new byte[] {(byte) value}));
     }
 
     /** Carries what is under way one hop; returns how many messages that were. */
     int hop() {
-        payRows();
+        servers.forEach(Server::payRows); // what is owed is owed for one hop
         List<Letter> letters = new ArrayList<>(underWay);
         underWay.clear();
         for (Letter letter : letters) {
             boolean reaches = letter.to() - 1 != isolated || letter.message() instanceof Message.Lease;
-            if (reaches && letter.to() - 1 != deaf && !silent[letter.to() - 1] && !silent[letter.from().serverId() - 1] && !lost.test(letter.message())
-                    && !lostFrom.test(letter.from(), letter.message())) {
-                members.get(letter.to() - 1).message(letter.from(), letter.message());
-                perform(letter.to() - 1);
+            if (reaches && letter.to() - 1 != deaf && !silent[letter.to() - 1] && !silent[letter.from().serverId() - 1]
+                    && !lost.test(letter.message()) && !lostFrom.test(letter.from(), letter.message())) {
+                servers.get(letter.to() - 1).input(core -> core.message(letter.from(), letter.message()));
             }
         }
         return letters.size();
@@ -170,78 +159,59 @@ public final class Bench {
         }
     }
 
-    /** What is owed is owed for one hop. */
-    private void payRows() {
-        for (int i = 0; i < owing.length; i++) {
-            if (owing[i]) {
-                owing[i] = false;
-                members.get(i).payRows();
-                perform(i);
-            }
-        }
+    List<Integer> values(int index) {
+        return servers.get(index).applied.slots().stream().map(slot -> (int) slot.payload()[0]).toList();
     }
 
-    private void perform(int index) {
-        EnsembleMember member = members.get(index);
-        member.endTurn();
-        for (int i = 0; i < member.effects().size(); i++) {
-            perform(index, member, member.effects().get(i));
-            if (i == member.effects().size() - 1) {
-                member.endTurn();
-            }
-        }
-        member.effects().clear();
-    }
+    /** With the troubles that a test asks for. Who is put out does not begin again by itself. */
+    private final class Server extends ScriptedServer {
+        private final int index;
 
-    private void perform(int index, EnsembleMember member, Effect effect) {
-        boolean ofDisk = MemoryLog.concerns(effect);
-        if (index == stuck && ofDisk) {
-            return;
+        Server(int id) {
+            super(id);
+            index = id - 1;
         }
-        if (index == installing && effect instanceof Effect.Install install) {
-            unfinished = install;
-            return;
+
+        @Override
+        protected EnsembleOptions options() {
+            return options;
         }
-        if (ofDisk) {
-            MemoryLog.report(effect, member);
-        } else if (effect instanceof Effect.Send send) {
-            underWay.add(new Letter(member.self(), send.serverId(), send.message()));
-        } else if (effect instanceof Effect.OweRows) {
-            owing[index] = true;
-        } else if (effect instanceof Effect.Deliver deliver) {
-            applied.get(index).deliver(deliver.slot());
-            if (deliver.own()) {
+
+        @Override
+        protected ScriptedServer server(int serverId) {
+            return servers.get(serverId - 1);
+        }
+
+        @Override
+        protected void send(int to, Message message) {
+            underWay.add(new Letter(core().self(), to, message));
+        }
+
+        @Override
+        protected void started() {
+            members.set(index, core());
+        }
+
+        @Override
+        protected void perform(Effect effect) {
+            effects.add(effect);
+            if (effect instanceof Effect.Deliver deliver && deliver.own()) {
                 own.get(index).add((int) deliver.slot().payload()[0]);
             }
-        } else if (effect instanceof Effect.SendTransfer transfer) {
-            Message.TransferRequest request = transfer.request();
-            underWay.add(new Letter(member.self(), request.joinerId(), new Message.Transfer(request.ballot(), request.attempt(),
-                    request.value(), List.copyOf(applied.get(index).slots()))));
-        } else {
-            follow(index, member, effect);
+            if (effect instanceof Effect.Excluded || index == stuck && MemoryLog.concerns(effect)) {
+                return;
+            }
+            if (index == installing && effect instanceof Effect.Install install) {
+                unfinished = install;
+            } else if (effect instanceof Effect.BeginView begin) {
+                applied.follow(begin.view()); // a base would hide what a learner has missed
+            } else if (effect instanceof Effect.ReadLog read && logsAreShort) {
+                core().logTooShort(read.followerId(), read.stream());
+            } else if (effect instanceof Effect.ReadLog read) {
+                core().logRead(read.followerId(), read.stream(), applied.behind(read.after()));
+            } else {
+                super.perform(effect);
+            }
         }
-    }
-
-    private void follow(int index, EnsembleMember member, Effect effect) {
-        if (effect instanceof Effect.BeginView begin) {
-            applied.get(index).follow(begin.view());
-        } else if (effect instanceof Effect.FollowView follow) {
-            applied.get(index).follow(follow.view());
-        } else if (effect instanceof Effect.ReadLog read && logsAreShort) {
-            member.logTooShort(read.followerId(), read.stream());
-        } else if (effect instanceof Effect.ReadLog read) {
-            member.logRead(read.followerId(), read.stream(), applied.get(index).behind(read.after()));
-        } else if (effect instanceof Effect.FetchState fetch) {
-            applied.get(index).copy(applied.get(fetch.feederId() - 1));
-            members.set(index, new EnsembleMember(nextProcess(member.self()), options,
-                    Recovered.BLANK.withApplied(applied.get(index).place())));
-            others.add(effect);
-        } else {
-            others.add(effect);
-        }
-    }
-
-    List<Integer> values(int index) {
-        return applied.get(index).slots().stream().map(slot -> (int) slot.payload()[0]).toList();
     }
 }

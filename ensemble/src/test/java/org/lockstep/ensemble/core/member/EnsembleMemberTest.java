@@ -161,7 +161,7 @@ class EnsembleMemberTest {
 
         assertEquals(1, bench.members.get(0).view().viewId());
         assertEquals(List.of(), bench.values(0));
-        assertTrue(bench.others.contains(new Effect.CutOff(true)));
+        assertTrue(bench.effects.contains(new Effect.CutOff(true)));
     }
 
     @Test
@@ -286,10 +286,10 @@ class EnsembleMemberTest {
         bench.silence(1);
         bench.stuck = 0;
         bench.run(4000);
-        assertTrue(bench.others.stream().noneMatch(effect -> effect instanceof Effect.Excluded));
+        assertTrue(bench.effects.stream().noneMatch(effect -> effect instanceof Effect.Excluded));
         bench.run(5000);
 
-        assertTrue(bench.others.stream().anyMatch(effect -> effect instanceof Effect.Excluded));
+        assertTrue(bench.effects.stream().anyMatch(effect -> effect instanceof Effect.Excluded));
         assertFalse(bench.members.get(0).mayTakeMore());
     }
 

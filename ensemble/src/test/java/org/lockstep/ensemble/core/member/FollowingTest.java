@@ -221,7 +221,7 @@ class FollowingTest {
         bench.replace(OBSERVER);
         bench.run(3000);
 
-        assertTrue(bench.others.stream().anyMatch(effect -> effect instanceof Effect.FetchState));
+        assertTrue(bench.effects.stream().anyMatch(effect -> effect instanceof Effect.FetchState));
         bench.submit(1, 11);
         bench.settle();
         assertEquals(upTo(11), bench.values(OBSERVER));
@@ -274,14 +274,14 @@ class FollowingTest {
         assertFalse(bench.members.get(OBSERVER).mayTakeMore());
         assertThrows(IllegalStateException.class, () -> bench.members.get(OBSERVER).submit(new byte[1]));
         bench.run(2000);
-        assertTrue(bench.others.contains(new Effect.CutOff(false)));
-        assertFalse(bench.others.contains(new Effect.CutOff(true)));
+        assertTrue(bench.effects.contains(new Effect.CutOff(false)));
+        assertFalse(bench.effects.contains(new Effect.CutOff(true)));
         for (int member = 0; member < 3; member++) {
             bench.silence(member);
         }
         bench.run(4000);
 
-        assertTrue(bench.others.contains(new Effect.CutOff(true)));
+        assertTrue(bench.effects.contains(new Effect.CutOff(true)));
         assertFalse(bench.members.get(OBSERVER).serves());
     }
 
@@ -297,9 +297,9 @@ class FollowingTest {
         bench.run(2000);
 
         assertEquals(view, bench.members.get(0).view(), "an observer that goes and comes changes no view");
-        int known = bench.others.indexOf(new Effect.StandsIn(view));
+        int known = bench.effects.indexOf(new Effect.StandsIn(view));
         assertTrue(known >= 0, "it does not know who is in the view");
-        assertTrue(known < bench.others.indexOf(new Effect.CutOff(false)), "it serves before it knows who is in the view");
+        assertTrue(known < bench.effects.indexOf(new Effect.CutOff(false)), "it serves before it knows who is in the view");
         bench.submit(OBSERVER, 2);
         bench.settle();
         assertEquals(upTo(2), bench.values(OBSERVER));
