@@ -1,6 +1,7 @@
 package org.lockstep.log;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -232,7 +233,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     public long setAsideCount() {
         try {
             return SetAside.count(held, "");
-        } catch (IOException e) {
+        } catch (IOException | DirectoryIteratorException e) {
             LOG.debug("cannot count", e);
             return 0;
         }

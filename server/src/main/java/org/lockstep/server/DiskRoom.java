@@ -5,13 +5,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.lockstep.log.DataDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Watches how much room there is where the data lies. A full disk ends the server; so what adds to the data is refused before, while there
- * is room still for deletes, sessions and the log of both.
+ * is room still for deletes, sessions and the log of both. It counts the directories too, so that nobody who asks for their
+ * sizes waits for the disk.
  */
 final class DiskRoom implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
@@ -25,29 +28,40 @@ final class DiskRoom implements AutoCloseable {
     private static final int SCARCE_RESERVES = 3;
     private static final int MEBIBYTE = 1 << 20;
 
+    private final DataDirectory data;
     private final List<Path> directories;
     private final LongSupplier reserveBytes;
     private final LongSupplier freeWithin;
     private final Thread thread = new Thread(this::watch, "lockstep-disk-room");
     private volatile long freeBytes;
     private volatile boolean low;
+    private volatile DirectorySizes sizes;
+    private long countedNanos;
 
     /**
      * Looks once, and then again and again.
      *
-     * @param directories dataDir and dataLogDir, which may be the same
+     * @param data dataDir and dataLogDir, which may be the same
      * @param reserveBytes {@code diskReserveBytes}, which may change
      * @param freeWithin what is free within the files that hold the data: deletes make no other room
      */
-    DiskRoom(List<Path> directories, LongSupplier reserveBytes, LongSupplier freeWithin, MetricRegistry metrics) {
-        this.directories = directories;
+    DiskRoom(DataDirectory data, LongSupplier reserveBytes, LongSupplier freeWithin, MetricRegistry metrics) {
+        this.data = data;
+        this.directories = List.of(data.path(), data.logFile().getParent());
         this.reserveBytes = reserveBytes;
         this.freeWithin = freeWithin;
         look();
+        count();
+        metrics.gauge("storage.set.aside", () -> () -> sizes.setAsideCount());
         metrics.gauge("disk.free.bytes", () -> () -> freeBytes);
         metrics.gauge("disk.low", () -> () -> low ? 1 : 0);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** As of about a second ago, while the disk answers. */
+    DirectorySizes sizes() {
+        return sizes;
     }
 
     boolean isLow() {
@@ -64,10 +78,18 @@ final class DiskRoom implements AutoCloseable {
             while (true) {
                 Thread.sleep(freeBytes / FAR_FROM_FULL > reserveBytes.getAsLong() ? PAUSE_MILLIS : SHORT_PAUSE_MILLIS);
                 look();
+                if (System.nanoTime() - countedNanos >= TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
+                    count();
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void count() {
+        sizes = DirectorySizes.count(data);
+        countedNanos = System.nanoTime();
     }
 
     private void look() {

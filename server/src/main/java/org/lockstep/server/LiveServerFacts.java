@@ -34,6 +34,7 @@ import org.lockstep.wire.RecordTooLargeException;
 final class LiveServerFacts implements ServerFacts {
     private final Supplier<ServerConfig> config;
     private final DataDirectory directory;
+    private final DiskRoom room;
     private final LmdbState storedState;
     private final Replica replica;
     private final StateMachine state;
@@ -42,10 +43,11 @@ final class LiveServerFacts implements ServerFacts {
     private final IntSupplier clientPort;
     private final long startedNanos = System.nanoTime();
 
-    LiveServerFacts(Supplier<ServerConfig> config, DataDirectory directory, LmdbState storedState, Replica replica,
-            ClientDesk desk, MetricRegistry metrics, IntSupplier clientPort) {
+    LiveServerFacts(Supplier<ServerConfig> config, DataDirectory directory, DiskRoom room, LmdbState storedState,
+            Replica replica, ClientDesk desk, MetricRegistry metrics, IntSupplier clientPort) {
         this.config = config;
         this.directory = directory;
+        this.room = room;
         this.storedState = storedState;
         this.replica = replica;
         this.state = replica.state();
@@ -226,6 +228,16 @@ final class LiveServerFacts implements ServerFacts {
     @Override
     public Path stateDirectory() {
         return directory.path();
+    }
+
+    @Override
+    public long stateDirectoryBytes() {
+        return room.sizes().stateBytes();
+    }
+
+    @Override
+    public long logDirectoryBytes() {
+        return room.sizes().logBytes();
     }
 
     @Override

@@ -194,7 +194,7 @@ public final class LockstepServer implements AutoCloseable {
         keep(() -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly());
         loop = group.next();
         pulse = new Pulse(loop);
-        DataDirectory directory = keep(ServerResources.openDirectory(config, metrics));
+        DataDirectory directory = keep(ServerResources.openDirectory(config));
         ServerResources resources = keep(new ServerResources(config, configured, directory,
                 new Transports(config.ensemble().transport(), loop, select, metrics), openPeerSecurity(), metrics, exclusions,
                 this::ensembleChanged, this::startOver));
@@ -205,9 +205,8 @@ public final class LockstepServer implements AutoCloseable {
         try {
             takeImport(directory, log);
             store = keep(resources.openState());
-            resources.setState(store);
-            room = keep(new DiskRoom(List.of(directory.path(), directory.logFile().getParent()), () -> config.diskReserveBytes(),
-                    store::freeBytes, metrics));
+            room = keep(new DiskRoom(directory, () -> config.diskReserveBytes(), store::freeBytes, metrics));
+            resources.setState(store, room);
             state = new StateMachine(store, new StateOptions(config.skipAcl(), config.extendedTypesEnabled(),
                     config.enforceQuota(), config.reconfigEnabled(), config.digestAuthEnabled(), config.cacheBytes()));
             resources.takeMembership(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
@@ -364,7 +363,8 @@ public final class LockstepServer implements AutoCloseable {
             if (resources.isObserver()) {
                 desk.beginCutOff();
             }
-            ServerFacts seen = new LiveServerFacts(() -> config, directory, store, replica, desk, metrics, () -> clientPort());
+            ServerFacts seen = new LiveServerFacts(() -> config, directory, room, store, replica, desk, metrics,
+                    this::clientPort);
             if (Runtime.getRuntime().availableProcessors() > 1) {
                 idling.setWorthwhile(() -> desk.hasSoleClient() || replica.hasLoneRequests(), tasksOf(loop));
             }

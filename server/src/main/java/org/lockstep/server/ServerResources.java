@@ -69,6 +69,7 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
     private volatile EnsembleServer movesTo;
     private int exclusions;
     private LmdbState store;
+    private DiskRoom room;
     private DeadlyRequests deadlyRequests;
     private final Transports transports;
     private final PeerSecurity security;
@@ -183,13 +184,11 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
                 || decided.voters().stream().noneMatch(voter -> voter.serverId() == ensemble.myId()));
     }
 
-    /** Opens the data directory; what a member of an ensemble finds damaged there is set aside, and counted. */
-    static DataDirectory openDirectory(ServerConfig config, MetricRegistry metrics) {
-        DataDirectory opened = config.ensemble().size() == 1
+    /** Opens the data directory; what a member of an ensemble finds damaged there is set aside. */
+    static DataDirectory openDirectory(ServerConfig config) {
+        return config.ensemble().size() == 1
                 ? DataDirectory.open(config.dataDir(), config.dataLogDir(), StorageOptions.DEFAULT)
                 : DataDirectory.openMember(config.dataDir(), config.dataLogDir(), StorageOptions.DEFAULT);
-        metrics.gauge("storage.set.aside", () -> opened::setAsideCount);
-        return opened;
     }
 
     @Override
@@ -361,14 +360,15 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
     }
 
     /** From now on this is the state that others may copy. */
-    void setState(LmdbState opened) {
+    void setState(LmdbState opened, DiskRoom itsRoom) {
         store = opened;
+        room = itsRoom;
     }
 
     @Override
     public OutgoingState exportState(int chunkBytes, long growthBytesMax) {
         // Another server's copy is not worth this one's disk.
-        return store.export(chunkBytes, Math.min(growthBytesMax, directory.path().toFile().getUsableSpace() / 2));
+        return store.export(chunkBytes, Math.min(growthBytesMax, room.sizes().usableBytes() / 2));
     }
 
     @Override

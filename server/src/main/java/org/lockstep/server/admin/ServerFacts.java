@@ -118,6 +118,11 @@ public interface ServerFacts {
 
     Path logDirectory();
 
+    /** Bytes of the files in each of them, as they were counted last: the disk is not asked. */
+    long stateDirectoryBytes();
+
+    long logDirectoryBytes();
+
     /** Whether what adds to the data is refused, as the disk of this server or of another is nearly full. */
     boolean isDiskLow();
 

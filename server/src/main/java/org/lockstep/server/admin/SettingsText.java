@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.Setting;
@@ -36,9 +35,9 @@ public final class SettingsText {
         line(text, "clientPort", server.clientPort());
         line(text, "secureClientPort", config.secureClientPort());
         line(text, "dataDir", server.stateDirectory());
-        line(text, "dataDirSize", sizeBytes(server.stateDirectory()));
+        line(text, "dataDirSize", server.stateDirectoryBytes());
         line(text, "dataLogDir", server.logDirectory());
-        line(text, "dataLogSize", sizeBytes(server.logDirectory()));
+        line(text, "dataLogSize", server.logDirectoryBytes());
         settings(text, config, shown, OF_EVERY_SERVER);
         // ZooKeeper's standalone server says 0, whatever it puts into session ids.
         line(text, "serverId", server.mode().equals("standalone") ? 0 : config.serverId());
@@ -71,7 +70,7 @@ public final class SettingsText {
     }
 
     static String dirs(ServerFacts server) {
-        return "datadir_size: " + sizeBytes(server.stateDirectory()) + "\nlogdir_size: " + sizeBytes(server.logDirectory()) + "\n";
+        return "datadir_size: " + server.stateDirectoryBytes() + "\nlogdir_size: " + server.logDirectoryBytes() + "\n";
     }
 
     static String envi(ServerFacts server) {
@@ -109,23 +108,6 @@ public final class SettingsText {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).trim();
         } catch (IOException e) {
             return "<NA>";
-        }
-    }
-
-    /** Bytes of the files in {@code directory}; a file that goes away while one counts is not there. */
-    public static long sizeBytes(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.mapToLong(SettingsText::fileBytes).sum();
-        } catch (IOException e) {
-            return 0;
-        }
-    }
-
-    private static long fileBytes(Path file) {
-        try {
-            return Files.isRegularFile(file) ? Files.size(file) : 0;
-        } catch (IOException e) {
-            return 0;
         }
     }
 }

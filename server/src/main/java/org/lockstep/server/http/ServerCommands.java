@@ -90,9 +90,8 @@ final class ServerCommands {
     }
 
     private static Map<String, Object> directories(Facts facts, Query query) {
-        List<java.nio.file.Path> paths = facts.ask(server -> List.of(server.stateDirectory(), server.logDirectory()));
-        return paths == null ? null : Map.of("datadir_size", SettingsText.sizeBytes(paths.get(0)),
-                "logdir_size", SettingsText.sizeBytes(paths.get(1)));
+        return facts.ask(server -> Map.of("datadir_size", server.stateDirectoryBytes(),
+                "logdir_size", server.logDirectoryBytes()));
     }
 
     /** Checkpoints are what snapshots were: the state on the medium is never far behind. */

@@ -12,7 +12,6 @@ import org.lockstep.server.admin.ConnectionFacts;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
-import org.lockstep.server.admin.SettingsText;
 import org.lockstep.server.admin.Version;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.Setting;
@@ -113,8 +112,8 @@ final class ServerBeans {
                 .with("NumAliveConnections", long.class, self -> (long) self.connectionCount())
                 .with("AuthFailedCount", long.class, self -> self.stats().authFailedCount())
                 .with("FsyncThresholdExceedCount", long.class, self -> self.metrics().counter("fsync.threshold.exceed.count").getCount())
-                .with("DataDirSize", long.class, self -> SettingsText.sizeBytes(self.stateDirectory()))
-                .with("LogDirSize", long.class, self -> SettingsText.sizeBytes(self.logDirectory()))
+                .with("DataDirSize", long.class, ServerFacts::stateDirectoryBytes)
+                .with("LogDirSize", long.class, ServerFacts::logDirectoryBytes)
                 .with("LastClientResponseSize", int.class, self -> self.stats().lastReplyBytes())
                 .with("MinClientResponseSize", int.class, self -> self.stats().minReplyBytes())
                 .with("MaxClientResponseSize", int.class, self -> self.stats().maxReplyBytes())

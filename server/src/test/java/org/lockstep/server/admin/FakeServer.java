@@ -195,6 +195,16 @@ final class FakeServer implements ServerFacts {
     }
 
     @Override
+    public long stateDirectoryBytes() {
+        return 478;
+    }
+
+    @Override
+    public long logDirectoryBytes() {
+        return 512;
+    }
+
+    @Override
     public Path logDirectory() {
         return directory;
     }

@@ -1,0 +1,39 @@
+package org.lockstep.server;
+
+import java.io.File;
+import java.nio.file.Files;
+import org.lockstep.log.DataDirectory;
+
+/**
+ * What lay in the directories of a server when they were counted.
+ *
+ * @param stateBytes of the files where the state lies
+ * @param logBytes of those where the log lies, which may be the same
+ * @param usableBytes what is free where the state lies
+ * @param setAsideCount folders with damaged files
+ */
+record DirectorySizes(long stateBytes, long logBytes, long usableBytes, long setAsideCount) {
+    /** Waits for the disk: not on the main event loop. */
+    static DirectorySizes count(DataDirectory directory) {
+        File state = directory.path().toFile();
+        return new DirectorySizes(bytesIn(state), bytesIn(directory.logPath().toFile()), state.getUsableSpace(),
+                directory.setAsideCount());
+    }
+
+    /** What goes away meanwhile, or may not be read, is not there. */
+    private static long bytesIn(File directory) {
+        File[] files = directory.listFiles();
+        if (files == null) {
+            return 0;
+        }
+        long bytes = 0;
+        for (File file : files) {
+            if (file.isFile()) {
+                bytes += file.length();
+            } else if (!Files.isSymbolicLink(file.toPath())) {
+                bytes += bytesIn(file);
+            }
+        }
+        return bytes;
+    }
+}

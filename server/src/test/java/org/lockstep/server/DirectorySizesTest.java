@@ -1,0 +1,59 @@
+package org.lockstep.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.server.config.ServerConfig;
+
+class DirectorySizesTest {
+    private static final long FOLDERS = 20;
+
+    @TempDir
+    Path temp;
+
+    @Test
+    void foldersWithinAreCountedAndLinksToThemAreNot() throws Exception {
+        try (DataDirectory directory = DataDirectory.open(temp.resolve("state"), temp.resolve("log"), StorageOptions.DEFAULT)) {
+            DirectorySizes before = DirectorySizes.count(directory);
+            Files.write(Files.createDirectory(directory.path().resolve("sub")).resolve("f"), new byte[478]);
+            Files.createSymbolicLink(directory.path().resolve("circle"), directory.path());
+            Files.write(directory.logPath().resolve("f"), new byte[12]);
+
+            DirectorySizes after = DirectorySizes.count(directory);
+            assertEquals(478, after.stateBytes() - before.stateBytes());
+            assertEquals(12, after.logBytes() - before.logBytes());
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void whoAsksDoesNotCountButHearsOfChangesLater() throws Exception {
+        Properties settings = new Properties();
+        settings.setProperty("dataDir", temp.toString());
+        settings.setProperty("clientPort", "0");
+        settings.setProperty("clientPortAddress", "127.0.0.1");
+        try (LockstepServer server = LockstepServer.start(ServerConfig.of(settings))) {
+            boolean behind = false;
+            for (int made = 1; made <= FOLDERS; made++) {
+                Files.createDirectory(temp.resolve("damaged-" + made));
+                behind |= setAside(server) < made;
+            }
+            assertTrue(behind, "the disk is asked each time");
+            while (setAside(server) < FOLDERS) {
+                Thread.sleep(20);
+            }
+        }
+    }
+
+    private static long setAside(LockstepServer server) {
+        return (Long) server.metrics().getGauges().get("storage.set.aside").getValue();
+    }
+}
