@@ -34,7 +34,7 @@ class SimulationTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {307_113, 311_987, 329_145, 312_073, 329_898, 344_152, 1_021_391, 1_067_456, 1_089_357, 1_328, 7_303_754,
-        7_303_414, 7_321_854, 7_307_434})
+        7_331_334, 7_338_844, 7_377_404, 7_303_414, 7_321_854, 7_307_434})
     void seedsThatFailedOnce(long seed) {
         assertTrue(new Simulation(SimConfig.of(seed, PlantedBug.NONE, RUN_NANOS), null).run().acknowledged() > 0);
     }
