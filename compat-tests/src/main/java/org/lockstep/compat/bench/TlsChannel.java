@@ -17,6 +17,7 @@ import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.util.Queue;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 
 /**
  * The client's side of TLS over a socket, blocking or not. The certificate is not looked at: a load generator has no secrets.
@@ -144,7 +145,10 @@ final class TlsChannel implements AutoCloseable {
         opened.release();
         sealed = Unpooled.EMPTY_BUFFER;
         opened = Unpooled.EMPTY_BUFFER;
-        tls.finishAndReleaseAll();
-        socket.close();
+        try (socket) {
+            tls.finishAndReleaseAll();
+        } catch (SSLException ofTheHandshake) {
+            // Netty tells once more of one that failed or timed out; everything is freed all the same
+        }
     }
 }
