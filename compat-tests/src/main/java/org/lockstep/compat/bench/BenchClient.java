@@ -85,6 +85,18 @@ public final class BenchClient implements Closeable {
         return data;
     }
 
+    void setData(String path, byte[] data) throws IOException {
+        int error = call(OpCode.SET_DATA, path, data).getInt(HEADER_BYTES - Integer.BYTES);
+        if (error != ErrorCode.OK) {
+            throw new IOException("setData " + path + " failed with error " + error);
+        }
+    }
+
+    /** Drops the connection, from any thread; the session lives on. */
+    void drop() throws IOException {
+        socket.close();
+    }
+
     /** The number of children of {@code path}; -1 when there is no such node. */
     public int countChildren(String path) throws IOException {
         ByteBuffer reply = call(OpCode.GET_CHILDREN, path, null);

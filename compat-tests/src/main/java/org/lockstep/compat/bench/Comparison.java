@@ -76,6 +76,7 @@ final class Comparison {
                 rows.addAll(new Storm(options, directory, progress).run());
                 delete(directory, false);
             }
+            new Greedy(options, directory, progress).run(rows);
             for (Failover.Signal signal : Failover.Signal.values()) {
                 if (options.only().contains(signal.contest())) {
                     rows.addAll(new Failover(options, directory, progress, signal).run());
@@ -183,7 +184,7 @@ final class Comparison {
         delete(directory, true);
     }
 
-    private static void delete(Path directory, boolean itself) throws IOException {
+    static void delete(Path directory, boolean itself) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 if (itself || !file.equals(directory)) {

@@ -47,9 +47,9 @@ record ComparisonOptions(
             throw new UsageException("--servers 2: two servers bear no failure; take 1, 3 or more");
         }
         List<String> contests = Contest.names(servers);
-        Set<String> only = choice(arguments, "--only", contests);
+        Set<String> only = arguments.has("--only") ? named(arguments, "--only", contests) : new LinkedHashSet<>(contests);
         if (arguments.has("--skip")) {
-            only.removeAll(choice(arguments, "--skip", contests));
+            only.removeAll(named(arguments, "--skip", contests));
         }
         List<Side> sides = sides(arguments.text("--sides", arguments.has("--before") ? "before,lockstep" : "apache,lockstep"));
         if (sides.contains(Side.BEFORE) && !arguments.has("--before")) {
@@ -70,6 +70,18 @@ record ComparisonOptions(
     /** What the servers of a side run in. */
     Jvm jvm(Side side) {
         return new Jvm(heapMegabytes, side == Side.APACHE ? apacheJvm : lockstepJvm, side == Side.BEFORE ? jarsBefore : null, null);
+    }
+
+    /** Of the usual contests and those with greedy clients, which run only when they are named. */
+    private static Set<String> named(Arguments arguments, String name, List<String> usual) throws UsageException {
+        List<String> known = new ArrayList<>(usual);
+        known.add(Greed.ALL);
+        known.addAll(Greed.words());
+        Set<String> chosen = choice(arguments, name, known);
+        if (chosen.remove(Greed.ALL)) {
+            chosen.addAll(Greed.words());
+        }
+        return chosen;
     }
 
     private static Set<String> choice(Arguments arguments, String name, List<String> known) throws UsageException {

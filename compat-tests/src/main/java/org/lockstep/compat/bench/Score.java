@@ -11,6 +11,9 @@ final class Score {
     private Target target;
     private final List<Double> baseline = new ArrayList<>();
     private final List<Double> candidate = new ArrayList<>();
+    private final List<Double> baselineBefore = new ArrayList<>();
+    private final List<Double> candidateBefore = new ArrayList<>();
+    private int timesBefore;
 
     Score(String label, String unit, Target target) {
         this.label = label;
@@ -29,6 +32,24 @@ final class Score {
         (isBaseline ? baseline : candidate).add(value);
     }
 
+    /** A value under some load, and what it was before. */
+    void add(boolean isBaseline, double value, double before) {
+        add(isBaseline, value);
+        (isBaseline ? baselineBefore : candidateBefore).add(before);
+    }
+
+    /** Sums over the rounds what must never happen: a median would hide it. */
+    void count(boolean isBaseline, long times) {
+        List<Double> sum = isBaseline ? baseline : candidate;
+        sum.add(times + (sum.isEmpty() ? 0 : sum.remove(0)));
+    }
+
+    /** The line is met, too, by at most so many times the candidate's own value before. */
+    Score orTimesBefore(int times) {
+        timesBefore = times;
+        return this;
+    }
+
     double baselineMedian() {
         return median(baseline);
     }
@@ -42,18 +63,41 @@ final class Score {
     }
 
     boolean isMet() {
-        return target.isMet(baselineMedian(), candidateMedian());
+        return !verdict().equals("MISSED");
     }
 
     String markdown() {
-        return String.format(Locale.ROOT, "| %s, %s | %s | %s | %.2f | %s | %s |", label, unit, side(baseline), side(candidate),
-                ratio(), target.text(unit), target.verdict(baselineMedian(), candidateMedian()));
+        return String.format(Locale.ROOT, "| %s, %s | %s | %s | %s | %s | %s |", label, unit, side(baseline, baselineBefore),
+                side(candidate, candidateBefore), ratioText("%.2f", "-"), targetText(), verdict());
     }
 
     String json() {
-        return String.format(Locale.ROOT, "{\"label\":\"%s\",\"unit\":\"%s\",\"baseline\":%s,\"candidate\":%s,\"ratio\":%.4f,"
-                + "\"target\":\"%s\",\"verdict\":\"%s\"}", label, unit, baseline, candidate, ratio(), target.text(unit),
-                target.verdict(baselineMedian(), candidateMedian()));
+        String before = baselineBefore.isEmpty() && candidateBefore.isEmpty() ? ""
+                : ",\"baseline_before\":" + baselineBefore + ",\"candidate_before\":" + candidateBefore;
+        return String.format(Locale.ROOT, "{\"label\":\"%s\",\"unit\":\"%s\",\"baseline\":%s,\"candidate\":%s%s,\"ratio\":%s,"
+                + "\"target\":\"%s\",\"verdict\":\"%s\"}", label, unit, baseline, candidate, before, ratioText("%.4f", "null"),
+                targetText(), verdict());
+    }
+
+    private String verdict() {
+        if (timesBefore > 0 && candidateMedian() <= timesBefore * median(candidateBefore)) {
+            return "met";
+        }
+        return timesBefore > 0 && target.kind() == Target.Kind.NONE ? "MISSED"
+                : target.verdict(baselineMedian(), candidateMedian());
+    }
+
+    private String targetText() {
+        return timesBefore == 0 ? target.text(unit)
+                : "<= " + timesBefore + " x before" + (target.kind() == Target.Kind.NONE ? "" : ", or " + target.text(unit));
+    }
+
+    private String ratioText(String format, String none) {
+        return Double.isFinite(ratio()) ? String.format(Locale.ROOT, format, ratio()) : none;
+    }
+
+    private static String side(List<Double> values, List<Double> before) {
+        return values.isEmpty() ? "-" : side(values) + (before.isEmpty() ? "" : " for " + number(median(before)));
     }
 
     private static String side(List<Double> values) {

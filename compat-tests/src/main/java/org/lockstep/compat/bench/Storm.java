@@ -26,6 +26,8 @@ final class Storm {
     private final Score seconds = new Score(CLIENTS + " clients over TLS come at once: until all have sessions", "s",
             Target.ratioAtMost(0.5));
     private final Score factor = new Score("meanwhile, a client without TLS: p99 of its gets", "x before", Target.valueAtMost(2));
+    private final Score lost = new Score("meanwhile, that client lost", "connections", Target.valueAtMost(0));
+    private final Score views = new Score("meanwhile, the view or epoch changed", "times", Target.valueAtMost(0));
 
     Storm(ComparisonOptions options, Path directory, PrintStream progress) {
         this.options = options;
@@ -44,7 +46,7 @@ final class Storm {
                 measure(false, round, candidate, candidatePorts);
             }
         }
-        return List.of(seconds, factor);
+        return options.servers() == 1 ? List.of(seconds, factor, lost) : List.of(seconds, factor, lost, views);
     }
 
     /** In truth these clients are on other machines: here they must not take the processors from the one that is measured. */
@@ -65,7 +67,8 @@ final class Storm {
     }
 
     private void measure(boolean isBaseline, int round, Service service, TlsPorts ports) throws IOException {
-        try (PacedReader reader = new PacedReader(service.addresses().get(0));
+        long view = service.view();
+        try (PacedClient reader = PacedClient.reader(service.addresses().get(0));
                 Crowd crowd = new Crowd(ports.addresses(), CLIENTS)) {
             Failover.pause(SETTLE_MILLIS);
             Histogram before = reader.take();
@@ -76,6 +79,8 @@ final class Storm {
             progress.printf(Locale.ROOT, "storm, round %d of %d, %s: %.2f s, %d connections had to be opened again;"
                     + " get, p99: %.0f us before, %.0f us meanwhile%n", round + 1, options.rounds(), service.name(), took,
                     crowd.repeated(), p99Before, p99);
+            lost.count(isBaseline, reader.isLost() ? 1 : 0);
+            views.count(isBaseline, service.view() - view);
             if (round >= 0) {
                 seconds.add(isBaseline, took);
                 factor.add(isBaseline, p99 / p99Before);

@@ -123,6 +123,7 @@ public final class ZkBench {
                 "  --servers N            1, or ensembles of N on each side, with the connections spread over them (1)",
                 "  --only NAME[,NAME]     of: " + String.join(" ", Contest.names(1)) + ";",
                 "                         of ensembles: " + String.join(" ", Contest.names(3)),
+                "                         only when named: " + Greed.ALL + " for all of " + String.join(" ", Greed.words()),
                 "  --skip NAME[,NAME]     all but these",
                 "  --policies P[,P]       of: durable no-sync; contests under others are skipped",
                 "  --rounds N             measurements of each side in each contest; the median counts (3)",
