@@ -32,6 +32,9 @@ final class SessionEnd {
     private final PriorityQueue<ArrayDeque<Ephemeral>> runs = new PriorityQueue<>(Comparator.comparing(ArrayDeque::peek));
     /** The run that has the next one; it is not among {@link #runs}. */
     private ArrayDeque<Ephemeral> first = new ArrayDeque<>(0);
+    /** The parent among whose children the last turn has ended, as it would be had the turn gone on; else null. */
+    private Node interruptedParent;
+    private int deletedSiblings;
 
     SessionEnd(Tree tree, Session session, long zxid, SessionListener listener) {
         this.tree = tree;
@@ -90,8 +93,11 @@ final class SessionEnd {
     /** Also those that follow it below the same parent, which changes once for all of them. False when the turn is over. */
     private boolean deleteWithSiblings(Entry entry, Turn turn) {
         Entry parent = store.find(Paths.parentOf(entry.path));
+        if (interruptedParent != null) { // it may be the statistics of a quota, which get into the digest with each deletion
+            store.overlay.set(parent, interruptedParent);
+            interruptedParent = null;
+        }
         Entry next = entry;
-        int count = 0;
         boolean over;
         boolean siblingFollows;
         do {
@@ -99,15 +105,17 @@ final class SessionEnd {
             over = turn.isOver(stepsOf(next));
             tree.vanish(parent, next);
             listener.ephemeralDeleted(sessionId, next.path);
-            count++;
+            deletedSiblings++;
             next = peek();
             siblingFollows = next != null && parent.isParentOf(next);
         } while (siblingFollows && !over);
-        Node changed = parent.node().withChild(0, -count, zxid);
+        Node changed = parent.node().withChild(0, -deletedSiblings, zxid);
         if (siblingFollows) {
+            interruptedParent = parent.node();
             store.overlay.set(parent, changed); // past the digest, which must not show where turns have ended
         } else {
             store.replace(parent, changed);
+            deletedSiblings = 0;
         }
         return !over;
     }

@@ -109,6 +109,16 @@ class TurnsTest {
     }
 
     @Test
+    void ephemeralsBelowTheStatisticsThatCountThem() {
+        begin(steps -> true);
+        String quota = "/zookeeper/quota/zookeeper";
+        List.of("", "/zookeeper_limits", "/zookeeper_stats").forEach(name -> both(rig -> rig.made(quota + name, 0)));
+        List.of("a", "b", "c").forEach(name -> both(rig -> rig.made(quota + "/zookeeper_stats/" + name, 1)));
+        both(rig -> rig.closeSession(Rig.SESSION));
+        assertEquals(whole.dump(), cut.dump());
+    }
+
+    @Test
     void afterARestartEphemeralsStillGoInTheOrderOfTheirCreation() {
         beginWithEphemerals(3000);
         Rig restarted = new Rig(cut.base, SMALL_CACHE);
