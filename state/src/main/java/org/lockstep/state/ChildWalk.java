@@ -26,6 +26,10 @@ final class ChildWalk {
         this.overlay = overlay;
         this.path = path;
         prefix = path.length() == 1 ? path : path + '/';
+    }
+
+    /** Not before the first turn: the tree may change until then. */
+    private void begin() {
         generation = overlay.generation();
         Entry parent = overlay.inHeap(path);
         if (parent != null) {
@@ -40,6 +44,9 @@ final class ChildWalk {
 
     /** True when the last name was handed out; not to be called again then. */
     boolean goOn(Turn turn, Consumer<String> visitor) {
+        if (!interrupted) {
+            begin();
+        }
         boolean done = goOnInHeap(turn, visitor) && goOnInBase(turn, visitor);
         interrupted = true;
         return done;

@@ -50,4 +50,16 @@ class BroadAnswersTest {
         assertEquals(CHILDREN, rig.countBelow("/p"));
         assertEquals(scans, rig.base.scans, "it was made again");
     }
+
+    @Test
+    void aChildThatGoesBeforeTheFirstTurnOfAListingIsNotInIt() {
+        byte[] record = Rig.body(out -> out.writeString("/p").writeBoolean(false));
+        Preparation preparation = rig.machine.prepare(OpCode.GET_CHILDREN, Identities.NONE, record);
+        preparation.goOn(steps -> true);
+        assertEquals(0, rig.delete("/p/c7", -1));
+        assertTrue(preparation.goOn(Turn.ENDLESS));
+        long scans = rig.base.scans;
+        assertEquals(CHILDREN - 1, rig.children("/p").size());
+        assertEquals(scans, rig.base.scans, "it was made again");
+    }
 }
