@@ -14,19 +14,22 @@ import org.lockstep.wire.JuteWriter;
  */
 final class EncodedNames {
     private static final int PAGE_BYTES = 1024;
+    private static final int PAGE_COST_BYTES = 128;
 
     /** By the least name that each may hold; within one there is no order. */
     private final TreeMap<String, JuteWriter> pages = new TreeMap<>(Map.of("", new JuteWriter()));
     private int count;
+    /** Of all names, encoded. */
     private long bytes;
+    private long keyBytes;
 
     int count() {
         return count;
     }
 
-    /** Of all names, encoded. */
-    long bytes() {
-        return bytes;
+    /** What the names take, or the pages where that is more: those outlast the names that they were made for. */
+    long costBytes() {
+        return Math.max(bytes, keyBytes + (long) pages.size() * PAGE_COST_BYTES);
     }
 
     void add(String name) {
@@ -57,6 +60,7 @@ final class EncodedNames {
         int leftBytes = page.length() - (end - start);
         if (leftBytes == 0 && !key.isEmpty()) {
             pages.remove(key);
+            keyBytes -= key.length();
         } else {
             pages.put(key, new JuteWriter(leftBytes).writeRaw(page.array(), 0, start).writeRaw(page.array(), end, page.length() - end));
         }
@@ -74,7 +78,9 @@ final class EncodedNames {
         names.sort(null);
         int half = names.size() / 2;
         pages.put(key, pageOf(names.subList(0, half)));
-        pages.put(shortestAbove(names.get(half - 1), names.get(half)), pageOf(names.subList(half, names.size())));
+        String upperKey = shortestAbove(names.get(half - 1), names.get(half));
+        pages.put(upperKey, pageOf(names.subList(half, names.size())));
+        keyBytes += upperKey.length();
     }
 
     /** The shortest beginning of {@code upper} that sorts behind {@code lower}: names may be very long. */

@@ -65,6 +65,6 @@ final class Listing extends Survey {
     }
 
     long costBytes() {
-        return COST_BYTES + path.length() + (names == null ? 0 : names.bytes());
+        return COST_BYTES + path.length() + (names == null ? 0 : names.costBytes());
     }
 }
