@@ -194,6 +194,10 @@ final class Overlay {
         return entries.get(path);
     }
 
+    long cacheBytesMax() {
+        return cacheBytesMax;
+    }
+
     StateBase base() {
         return base;
     }

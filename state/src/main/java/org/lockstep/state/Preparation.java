@@ -23,6 +23,8 @@ public final class Preparation {
     /** What the part that was read last is about; null when that is nothing that its client may see. */
     private Entry part;
     private Survey survey;
+    /** Beyond what the cache holds, each part would only push out an earlier one, while other reads stand in line. */
+    private long preparedBytes;
 
     Preparation(Reads reads, Overlay overlay, int opcode, Identities identities, JuteReader in) {
         this.reads = reads;
@@ -53,9 +55,10 @@ public final class Preparation {
     /** True when the read may follow. */
     public boolean goOn(Turn turn) {
         while (survey == null || overlay.answers.goOn(survey, turn)) {
+            preparedBytes += bytesOfPart();
             survey = null;
             overlay.settleDebt();
-            if (!nextPart()) {
+            if (preparedBytes > overlay.cacheBytesMax() || !nextPart()) {
                 return true;
             }
             if (turn.isOver(beginPart())) {
@@ -83,6 +86,14 @@ public final class Preparation {
             survey = overlay.answers.listing(part.path);
         }
         return stepsOfPart();
+    }
+
+    /** Of one that is done; its node may be gone by now. */
+    private long bytesOfPart() {
+        if (survey instanceof Listing listing) {
+            return listing.names() == null ? overlay.cacheBytesMax() : listing.costBytes();
+        }
+        return part == null || part.node() == null ? 0 : part.node().dataLength();
     }
 
     private int stepsOfPart() {

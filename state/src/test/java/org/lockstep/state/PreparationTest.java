@@ -126,6 +126,26 @@ class PreparationTest {
     }
 
     @Test
+    void listingsThatPushEachOtherOutAreNotMadeOverAndOver() {
+        rig = new Rig(new StateOptions(false, true, true, 60_000));
+        for (String parent : List.of("/0", "/1")) {
+            rig.made(parent, 0);
+            for (int i = 0; i < 600; i++) {
+                rig.made(parent + "/" + "n".repeat(20), 2);
+            }
+        }
+        long before = rig.base.scans;
+        assertTrue(rig.machine.prepare(OpCode.MULTI_READ, Identities.NONE, Rig.body(out -> {
+            for (int i = 0; i < 200; i++) {
+                MultiWrites.writeHeader(out, OpCode.GET_CHILDREN, false, -1);
+                out.writeString("/" + i % 2).writeBoolean(false);
+            }
+            MultiWrites.writeHeader(out, -1, true, -1);
+        })).goOn(Turn.ENDLESS));
+        assertTrue(rig.base.scans - before < 10, "listings: " + (rig.base.scans - before));
+    }
+
+    @Test
     void whoMayNotReadCannotTellTheSizeByTheTime() {
         fill(1);
         rig.setAcl("/p", List.of(new Acl(Perms.CREATE, new Id("world", "anyone"))), -1);
