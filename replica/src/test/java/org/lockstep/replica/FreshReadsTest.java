@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -40,11 +41,33 @@ class FreshReadsTest {
         assertNull(payload.get(), "the heap fills with all that was ever written");
     }
 
-    @Test
-    void theEndOfASessionHoldsOnlyReadsThatItMayConcern() {
+    private void beginViewOfTwo() {
         UUID other = new UUID(4, 2);
         reads.viewBegan(new ViewRecord(1, new UUID(4, 4), List.of(new MemberId(1, DISK, 1), new MemberId(2, other, 1)),
                 List.of(new Voter(1, DISK), new Voter(2, other)), ViewRecord.Origin.BOOTSTRAP, null, null));
+    }
+
+    @Test
+    void aLargeMultiHoldsTheReadsOfItsNodesAndHardlyAnyOther() {
+        beginViewOfTwo();
+        int count = 10_000;
+        JuteWriter multi = new JuteWriter();
+        for (int i = 0; i < count; i++) {
+            multi.writeInt(OpCode.DELETE).writeBoolean(false).writeInt(-1).writeString("/a/" + i).writeInt(-1);
+        }
+        tell(0, OpCode.MULTI, multi.writeInt(-1).writeBoolean(true).writeInt(-1));
+
+        int needless = 0;
+        for (int i = 0; i < count; i++) {
+            assertEquals(Order.of(0, 0), awaitedFor("/a/" + i));
+            needless += awaitedFor("/bb/" + i) == FreshReads.NOTHING ? 0 : 1;
+        }
+        assertTrue(needless < count / 50, needless + " of " + count + " wait");
+    }
+
+    @Test
+    void theEndOfASessionHoldsOnlyReadsThatItMayConcern() {
+        beginViewOfTwo();
         tell(0, OpCode.CREATE, new JuteWriter().writeString("/new").writeBuffer(null).writeInt(0).writeInt(1));
         tell(1, OpCode.CLOSE_SESSION, new JuteWriter());
 

@@ -14,11 +14,15 @@ import java.util.List;
  * more: a member reports all that it has secured, and the others may apply it before this one does.
  *
  * <p>What a slot touches is looked up when the next read comes, and never when none does. For each of some thousand cells,
- * into which paths are hashed, the last slot is kept that touches it: two paths in one cell cost a needless wait, no more. The
- * driver calls, on one thread.
+ * into which paths are hashed, the last slot is kept that touches it: two paths in one cell cost a needless wait, no more. A
+ * large slot could fill them all, and hold every read while it is applied: its paths have several cells each, in a wider table.
+ * The driver calls, on one thread.
  */
 public final class UnappliedWrites {
     private static final int CELLS = 1 << 12;
+    private static final int LARGE_SLOT_BYTES = 32 << 10;
+    private static final int WIDE_CELL_BITS = 17;
+    private static final int WIDE_CELLS_PER_PATH = 3;
 
     /** Knows what slots touch. */
     public interface Footprints {
@@ -31,12 +35,16 @@ public final class UnappliedWrites {
     private final ArrayDeque<Slot> unread = new ArrayDeque<>();
     private final long[] told = new long[Order.RANKS_MAX];
     private final long[] lastTouching = new long[CELLS];
+    /** Null until a large slot of this view is looked at. */
+    private long[] lastLargeTouching;
+    private long lastLarge;
     private long lastTouchingAll;
     private long lastTouchingSome;
     private long last;
     private long applied;
     private long viewId;
     private long reading;
+    private boolean readingLarge;
 
     public UnappliedWrites(Footprints footprints) {
         this.footprints = footprints;
@@ -49,6 +57,8 @@ public final class UnappliedWrites {
         unread.clear();
         Arrays.fill(told, -1);
         Arrays.fill(lastTouching, Order.NONE);
+        lastLargeTouching = null;
+        lastLarge = Order.NONE;
         lastTouchingAll = Order.NONE;
         lastTouchingSome = Order.NONE;
         last = Order.NONE;
@@ -129,7 +139,11 @@ public final class UnappliedWrites {
     /** The place to wait for before anything of this hash is read; {@link Order#NONE}, or one that is applied, for none. */
     public long lastTouching(int hash) {
         readFootprints();
-        return Math.max(lastTouching[cell(hash)], lastTouchingAll);
+        long large = lastLarge;
+        for (int i = 0; i < WIDE_CELLS_PER_PATH && large > applied; i++) {
+            large = Math.min(large, lastLargeTouching[wideCell(hash, i)]);
+        }
+        return Math.max(large, Math.max(lastTouching[cell(hash)], lastTouchingAll));
     }
 
     /** The place to wait for before everything may be read. */
@@ -141,6 +155,7 @@ public final class UnappliedWrites {
         while (!unread.isEmpty()) {
             Slot slot = unread.poll();
             reading = Order.of(slot.position());
+            readingLarge = slot.payload().length >= LARGE_SLOT_BYTES;
             if (reading > applied) {
                 footprints.tell(slot.payload());
             }
@@ -149,8 +164,24 @@ public final class UnappliedWrites {
 
     /** The slot that is being looked at may change what has this hash. */
     public void touch(int hash) {
+        if (readingLarge) {
+            touchWide(hash);
+            return;
+        }
         int cell = cell(hash);
         lastTouching[cell] = Math.max(lastTouching[cell], reading);
+    }
+
+    private void touchWide(int hash) {
+        if (lastLargeTouching == null) {
+            lastLargeTouching = new long[1 << WIDE_CELL_BITS];
+            Arrays.fill(lastLargeTouching, Order.NONE);
+        }
+        lastLarge = Math.max(lastLarge, reading);
+        for (int i = 0; i < WIDE_CELLS_PER_PATH; i++) {
+            int cell = wideCell(hash, i);
+            lastLargeTouching[cell] = Math.max(lastLargeTouching[cell], reading);
+        }
     }
 
     /** It may change what is not known by a hash, but by its kind: the reader can tell whether that is its concern. */
@@ -172,5 +203,10 @@ public final class UnappliedWrites {
     private static int cell(int hash) {
         int mixed = hash * 0x9E3779B9;
         return mixed >>> Integer.SIZE - 12;
+    }
+
+    private static int wideCell(int hash, int number) {
+        long mixed = hash * 0x9E3779B97F4A7C15L;
+        return (int) (mixed << number * WIDE_CELL_BITS >>> Long.SIZE - WIDE_CELL_BITS);
     }
 }
