@@ -101,6 +101,33 @@ class LmdbStateTest {
     }
 
     @Test
+    void goesOnWithAListingWhereItStoppedAlsoWhenThatChildIsGone() {
+        Set<String> names = Set.of("a", "ab", "z", "\u00fc", "\uff21", "n".repeat(494), "n".repeat(495), "n".repeat(500) + "a",
+                "n".repeat(500) + "b", "n".repeat(100_000), "\u20ac".repeat(300));
+        try (DataDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+            MapCheckpoint checkpoint = new MapCheckpoint("m").node("/", node(0, null));
+            names.forEach(name -> checkpoint.node("/" + name, node(1, null)).node("/a/" + name, node(1, null)));
+            state.write(checkpoint);
+            for (String parent : List.of("/a", "/")) {
+                List<String> all = new ArrayList<>();
+                assertNull(state.someChildren(parent, null, all::add));
+                assertEquals(names, Set.copyOf(all));
+                for (int i = 0; i < all.size(); i++) {
+                    String from = all.get(i);
+                    assertEquals(i + 1 < all.size() ? all.get(i + 1) : null, state.someChildren(parent, from, name -> false));
+                }
+                for (int i = all.size() - 2; i >= 0; i--) {
+                    String gone = all.remove(i);
+                    state.write(new MapCheckpoint("m").node((parent.equals("/") ? "" : parent) + "/" + gone, null));
+                    List<String> rest = new ArrayList<>();
+                    assertNull(state.someChildren(parent, gone, rest::add));
+                    assertEquals(all.subList(i, all.size()), rest);
+                }
+            }
+        }
+    }
+
+    @Test
     void listsALargeFamily() {
         int count = 100_000;
         try (DataDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
