@@ -126,6 +126,13 @@ final class Applier implements MemberLog.Visitor, AppliedRequest {
         return ownSlot;
     }
 
+    /** What was written to clients is about to leave. */
+    void outputLeaves() {
+        if (state.isFiring()) {
+            deadly.mayBeKnown();
+        }
+    }
+
     /** Whether there was a {@code sync} in the last slot. */
     boolean sawSync() {
         return sawSync;

@@ -299,10 +299,15 @@ public final class DeadlyRequests {
     /** It is applied, and from now on its client may be told so. */
     void ends() {
         memory.putInt(NOW_AT + NUMBER, NONE);
+        mayBeKnown();
+        number++;
+    }
+
+    /** Somebody may hear of it from now on, though it may not be finished: it can never be left out. */
+    void mayBeKnown() {
         if (!again) {
             memory.putInt(DONE_AT + NUMBER, number);
         }
-        number++;
     }
 
     /** All requests of the slot are applied. */

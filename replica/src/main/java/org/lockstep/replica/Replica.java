@@ -427,6 +427,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         own.interrupted(applier.ownSlot());
         if (whole) {
             delivered(slot);
+        } else {
+            applier.outputLeaves();
         }
         return whole;
     }

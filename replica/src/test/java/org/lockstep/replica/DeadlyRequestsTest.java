@@ -94,6 +94,19 @@ class DeadlyRequestsTest {
     }
 
     @Test
+    void whatWatchersHaveHeardOfIsNotLeftOut() throws IOException {
+        requests.slotBegins(SECOND, false);
+        requests.ends();
+        requests.begins();
+        requests.mayBeKnown();
+        restart();
+        replays = true;
+        dieAt(SECOND);
+        assertFalse(leavesOut(SECOND, 1));
+        assertEquals(2, requests.deaths());
+    }
+
+    @Test
     void whatHadBeenAppliedIsNotLeftOut() throws IOException {
         replays = true;
         for (int i = 0; i < 5; i++) {

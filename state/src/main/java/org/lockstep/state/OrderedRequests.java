@@ -47,6 +47,10 @@ final class OrderedRequests {
         membership = new MembershipWrites(tree, access);
     }
 
+    boolean isFiring() {
+        return firing;
+    }
+
     boolean isHalfApplied() {
         return halfApplied;
     }

@@ -68,9 +68,14 @@ public final class Preparation {
         return false;
     }
 
+    /** Whether it may have a few turns beside very many others. Counts may not: so few are kept that they would push each other out. */
+    public boolean mayBeginAtOnce() {
+        return opcode != OpCode.GET_ALL_CHILDREN_NUMBER;
+    }
+
     /** The read will not follow. */
     public void abandon() {
-        if (survey != null && !survey.isDone()) {
+        if (survey != null && !survey.isDone() && --survey.readers == 0) {
             overlay.answers.drop(survey);
         }
     }
@@ -79,11 +84,13 @@ public final class Preparation {
     private int beginPart() {
         if (lacksCount()) {
             survey = overlay.answers.count(part.path);
+            survey.readers++;
         } else if (lacksListing()) {
             if (overlay.names(part) != null) {
                 return stepsOfPart() + part.node().childCount;
             }
             survey = overlay.answers.listing(part.path);
+            survey.readers++;
         }
         return stepsOfPart();
     }

@@ -163,6 +163,12 @@ public final class StateMachine {
         return ordered.goOn(command, reply, turn);
     }
 
+    /** Whether the request that is half applied has succeeded, and some of its watchers were told. */
+    public boolean isFiring() {
+        return ordered.isFiring();
+    }
+
+    /** Whether a request waits for {@link #goOn}. */
     public boolean isHalfApplied() {
         return ordered.isHalfApplied();
     }

@@ -7,6 +7,8 @@ abstract class Survey {
     final String path;
     /** Nodes that came or went since somebody asked for it. */
     int unaskedChanges;
+    /** Reads that have waited for it to be done, and not given up. */
+    int readers;
 
     Survey(String path) {
         this.path = path;

@@ -123,20 +123,27 @@ final class DeskConnection implements Watcher {
         putOff = true;
         channel.pauseReading(Pause.HELD_READ);
         return () -> {
-            if (!channel.isOpen()) {
-                return;
+            try {
+                if (channel.isOpen()) {
+                    goOnWith(answer);
+                }
+            } catch (RuntimeException e) {
+                channel.closeAfterError(e); // as for a read that is answered on the spot
             }
-            desk.clock().refresh();
-            putOff = false;
-            answer.run();
-            while (!putOff && !behindRead.isEmpty() && channel.isOpen()) {
-                behindRead.poll().run();
-            }
-            if (!putOff) {
-                channel.resumeReading(Pause.HELD_READ);
-            }
-            desk.onReadComplete(channel);
         };
+    }
+
+    private void goOnWith(Runnable answer) {
+        desk.clock().refresh();
+        putOff = false;
+        answer.run();
+        while (!putOff && !behindRead.isEmpty() && channel.isOpen()) {
+            behindRead.poll().run();
+        }
+        if (!putOff) {
+            channel.resumeReading(Pause.HELD_READ);
+        }
+        desk.onReadComplete(channel);
     }
 
     boolean isPutOff() {

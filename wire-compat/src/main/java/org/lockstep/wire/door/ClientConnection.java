@@ -591,9 +591,15 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             DETAILS.debug("Connection of {} broke: {}", remoteAddress(), cause.toString());
+            close();
         } else {
-            LOG.error("Closing {} after an internal error", remoteAddress(), cause);
+            closeAfterError(cause);
         }
+    }
+
+    /** For what has gone wrong in this server with a request of this client, and concerns nobody else. */
+    public void closeAfterError(Throwable cause) {
+        LOG.error("Closing {} after an internal error", remoteAddress(), cause);
         close();
     }
 }
