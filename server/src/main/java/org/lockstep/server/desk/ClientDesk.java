@@ -117,14 +117,14 @@ public final class ClientDesk implements Reception, ViewListener {
         this.endedWatches = state::dropEndedWatches;
         this.flushes = new Flushes(unread, chores);
         this.longReads = new LongReads(chores);
-        SessionIds ids = new SessionIds(options.serverId(), System.currentTimeMillis());
+        SessionIds ids = new SessionIds(options.serverId(), clock.wallMillis());
         this.fullDisks = new FullDisks(order, options.serverId(), clock);
         this.sessions = new Sessions(order, this::options, clock, fullDisks);
         this.handshakes = new Handshakes(order, this::options, clock, ids, sessions, lostWrites);
         this.readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
         this.requests = new Requests(this, order, sessions, waitingReads, longReads, this::options);
         attention = new Attention(clock.nanos());
-        order.setQuiet(() -> attention.isQuiet(System.nanoTime()));
+        order.setQuiet(() -> attention.isQuiet(clock.exactNanos()));
         order.setRoomMade(this::resumePaused);
         order.setAroundDelivery(clock::refresh, this::afterDelivery);
         state.setSessionListener(sessions);
@@ -268,7 +268,7 @@ public final class ClientDesk implements Reception, ViewListener {
 
     /** Whether requests came of late, all of them from one client. */
     public boolean hasSoleClient() {
-        return attention.isSole(System.nanoTime());
+        return attention.isSole(clock.exactNanos());
     }
 
     public void setAdminWords(AdminWords words) {
@@ -399,7 +399,7 @@ public final class ClientDesk implements Reception, ViewListener {
     @Override
     public void onReadComplete(ClientConnection channel) {
         if (burstWrites) {
-            decodeTime.update(System.nanoTime() - clock.nanos(), TimeUnit.NANOSECONDS);
+            decodeTime.update(clock.exactNanos() - clock.nanos(), TimeUnit.NANOSECONDS);
         }
         DeskConnection connection = of(channel);
         if (inBurst) {

@@ -10,19 +10,26 @@ final class DeskClock {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final LongSupplier nanoTime;
+    private final LongSupplier wallTime;
     private long nanos;
     private long wallMillis;
     private long leftOutMillis;
 
     /** {@code nanoTime} is monotonic, as {@link System#nanoTime}. */
     DeskClock(LongSupplier nanoTime) {
+        this(nanoTime, System::currentTimeMillis);
+    }
+
+    /** {@code wallTime} in milliseconds since the epoch: session ids are drawn from it, so a simulator hands in its own. */
+    DeskClock(LongSupplier nanoTime, LongSupplier wallTime) {
         this.nanoTime = nanoTime;
+        this.wallTime = wallTime;
         refresh();
     }
 
     void refresh() {
         nanos = nanoTime.getAsLong();
-        wallMillis = System.currentTimeMillis();
+        wallMillis = wallTime.getAsLong();
     }
 
     /** Monotonic; when the current burst began. */
@@ -57,6 +64,6 @@ final class DeskClock {
 
     /** The wall clock that stands for a point of {@link #nowMillis}. */
     long wallOf(long monotonicMillis) {
-        return System.currentTimeMillis() + monotonicMillis - nowMillis();
+        return wallTime.getAsLong() + monotonicMillis - nowMillis();
     }
 }

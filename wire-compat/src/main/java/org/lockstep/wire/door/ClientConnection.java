@@ -447,7 +447,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** Hands over the requests that have come whole, as far as the time of this burst goes. */
     private void handOver() {
         parsing = true;
-        long last = System.nanoTime();
+        long last = slices.nanoTime();
         int unclocked = 0;
         try {
             while (!mustWait && pauses == 0 && phase != Phase.CLOSING && parseOne()) {
@@ -455,7 +455,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
                     continue; // a look at the clock takes as long as a good part of such a request
                 }
                 unclocked = 0;
-                long now = System.nanoTime();
+                long now = slices.nanoTime();
                 burstNanos += now - last;
                 last = now;
                 mustWait = burstNanos >= TimeSlices.SLICE_NANOS;
@@ -464,7 +464,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             parsing = false;
         }
         if (unclocked > 0) {
-            burstNanos += System.nanoTime() - last;
+            burstNanos += slices.nanoTime() - last;
         }
     }
 

@@ -1,6 +1,7 @@
 package org.lockstep.wire.door;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Ticker;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
@@ -17,11 +18,18 @@ final class TimeSlices {
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final EventLoop loop;
+    private final Ticker ticker;
     private final ArrayDeque<ClientConnection> line = new ArrayDeque<>();
     private boolean scheduled;
 
     TimeSlices(EventLoop loop) {
         this.loop = loop;
+        this.ticker = loop.ticker();
+    }
+
+    /** By the loop's own clock, so that a simulated loop is shared by simulated time. */
+    long nanoTime() {
+        return ticker.nanoTime();
     }
 
     /** {@link ClientConnection#takeSlice} is called when everybody before it has had a slice. */
@@ -39,8 +47,8 @@ final class TimeSlices {
 
     private void round() {
         scheduled = false;
-        long start = System.nanoTime();
-        for (int left = line.size(); left > 0 && System.nanoTime() - start < ROUND_NANOS; left--) {
+        long start = nanoTime();
+        for (int left = line.size(); left > 0 && nanoTime() - start < ROUND_NANOS; left--) {
             line.poll().takeSlice();
         }
         if (!line.isEmpty()) {
