@@ -363,8 +363,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (pauses != 0 || phase == Phase.CLOSING) {
             return;
         }
+        long before = stats.receivedCount;
         parse();
         flush(); // what was answered on the spot: no read from the socket will end this burst
+        if (stats.receivedCount != before) {
+            reception.onReadComplete(this);
+        }
         if (pauses == 0 && phase != Phase.CLOSING) {
             context.channel().config().setAutoRead(true);
         }
