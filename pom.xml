@@ -23,6 +23,7 @@
     <module>migration</module>
     <module>server</module>
     <module>fuzz</module>
+    <module>desk-simulator</module>
     <module>testing</module>
     <module>cli</module>
     <module>dist</module>

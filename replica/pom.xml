@@ -24,6 +24,11 @@
 
   <build>
     <plugins>
+      <!-- desk-simulator runs this module's simulator with the server's own desk. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>

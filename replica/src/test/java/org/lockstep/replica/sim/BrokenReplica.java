@@ -23,23 +23,27 @@ import javax.tools.ToolProvider;
 final class BrokenReplica extends ClassLoader {
     private static final String REPLICA = "org.lockstep.replica.";
     private static final String LOG = "org.lockstep.log.";
+    private static final String SERVER = "org.lockstep.server.";
     private static final Path SOURCES = Path.of("src/main/java");
     private static final Path LOG_SOURCES = Path.of("../log").resolve(SOURCES);
 
     private final Map<String, ByteArrayOutputStream> changed = new HashMap<>();
-    private final boolean ofLog;
 
     BrokenReplica(PlantedFault fault) throws IOException {
+        this(fault.ofLog ? LOG_SOURCES.resolve(LOG.replace('.', '/')) : SOURCES.resolve(REPLICA.replace('.', '/')),
+                fault.source, fault.sound, fault.broken);
+    }
+
+    /** In the class {@code name} of {@code room}, {@code broken} stands for {@code sound}. */
+    BrokenReplica(Path room, String name, String sound, String broken) throws IOException {
         super(BrokenReplica.class.getClassLoader());
-        ofLog = fault.ofLog;
-        Path room = ofLog ? LOG_SOURCES.resolve(LOG.replace('.', '/')) : SOURCES.resolve(REPLICA.replace('.', '/'));
-        Path file = room.resolve(fault.source + ".java");
+        Path file = room.resolve(name + ".java");
         String source = Files.readString(file);
-        int at = source.indexOf(fault.sound);
-        if (at < 0 || source.indexOf(fault.sound, at + 1) >= 0) {
-            throw new IllegalStateException(file + " has not one place to plant " + fault + " in: " + fault.sound);
+        int at = source.indexOf(sound);
+        if (at < 0 || source.indexOf(sound, at + 1) >= 0) {
+            throw new IllegalStateException(file + " has not one place to plant a fault in: " + sound);
         }
-        compile(file.toUri(), source.replace(fault.sound, fault.broken));
+        compile(file.toUri(), source.replace(sound, broken));
     }
 
     private void compile(URI uri, String source) throws IOException {
@@ -72,7 +76,7 @@ final class BrokenReplica extends ClassLoader {
     /** The rooms' classes are defined here, so that all of them see the changed ones. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(REPLICA) && !name.startsWith(LOG)) {
+        if (!name.startsWith(REPLICA) && !name.startsWith(LOG) && !name.startsWith(SERVER)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
@@ -91,11 +95,10 @@ final class BrokenReplica extends ClassLoader {
         }
     }
 
-    /** Runs the seeds 1 to {@code count}, beginning with {@code first}; returns the first that fails, 0 when none does. */
-    long firstFailure(long first, long count) throws ReflectiveOperationException {
-        var search = loadClass(PlantedFaultTest.class.getName())
-                .getDeclaredMethod("firstFailure", long.class, long.class, boolean.class);
+    /** Has {@code test} run the seeds 1 to {@code count}, from {@code first}; returns the first that fails, 0 when none does. */
+    long firstFailure(Class<?> test, long first, long count, boolean realLog) throws ReflectiveOperationException {
+        var search = loadClass(test.getName()).getDeclaredMethod("firstFailure", long.class, long.class, boolean.class);
         search.setAccessible(true);
-        return (Long) search.invoke(null, first, count, ofLog);
+        return (Long) search.invoke(null, first, count, realLog);
     }
 }

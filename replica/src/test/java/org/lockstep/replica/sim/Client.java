@@ -34,7 +34,7 @@ final class Client {
     private final Map<String, Long> watched = new TreeMap<>();
     /** Its own nodes, by what is known of them. */
     private final Map<String, Boolean> nodes = new TreeMap<>();
-    private Connection connection;
+    private Line connection;
     private int server;
     private long sessionId;
     private long zxidSeen;
@@ -59,6 +59,18 @@ final class Client {
         return number;
     }
 
+    long sessionId() {
+        return sessionId;
+    }
+
+    long zxidSeen() {
+        return zxidSeen;
+    }
+
+    int timeoutMillis() {
+        return timeoutMillis;
+    }
+
     long answered() {
         return answered;
     }
@@ -67,7 +79,7 @@ final class Client {
         return silent;
     }
 
-    boolean isOn(Connection which) {
+    boolean isOn(Line which) {
         return connection == which;
     }
 
@@ -94,15 +106,12 @@ final class Client {
         server = 1 + world.random().nextInt(simulation.servers());
         heardAt = world.now();
         welcome = false;
-        Desk desk = simulation.machine(server).desk();
+        Service desk = simulation.machine(server).desk();
         if (desk == null) {
             connectSoon();
             return;
         }
-        SimProcess process = simulation.machine(server).process();
-        Connection made = new Connection(world, this, process);
-        connection = made;
-        made.ask(() -> desk.connect(made, sessionId, zxidSeen, timeoutMillis));
+        connection = desk.accept(this);
     }
 
     /** Says now and then that it lives; goes elsewhere when nothing comes for too long. */
@@ -111,16 +120,12 @@ final class Client {
             return;
         }
         if (connection != null && world.now() - heardAt > timeoutMillis * World.MILLI * 2 / 3) {
-            Connection left = connection;
+            Line left = connection;
             connection = null;
             left.close();
             connectSoon();
-        } else if (connection != null && welcome) {
-            Connection on = connection;
-            Desk desk = simulation.machine(server).desk();
-            if (desk != null) {
-                on.ask(() -> desk.ping(on));
-            }
+        } else if (connection != null && welcome && simulation.machine(server).desk() != null) {
+            connection.ping();
         }
         world.after(timeoutMillis * World.MILLI / 4, this::look);
     }
@@ -131,14 +136,17 @@ final class Client {
         heardAt = world.now();
     }
 
-    void welcomed(Connection on, long id) {
+    void welcomed(Line on, long id) {
         heard();
         if (sessionId != id) {
             nodes.keySet().removeIf(path -> path.startsWith("/e"));
+            watched.clear();
         }
         sessionId = id;
         welcome = true;
-        watched.clear();
+        if (!watched.isEmpty() && !on.watchAgain(watched.keySet())) {
+            watched.clear();
+        }
         asksOnConnection = 0;
         answersOnConnection = 0;
         for (int i = 0; i < simulation.config().pipeline(); i++) {
@@ -146,7 +154,7 @@ final class Client {
         }
     }
 
-    void expired(Connection on) {
+    void expired(Line on) {
         checker.toldOfExpiry(sessionId);
         connection = null;
         sessionId = 0;
@@ -154,7 +162,7 @@ final class Client {
         connectSoon();
     }
 
-    void disconnected(Connection on) {
+    void disconnected(Line on) {
         connection = null;
         connectSoon();
     }
@@ -170,7 +178,7 @@ final class Client {
         if (silent || connection == null) {
             return;
         }
-        Connection on = connection;
+        Line on = connection;
         world.after(world.some(simulation.config().thinkNanos()), () -> {
             if (on == connection && !silent) {
                 askNow();
@@ -194,16 +202,14 @@ final class Client {
     }
 
     private void send(int opcode, JuteWriter body, Answer answer) {
-        Connection on = connection;
-        Desk desk = simulation.machine(server).desk();
-        if (desk == null) {
+        if (simulation.machine(server).desk() == null) {
             return; // it will be told
         }
         asked++;
         long turn = ++asksOnConnection;
         boolean wasOver = checker.isOver(sessionId);
         byte[] bytes = body.toByteArray();
-        on.ask(() -> desk.request(on, opcode, bytes, (err, zxid, reply) -> {
+        connection.request(opcode, bytes, (err, zxid, reply) -> {
             heard();
             checker.answered(sessionId);
             answered++;
@@ -215,7 +221,7 @@ final class Client {
             zxidSeen = zxid;
             answer.came(err, zxid, reply);
             ask();
-        }));
+        });
     }
 
     private static JuteWriter node(String path, byte[] data, int flags) {

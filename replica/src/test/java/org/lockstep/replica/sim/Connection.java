@@ -5,12 +5,13 @@ import org.lockstep.state.Identities;
 import org.lockstep.state.Watcher;
 
 /** A client's connection to a server, as that server sees it. What it says comes in order, and nothing after the end. */
-final class Connection implements Watcher {
+final class Connection implements Line, Watcher {
     private static final long DELAY_NANOS = 400_000;
 
     private final World world;
     private final Client client;
     private final SimProcess process;
+    private final Desk desk;
     /** The requests that wait here, so that what follows them waits, too. */
     int waitingCount;
     GuardedSession session;
@@ -22,10 +23,11 @@ final class Connection implements Watcher {
     private final ArrayDeque<Runnable> behindRead = new ArrayDeque<>();
     private int heldReads;
 
-    Connection(World world, Client client, SimProcess process) {
+    Connection(World world, Client client, SimProcess process, Desk desk) {
         this.world = world;
         this.client = client;
         this.process = process;
+        this.desk = desk;
     }
 
     Client client() {
@@ -34,6 +36,16 @@ final class Connection implements Watcher {
 
     boolean isOpen() {
         return !closed && !process.isDead();
+    }
+
+    @Override
+    public void ping() {
+        ask(() -> desk.ping(this));
+    }
+
+    @Override
+    public void request(int opcode, byte[] body, Client.Answer answer) {
+        ask(() -> desk.request(this, opcode, body, answer));
     }
 
     /** The server hears {@code request}, some time later, and behind what was said before. */
@@ -96,7 +108,8 @@ final class Connection implements Watcher {
     }
 
     /** The server has done with it, or is gone. */
-    void close() {
+    @Override
+    public void close() {
         if (!closed) {
             held = false;
             say(() -> client.disconnected(this));

@@ -26,7 +26,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.RequestType;
 
 /** Serves clients as a server's desk does, in its simplest form: handshakes, requests in order, sessions and their time. */
-final class Desk implements ViewListener, SessionListener {
+final class Desk implements Service, ViewListener, SessionListener {
     private static final long LOOK_MILLIS = 100;
     private static final long LATE_NANOS = 200 * World.MILLI;
     private static final long REPORT_NANOS = 500 * World.MILLI;
@@ -55,6 +55,7 @@ final class Desk implements ViewListener, SessionListener {
         this.lostWrites = lostWrites;
         this.state = order.state();
         this.cutOff = machine.isObserver();
+        order.setViewListener(this);
         state.setSessionListener(this);
         order.setAroundDelivery(() -> {},
                 () -> order.whenWhole(() -> simulation.checker().applied(machine, order.applied(), state)));
@@ -62,16 +63,25 @@ final class Desk implements ViewListener, SessionListener {
         process.repeat(this::look, LOOK_MILLIS);
     }
 
-    boolean isServing() {
+    @Override
+    public Line accept(Client client) {
+        Connection made = new Connection(simulation.world(), client, process, this);
+        made.ask(() -> connect(made, client.sessionId(), client.zxidSeen(), client.timeoutMillis()));
+        return made;
+    }
+
+    @Override
+    public boolean isServing() {
         return view != null && !cutOff;
     }
 
-    LostWrites lostWrites() {
+    @Override
+    public LostWrites lostWrites() {
         return lostWrites;
     }
 
-    /** Clients find out sooner or later. */
-    void die() {
+    @Override
+    public void die() {
         simulation.world().after(simulation.world().some(300 * World.MILLI), this::drop);
     }
 
@@ -85,8 +95,8 @@ final class Desk implements ViewListener, SessionListener {
         connection.close();
     }
 
-    /** Whose time this server keeps, for messages. */
-    String keptSessions() {
+    @Override
+    public String keptSessions() {
         return sessions.values().toString();
     }
 
@@ -230,7 +240,7 @@ final class Desk implements ViewListener, SessionListener {
     // ---- clients
 
     /** A client comes, the first time with {@code sessionId} 0. */
-    void connect(Connection connection, long sessionId, long zxidSeen, int timeoutMillis) {
+    private void connect(Connection connection, long sessionId, long zxidSeen, int timeoutMillis) {
         if (!isServing()) {
             connection.close();
             return;

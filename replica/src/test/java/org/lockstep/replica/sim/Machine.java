@@ -44,7 +44,7 @@ final class Machine {
     private SimProcess process;
     private Replica replica;
     private StateMachine state;
-    private Desk desk;
+    private Service desk;
     private long diskNanos;
     private long copies;
     /** What a server that starts over has to tell its next core. */
@@ -155,7 +155,7 @@ final class Machine {
     }
 
     /** Who serves clients; null while the server is down. */
-    Desk desk() {
+    Service desk() {
         return isUp() ? desk : null;
     }
 
@@ -199,8 +199,7 @@ final class Machine {
             stored.write(checkpoint);
             maybeCrash();
         }, applied, new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
-        desk = new Desk(simulation, this, begun, replica, lostWrites);
-        replica.setViewListener(desk);
+        desk = simulation.desks().open(simulation, this, begun, replica, lostWrites);
         replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0);
         replica.start(found);
     }

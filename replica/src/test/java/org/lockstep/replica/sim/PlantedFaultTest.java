@@ -19,16 +19,21 @@ class PlantedFaultTest {
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(PlantedFault fault) throws Exception {
-        long seed = new BrokenReplica(fault).firstFailure(FOUND_WITH.getOrDefault(fault, 1L), fault.ofLog ? SEEDS_WITH_LOG : SEEDS);
+        long seed = new BrokenReplica(fault).firstFailure(PlantedFaultTest.class, FOUND_WITH.getOrDefault(fault, 1L),
+                fault.ofLog ? SEEDS_WITH_LOG : SEEDS, fault.ofLog);
         System.out.println(fault + " is found with seed " + seed);
         assertNotEquals(0, seed, fault + " was not found");
     }
 
     static long firstFailure(long first, long count, boolean realLog) {
+        return firstFailure(first, count, realLog, Desk::new);
+    }
+
+    static long firstFailure(long first, long count, boolean realLog, Service.Factory desks) {
         for (long i = 0; i < count; i++) {
             long seed = (first - 1 + i) % count + 1;
             try {
-                new Simulation(SimConfig.of(seed, RUN_NANOS), null, realLog).run();
+                new Simulation(SimConfig.of(seed, RUN_NANOS), null, realLog, desks).run();
             } catch (RuntimeException | StackOverflowError e) {
                 System.out.println("seed " + seed + ": " + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
                 return seed;

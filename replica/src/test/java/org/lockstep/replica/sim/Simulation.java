@@ -16,6 +16,7 @@ final class Simulation {
 
     private final SimConfig config;
     private final boolean realLog;
+    private final Service.Factory desks;
     private final World world;
     private final Network network;
     private final Checker checker;
@@ -33,6 +34,11 @@ final class Simulation {
 
     /** @param realLog whether the real log runs as well, on files: one simulation at a time then */
     Simulation(SimConfig config, PrintStream trace, boolean realLog) {
+        this(config, trace, realLog, Desk::new);
+    }
+
+    Simulation(SimConfig config, PrintStream trace, boolean realLog, Service.Factory desks) {
+        this.desks = desks;
         this.realLog = realLog;
         this.config = config;
         this.world = new World(config.seed(), trace);
@@ -47,6 +53,10 @@ final class Simulation {
 
     SimConfig config() {
         return config;
+    }
+
+    Service.Factory desks() {
+        return desks;
     }
 
     World world() {
@@ -193,7 +203,7 @@ final class Simulation {
             return false;
         }
         for (Machine machine : counted()) {
-            Desk desk = machine.desk();
+            Service desk = machine.desk();
             boolean isMember = view.members().stream().anyMatch(member -> member.serverId() == machine.serverId());
             if (desk == null || !desk.isServing() || isMember && !view.equals(machine.replica().view())) {
                 return false;

@@ -9,6 +9,10 @@ public final class SimulatorMain {
     private SimulatorMain() {}
 
     public static void main(String[] args) {
+        run(args, Desk::new);
+    }
+
+    static void run(String[] args, Service.Factory desks) {
         long from = Long.parseLong(args[0]);
         long count = Long.parseLong(args[1]);
         boolean traces = List.of(args).contains("trace");
@@ -17,7 +21,8 @@ public final class SimulatorMain {
         long begin = System.nanoTime();
         for (long seed = from; seed < from + count; seed++) {
             try {
-                Simulation.Result result = new Simulation(SimConfig.of(seed, RUN_NANOS), traces ? System.out : null, realLog).run();
+                SimConfig config = SimConfig.of(seed, RUN_NANOS);
+                Simulation.Result result = new Simulation(config, traces ? System.out : null, realLog, desks).run();
                 System.out.println("seed " + seed + ": " + result);
             } catch (RuntimeException | StackOverflowError e) {
                 failed++;

@@ -1,0 +1,93 @@
+package org.lockstep.replica.sim;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.Map;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.Pending;
+import org.lockstep.replica.Replica;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.OpCode;
+
+/** Stands between desk and replica, and tells the {@link Checker} of deliveries, expiries and barriers. It changes nothing. */
+final class CheckedOrder implements InvocationHandler {
+    private final Simulation simulation;
+    private final Machine machine;
+    private final Replica replica;
+    private final LostWrites lostWrites;
+    /** Where the syncs were applied whose answers have yet to leave, by xid. */
+    private final Map<Integer, Position> syncs = new HashMap<>();
+    /** By session: what its client had seen when it came here. */
+    private final Map<Long, Long> zxidsSeen = new HashMap<>();
+    private int xids;
+
+    CheckedOrder(Simulation simulation, Machine machine, Replica replica, LostWrites lostWrites) {
+        this.simulation = simulation;
+        this.machine = machine;
+        this.replica = replica;
+        this.lostWrites = lostWrites;
+    }
+
+    /** No two requests to one process have the same. */
+    int newXid() {
+        return ++xids;
+    }
+
+    void comes(Client client) {
+        zxidsSeen.put(client.sessionId(), client.zxidSeen());
+    }
+
+    /** A barrier is judged at the socket, whatever the desk has waited for; in a step of its own, as Netty swallows failures. */
+    void answerLeaves(int xid) {
+        Position at = syncs.remove(xid);
+        if (at != null) {
+            simulation.world().after(0, () -> simulation.checker().barrier(at));
+        }
+    }
+
+    @Override
+    public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("submit")) {
+            arguments[0] = checked((Pending) arguments[0], (int) arguments[1], (long) arguments[2], (int) arguments[4]);
+        } else if (method.getName().equals("setAroundDelivery")) {
+            arguments[1] = checkedDelivery((Runnable) arguments[1]);
+        }
+        return Proxies.pass(replica, method, arguments);
+    }
+
+    private Runnable checkedDelivery(Runnable after) {
+        return () -> {
+            replica.whenWhole(() -> simulation.checker().applied(machine, replica.applied(), replica.state()));
+            after.run();
+        };
+    }
+
+    private Pending checked(Pending pending, int opcode, long sessionId, int xid) {
+        if (opcode == OpCode.SYNC && simulation.config().policy() == FsyncPolicy.WRITE_BARRIER) {
+            return onSuccess(() -> syncs.put(xid, replica.applied()), pending);
+        }
+        if (opcode == OpCode.EXPIRE_SESSION && !hasSeenLostWrites(sessionId)) {
+            int timeoutMillis = replica.state().sessionTimeoutMillis(sessionId);
+            simulation.world().trace(machine.serverId(), "expires a session", sessionId);
+            return onSuccess(() -> simulation.checker().expired(sessionId, timeoutMillis), pending);
+        }
+        return pending;
+    }
+
+    /** Such a session ends before its time, and must. */
+    private boolean hasSeenLostWrites(long sessionId) {
+        return zxidsSeen.containsKey(sessionId) && lostWrites.includes(zxidsSeen.get(sessionId));
+    }
+
+    private static Pending onSuccess(Runnable note, Pending pending) {
+        return reply -> {
+            if (reply.err == ErrorCode.OK) {
+                note.run();
+            }
+            pending.onPlace(reply);
+        };
+    }
+}

@@ -1,0 +1,23 @@
+package org.lockstep.replica.sim;
+
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledHeapByteBuf;
+
+/** A process that is killed releases nothing: its buffers are left to the collector, and are no leak. */
+final class HeapBuffers extends AbstractByteBufAllocator {
+    @Override
+    protected ByteBuf newHeapBuffer(int bytes, int bytesMax) {
+        return new UnpooledHeapByteBuf(this, bytes, bytesMax);
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int bytes, int bytesMax) {
+        return newHeapBuffer(bytes, bytesMax);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+        return false;
+    }
+}

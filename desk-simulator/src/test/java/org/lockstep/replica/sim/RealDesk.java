@@ -1,0 +1,99 @@
+package org.lockstep.replica.sim;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import org.lockstep.replica.Replica;
+import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.server.desk.ClientDesk;
+import org.lockstep.server.desk.SimDesks;
+import org.lockstep.wire.door.Reception;
+import org.lockstep.wire.door.SimDoor;
+
+/** The server's own desk behind the door's own connections, in a simulated process. */
+final class RealDesk implements Service {
+    /** In one of so many runs there is next to no room for reads that wait. */
+    private static final int TIGHT_SEEDS = 3;
+
+    private final World world;
+    private final SimProcess process;
+    private final LostWrites lostWrites;
+    private final SimEventLoop loop;
+    private final CheckedOrder order;
+    private final ClientDesk desk;
+    private final SimDoor door;
+    private final List<WireLine> lines = new ArrayList<>();
+
+    RealDesk(Simulation simulation, Machine machine, SimProcess process, Replica replica, LostWrites lostWrites) {
+        this.world = simulation.world();
+        this.process = process;
+        this.lostWrites = lostWrites;
+        this.loop = new SimEventLoop(world, process);
+        this.order = new CheckedOrder(simulation, machine, replica, lostWrites);
+        this.desk = SimDesks.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
+                simulation.config().seed() % TIGHT_SEEDS == 0);
+        this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
+        if (machine.isObserver()) {
+            desk.beginCutOff();
+        }
+        replica.setViewListener(desk);
+    }
+
+    /** Of what the desk throws the door would only close one connection: here it fails the run. */
+    private Object receive(Object proxy, Method method, Object[] arguments) {
+        try {
+            Object result = Proxies.pass(desk, method, arguments);
+            if (method.getName().equals("onRequest")) {
+                requireFreshClock();
+            }
+            return result;
+        } catch (Throwable e) {
+            SimulationFailure failure = new SimulationFailure("the desk fails in " + method.getName() + ": " + e, e);
+            process.execute(() -> { // never, if it was killed
+                throw failure;
+            });
+            throw failure;
+        }
+    }
+
+    /** A session's timeout runs from the time that the desk puts down for its request. */
+    private void requireFreshClock() {
+        long ageNanos = world.now() + process.machine().clockNanos() - SimDesks.burstNanos(desk);
+        SimulationFailure.require(ageNanos < World.MILLI, "a request is dated %d ms before it was read", ageNanos / World.MILLI);
+    }
+
+    @Override
+    public Line accept(Client client) {
+        WireLine line = new WireLine(world, client, process, order);
+        lines.removeIf(old -> !old.socket().isOpen());
+        lines.add(line);
+        order.comes(client);
+        line.socket().pipeline().addLast(door.newConnection());
+        process.execute(() -> loop.register(line.socket()));
+        line.hello();
+        return line;
+    }
+
+    @Override
+    public boolean isServing() {
+        return desk.isServing();
+    }
+
+    @Override
+    public LostWrites lostWrites() {
+        return lostWrites;
+    }
+
+    @Override
+    public void die() {
+        world.after(world.some(300 * World.MILLI), () -> lines.forEach(WireLine::broken));
+    }
+
+    @Override
+    public String keptSessions() {
+        List<String> kept = new ArrayList<>();
+        desk.sessions().forEachExpiry((id, due) -> kept.add("0x" + Long.toHexString(id)));
+        return kept.toString();
+    }
+}

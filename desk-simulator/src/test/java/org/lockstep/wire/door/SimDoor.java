@@ -1,0 +1,25 @@
+package org.lockstep.wire.door;
+
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
+
+/** What the connections of one {@link ClientDoor} share, without its port. */
+public final class SimDoor {
+    private static final int BYTES_MAX = 1 << 20;
+    private static final DoorOptions OPTIONS = new DoorOptions(new InetSocketAddress(0), 1, BYTES_MAX, false);
+
+    private final FrameScratch scratch = new FrameScratch();
+    private final UnfinishedInput unfinished = new UnfinishedInput(BYTES_MAX);
+    private final TimeSlices slices;
+    private final Reception reception;
+
+    public SimDoor(EventLoop loop, Reception reception) {
+        this.slices = new TimeSlices(loop);
+        this.reception = reception;
+    }
+
+    public ChannelHandler newConnection() {
+        return new ClientConnection(reception, OPTIONS, scratch, slices, unfinished);
+    }
+}
