@@ -72,7 +72,6 @@ public final class ClientDesk implements Reception, ViewListener {
     private final Chores chores;
     private final Chores.Chore endedWatches;
     private final Flushes flushes;
-    private final LongReads longReads;
     private final List<DeskConnection> paused = new ArrayList<>();
     private final UnreadOutput unread;
     private final WaitingReads waitingReads;
@@ -116,13 +115,12 @@ public final class ClientDesk implements Reception, ViewListener {
         this.chores = new Chores(this::afterOthers, new TimedTurns(clock::exactNanos));
         this.endedWatches = state::dropEndedWatches;
         this.flushes = new Flushes(unread, chores);
-        this.longReads = new LongReads(chores);
         SessionIds ids = new SessionIds(options.serverId(), clock.wallMillis());
         this.fullDisks = new FullDisks(order, options.serverId(), clock);
         this.sessions = new Sessions(order, this::options, clock, fullDisks);
         this.handshakes = new Handshakes(order, this::options, clock, ids, sessions, lostWrites);
         this.readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
-        this.requests = new Requests(this, order, sessions, waitingReads, longReads, this::options);
+        this.requests = new Requests(this, order, sessions, waitingReads, chores, this::options);
         attention = new Attention(clock.nanos());
         order.setQuiet(() -> attention.isQuiet(clock.exactNanos()));
         order.setRoomMade(this::resumePaused);
@@ -441,7 +439,7 @@ public final class ClientDesk implements Reception, ViewListener {
         waitingReads.gone(connection);
         attention.gone(connection);
         limits.closed(channel.remoteAddress().getAddress());
-        longReads.gone(connection);
+        requests.gone(connection);
         if (!state.removeWatcher(connection)) {
             chores.add(endedWatches);
         }

@@ -30,6 +30,8 @@ final class DeskConnection implements Watcher {
     int waitingBroadCount;
     /** The bytes of their records. */
     long waitingBytes;
+    /** What they count for with {@link LargeWrites}. */
+    long largeWeight;
     /** Records of queued reads, in order; see {@link WaitingReads}. */
     final ArrayDeque<byte[]> waitingReads = new ArrayDeque<>(1);
     /** The client has asked for the end of its session: its connection is closed behind the answer, not before. */
@@ -54,8 +56,8 @@ final class DeskConnection implements Watcher {
     boolean awaitsRead;
     /** What it has sent while it waits for other servers to belong to the ensemble; null when it does not. */
     Deque<Runnable> behindReconfig;
-    /** Requests that were taken in already when a read before them was {@linkplain #putOff put off}. */
-    final Deque<Runnable> behindRead = new ArrayDeque<>(1);
+    /** Requests that were taken in already when one before them was {@linkplain #putOff put off}. */
+    final Deque<Runnable> behindPutOff = new ArrayDeque<>(1);
     private boolean putOff;
     private int holds;
     /** Events that a provider has yet to allow: so many of the holds are theirs. */
@@ -114,14 +116,14 @@ final class DeskConnection implements Watcher {
     }
 
     /**
-     * A read cannot be answered now, and nothing may overtake it.
+     * A request cannot be dealt with now, and nothing may overtake it.
      *
-     * @param answer answers it, or puts it off again
+     * @param answer deals with it, or puts it off again
      * @return to be run when its time has come
      */
     Runnable putOff(Runnable answer) {
         putOff = true;
-        channel.pauseReading(Pause.HELD_READ);
+        channel.pauseReading(Pause.PUT_OFF);
         return () -> {
             try {
                 if (channel.isOpen()) {
@@ -137,11 +139,11 @@ final class DeskConnection implements Watcher {
         desk.clock().refresh();
         putOff = false;
         answer.run();
-        while (!putOff && !behindRead.isEmpty() && channel.isOpen()) {
-            behindRead.poll().run();
+        while (!putOff && !behindPutOff.isEmpty() && channel.isOpen()) {
+            behindPutOff.poll().run();
         }
         if (!putOff) {
-            channel.resumeReading(Pause.HELD_READ);
+            channel.resumeReading(Pause.PUT_OFF);
         }
         desk.onReadComplete(channel);
     }

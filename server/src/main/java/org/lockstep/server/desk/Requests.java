@@ -46,6 +46,8 @@ final class Requests {
     private final WaitingReads waitingReads;
     private final HeldReads heldReads;
     private final LongReads longReads;
+    private final LargeWrites largeWrites;
+    private final Executor watchSetting;
     private SaslTalks saslTalks;
     /** Null without providers of a user's own. */
     private ProviderTalks providerTalks;
@@ -59,10 +61,12 @@ final class Requests {
     private final JuteWriter out = new JuteWriter()
             .limit((int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, Runtime.getRuntime().maxMemory() / ANSWER_HEAP_PARTS));
 
-    Requests(ClientDesk desk, RequestOrder order, Sessions sessions, WaitingReads waitingReads, LongReads longReads,
+    Requests(ClientDesk desk, RequestOrder order, Sessions sessions, WaitingReads waitingReads, Chores chores,
             Supplier<DeskOptions> options) {
         this.waitingReads = waitingReads;
-        this.longReads = longReads;
+        this.longReads = new LongReads(chores);
+        this.largeWrites = new LargeWrites(chores);
+        this.watchSetting = chores.ofTasks(WatchPieces.PATHS_MAX);
         this.desk = desk;
         this.order = order;
         this.state = order.state();
@@ -107,11 +111,17 @@ final class Requests {
         }
     }
 
+    /** The connection is closed. */
+    void gone(DeskConnection connection) {
+        longReads.gone(connection);
+        largeWrites.gone(connection);
+    }
+
     void receive(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length) {
         RequestType type = RequestType.of(opcode);
         if (connection.isPutOff()) {
             byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
-            connection.behindRead.add(() -> receive(connection, xid, opcode, record, 0, length));
+            connection.behindPutOff.add(() -> receive(connection, xid, opcode, record, 0, length));
             return;
         }
         if (connection.writes != null && !type.changesNodes()) { // it waits until they are through
@@ -131,26 +141,11 @@ final class Requests {
         } else if (authentication.isStranger(connection)) {
             turnAway(connection, xid);
         } else if (type.isOrdered() && type.isFromClients()) {
-            if (connection.session.isReadOnly()) {
-                answerReadOnly(connection, xid, opcode, nowNanos);
-                return;
-            }
-            limits.refuseGrowth(desk.isDiskLow(), nowNanos);
-            int err = limits.check(opcode, connection.session.id, connection.identities, frame, offset, length);
-            if (err != ErrorCode.OK) {
-                AuditedRequest audited = audited(connection, opcode, frame, offset, length);
-                if (audited != null) {
-                    audited.refused();
-                }
-                refuse(connection, xid, opcode, err, limits.reason(), nowNanos);
-            } else if (opcode == OpCode.RECONFIG && reconfigurations != null) {
-                reconfigure(connection, xid, frame, offset, length, nowNanos);
-            } else if (!limits.makesQuota()) {
-                submit(connection, xid, opcode, frame, offset, length, nowNanos, () -> {});
-            } else if (!quotaLine.submit(connection, frame, offset, length, (record, start, bytes) ->
-                    submit(connection, xid, opcode, record, start, bytes, nowNanos, quotaLine::ended))) {
-                refuse(connection, xid, opcode, ErrorCode.BAD_ARGUMENTS, "too many quotas are being made; try again later",
-                        nowNanos);
+            if (LargeWrites.weightOf(opcode, length) > 0 && largeWrites.isFull() && connection.writes == null) {
+                byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
+                largeWrites.add(connection, () -> receiveOrdered(connection, xid, opcode, record, 0, length, nowNanos));
+            } else {
+                receiveOrdered(connection, xid, opcode, frame, offset, length, nowNanos);
             }
         } else if (state.needsPreparation(opcode, connection.identities, frame, offset, length)) {
             byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
@@ -161,6 +156,31 @@ final class Requests {
                 connection.channel.pauseReading(Pause.WATCHES); // nothing may come behind it before it is answered
             }
             answerLocal(connection, xid, opcode, frame, offset, length, nowNanos);
+        }
+    }
+
+    private void receiveOrdered(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length,
+            long nowNanos) {
+        if (connection.session.isReadOnly()) {
+            answerReadOnly(connection, xid, opcode, nowNanos);
+            return;
+        }
+        limits.refuseGrowth(desk.isDiskLow(), desk.clock().nanos());
+        int err = limits.check(opcode, connection.session.id, connection.identities, frame, offset, length);
+        if (err != ErrorCode.OK) {
+            AuditedRequest audited = audited(connection, opcode, frame, offset, length);
+            if (audited != null) {
+                audited.refused();
+            }
+            refuse(connection, xid, opcode, err, limits.reason(), nowNanos);
+        } else if (opcode == OpCode.RECONFIG && reconfigurations != null) {
+            reconfigure(connection, xid, frame, offset, length, nowNanos);
+        } else if (!limits.makesQuota()) {
+            submit(connection, xid, opcode, frame, offset, length, nowNanos, () -> {});
+        } else if (!quotaLine.submit(connection, frame, offset, length, (record, start, bytes) ->
+                submit(connection, xid, opcode, record, start, bytes, nowNanos, quotaLine::ended))) {
+            refuse(connection, xid, opcode, ErrorCode.BAD_ARGUMENTS, "too many quotas are being made; try again later",
+                    nowNanos);
         }
     }
 
@@ -222,6 +242,8 @@ final class Requests {
             providerTalks.submit(connection, new ProviderWrites.Request(ordered, ordered::abandon, opcode, xid,
                     Arrays.copyOfRange(frame, offset, offset + length)));
         } else {
+            ordered.weight = LargeWrites.weightOf(opcode, length);
+            largeWrites.submitted(connection, ordered.weight);
             order.submit(ordered, opcode, session.id, session.attach, xid, connection.identities.encoded(), frame, offset,
                     length);
         }
@@ -276,6 +298,8 @@ final class Requests {
         private final Runnable applied;
         /** Null without an audit log. */
         private final AuditedRequest audited;
+        /** With {@link LargeWrites}. */
+        private long weight;
 
         Ordered(DeskConnection connection, int xid, int opcode, int length, long receivedNanos, Runnable applied,
                 AuditedRequest audited) {
@@ -306,6 +330,9 @@ final class Requests {
             }
             connection.waitingCount--;
             connection.waitingBytes -= length;
+            if (weight > 0) {
+                largeWrites.ended(connection, weight);
+            }
             if (reply.err == ErrorCode.SESSION_MOVED) {
                 connection.channel.close();
                 return;
@@ -430,21 +457,23 @@ final class Requests {
     }
 
     private void setNext(DeskConnection connection, int xid, int opcode, byte[] record, long receivedNanos, WatchPieces pieces) {
-        desk.afterOthers(() -> order.whenWhole(() -> {
-            if (!connection.channel.isOpen()) {
-                return; // its watches are gone, and must not come back
-            }
-            desk.clock().refresh();
-            byte[] piece = pieces.next();
-            long refusedWatches = state.refusedWatchCount();
-            int err = read(connection, opcode, piece, 0, piece.length);
-            if (err == ErrorCode.OK && pieces.hasNext()) {
-                connection.channel.flush();
-                setNext(connection, xid, opcode, record, receivedNanos, pieces);
-                return;
-            }
-            watchesSet(connection, xid, opcode, record, receivedNanos, err, state.refusedWatchCount() != refusedWatches);
-        }));
+        watchSetting.execute(() -> order.whenWhole(() -> setSome(connection, xid, opcode, record, receivedNanos, pieces)));
+    }
+
+    private void setSome(DeskConnection connection, int xid, int opcode, byte[] record, long receivedNanos, WatchPieces pieces) {
+        if (!connection.channel.isOpen()) {
+            return; // its watches are gone, and must not come back
+        }
+        desk.clock().refresh();
+        byte[] piece = pieces.next();
+        long refusedWatches = state.refusedWatchCount();
+        int err = read(connection, opcode, piece, 0, piece.length);
+        if (err == ErrorCode.OK && pieces.hasNext()) {
+            connection.channel.flush();
+            setNext(connection, xid, opcode, record, receivedNanos, pieces);
+            return;
+        }
+        watchesSet(connection, xid, opcode, record, receivedNanos, err, state.refusedWatchCount() != refusedWatches);
     }
 
     private void watchesSet(DeskConnection connection, int xid, int opcode, byte[] record, long receivedNanos, int err,

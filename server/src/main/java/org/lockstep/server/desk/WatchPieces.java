@@ -10,7 +10,7 @@ import org.lockstep.wire.OpCode;
  * each, in their order. So others can be served between them.
  */
 final class WatchPieces {
-    private static final int PATHS_MAX = 500;
+    static final int PATHS_MAX = 500;
     /** A shorter request is over in less than a millisecond. */
     private static final int WHOLE_BYTES_MAX = 32 << 10;
     private static final int LISTS = 3;

@@ -58,7 +58,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         RECONFIG,
         /** It stands in line for a {@link TimeSlices time slice}. */
         SLICE,
-        HELD_READ,
+        /** One of its requests has to wait, and nothing may overtake it. */
+        PUT_OFF,
         HELD_QUOTA,
         /** It sets very many watches, a few at a time. */
         WATCHES,
