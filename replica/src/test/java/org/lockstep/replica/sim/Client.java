@@ -189,14 +189,14 @@ final class Client {
     private void askNow() {
         SplittableRandom random = world.random();
         String register = "/r" + random.nextInt(simulation.config().registers());
-        switch (random.nextInt(13)) {
+        switch (random.nextInt(simulation.config().hasLongRequests() ? 14 : 12)) {
             case 0, 1, 2 -> read(register, random.nextInt(4) == 0);
             case 3, 4 -> write(register, ANY_VERSION);
             case 5, 6 -> write(register, checker.versionOf(register));
             case 7, 8 -> create(0);
             case 9 -> create(EPHEMERAL);
             case 10 -> lookAtOwn();
-            case 11 -> writeTogether(register, "/r" + random.nextInt(simulation.config().registers()));
+            case 12, 13 -> writeTogether(register, "/r" + random.nextInt(simulation.config().registers()));
             default -> send(OpCode.SYNC, new JuteWriter().writeString(register), (err, zxid, body) -> {});
         }
     }

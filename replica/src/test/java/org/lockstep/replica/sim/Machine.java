@@ -128,6 +128,10 @@ final class Machine {
         return config.slowServer() == serverId;
     }
 
+    boolean hasLongRequests() {
+        return simulation.config().hasLongRequests();
+    }
+
     boolean isUp() {
         return process != null && !process.isDead();
     }

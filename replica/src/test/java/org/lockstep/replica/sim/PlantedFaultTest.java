@@ -12,9 +12,10 @@ class PlantedFaultTest {
     private static final long SEEDS_WITH_LOG = 20;
     private static final long RUN_NANOS = 30 * World.SECOND;
     /** Where the search begins. It goes round the same seeds from anywhere: a number that is out of date only costs time. */
-    private static final Map<PlantedFault, Long> FOUND_WITH = Map.of(PlantedFault.BASE_WITHOUT_ITS_TAIL, 177L,
-            PlantedFault.READS_BEHIND_ANY_OWN_WRITE, 28L, PlantedFault.REPLAY_ENDS_EARLY, 52L,
-            PlantedFault.FAILED_FLUSH_TAKEN_FOR_DONE, 4L, PlantedFault.PAGE_CACHE_TAKEN_FOR_THE_MEDIUM, 11L);
+    private static final Map<PlantedFault, Long> FOUND_WITH = Map.of(PlantedFault.BASE_WITHOUT_ITS_TAIL, 304L,
+            PlantedFault.READS_BEHIND_ANY_OWN_WRITE, 28L, PlantedFault.REPLAY_ENDS_EARLY, 191L,
+            PlantedFault.READ_OVERTAKES_HALF_A_SLOT, 60L, PlantedFault.READS_WAIT_FOR_NOTHING, 10L,
+            PlantedFault.FAILED_FLUSH_TAKEN_FOR_DONE, 19L, PlantedFault.PAGE_CACHE_TAKEN_FOR_THE_MEDIUM, 11L);
 
     @ParameterizedTest
     @EnumSource

@@ -63,6 +63,11 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
                 endNanos);
     }
 
+    /** Whether clients send multis, and requests take several turns. */
+    boolean hasLongRequests() {
+        return seed % 3 == 0;
+    }
+
     int servers() {
         return voters + observers;
     }

@@ -150,7 +150,7 @@ final class SimProcess implements MainLoop {
     @Override
     public Supplier<Turn> newTurns() {
         return () -> steps -> {
-            boolean over = world.oneIn(steps > 0 ? 3 : 20);
+            boolean over = machine.hasLongRequests() && world.oneIn(steps > 0 ? 3 : 20);
             spend(over ? world.some(World.MILLI) : 0);
             return over;
         };
