@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.lockstep.replica.FreshReads;
 
 /**
- * Reads that must wait for what others have written. Where their client has something under way already, and this server writes that
+ * Reads that must wait for what others have written. Where their client has sent more than this, and this server writes that
  * come late enough, they take their turn behind those. Else nothing more is read from their connection meanwhile, so that all its
  * requests keep their order, and at most one of each waits.
  */
@@ -34,7 +34,7 @@ final class HeldReads {
         if (awaited == FreshReads.NOTHING || connection.session.isReadOnly()) {
             return false;
         }
-        if (connection.waitingCount > 0 && fresh.comesBehindOwnWrites(awaited)) {
+        if ((connection.waitingCount > 0 || connection.channel.hasMoreInput()) && fresh.comesBehindOwnWrites(awaited)) {
             queueing.answer(connection, xid, opcode, frame, offset, length, receivedNanos);
             return true;
         }

@@ -171,6 +171,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return (pauses & 1 << reason.ordinal()) != 0;
     }
 
+    /** Whether something has come behind the request that is being handed over. */
+    public boolean hasMoreInput() {
+        return input != null && input.isReadable();
+    }
+
     public boolean isWritable() {
         return context.channel().isWritable();
     }
