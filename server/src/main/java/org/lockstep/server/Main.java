@@ -17,6 +17,8 @@ public final class Main {
     private static final Logger LOG;
 
     static {
+        // Netty takes a stack trace for one buffer in 128, and wraps it, which slows the code for all of them. Tests look for leaks.
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         load(LmdbLibrary::load); // beside the logging, which takes as long
         LogDefaults.apply();
         LOG = LoggerFactory.getLogger(Main.class);

@@ -25,7 +25,11 @@ final class BytesCache<T> {
 
     static int hash(byte[] bytes, int offset, int length) {
         int hash = length;
-        for (int i = offset; i < offset + length; i++) {
+        int i = offset;
+        for (; i + 4 <= offset + length; i += 4) { // the same sum, with products that do not wait for each other
+            hash = 31 * 31 * 31 * 31 * hash + 31 * 31 * 31 * bytes[i] + 31 * 31 * bytes[i + 1] + 31 * bytes[i + 2] + bytes[i + 3];
+        }
+        for (; i < offset + length; i++) {
             hash = 31 * hash + bytes[i];
         }
         return hash ^ (hash >>> 15);

@@ -103,7 +103,7 @@ public final class RequestLimits {
                     in.skipBuffer();
                     yield growthRefused ? refuseGrowth() : acl();
                 }
-                case SET_DATA -> setData();
+                case SET_DATA -> growthRefused ? setData() : ErrorCode.OK;
                 case MULTI -> multi();
                 case MIGRATE -> growthRefused && in.readInt() == MigrationRequest.LOAD ? refuseGrowth() : ErrorCode.OK;
                 case DELETE, DELETE_CONTAINER, SYNC, RECONFIG, CLOSE_SESSION, CREATE_SESSION, ATTACH_SESSION,
