@@ -28,6 +28,10 @@ final class BroadAnswers {
         return isDone(listings.get(path));
     }
 
+    boolean keeps(Listing listing) {
+        return listings.get(listing.path) == listing;
+    }
+
     boolean hasCount(String path) {
         return isDone(counts.get(path));
     }
@@ -66,6 +70,9 @@ final class BroadAnswers {
     boolean goOn(Survey survey, Turn turn) {
         if (!(survey instanceof Listing listing)) {
             return survey.goOn(turn);
+        }
+        if (listings.remove(listing.path, listing)) {
+            listings.put(listing.path, listing); // the last to go
         }
         long before = listing.costBytes();
         listing.goOn(turn);

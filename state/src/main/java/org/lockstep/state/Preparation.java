@@ -12,6 +12,7 @@ import org.lockstep.wire.OpCode;
 public final class Preparation {
     /** What takes no more needs no turns. */
     static final int QUICK_STEPS = 512;
+    private static final int RESTARTS_MAX = 3;
 
     private final Reads reads;
     private final Overlay overlay;
@@ -23,6 +24,7 @@ public final class Preparation {
     /** What the part that was read last is about; null when that is nothing that its client may see. */
     private Entry part;
     private Survey survey;
+    private int restarts;
     /** Beyond what the cache holds, each part would only push out an earlier one, while other reads stand in line. */
     private long preparedBytes;
 
@@ -54,6 +56,10 @@ public final class Preparation {
 
     /** True when the read may follow. */
     public boolean goOn(Turn turn) {
+        if (survey instanceof Listing listing && !overlay.answers.keeps(listing) && restarts++ < RESTARTS_MAX) {
+            survey = overlay.answers.listing(listing.path); // others have needed its room while it waited
+            survey.readers++;
+        }
         while (survey == null || overlay.answers.goOn(survey, turn)) {
             preparedBytes += bytesOfPart();
             survey = null;

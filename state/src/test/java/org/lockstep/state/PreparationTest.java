@@ -146,6 +146,22 @@ class PreparationTest {
     }
 
     @Test
+    void aListingThatWasPushedOutWhileItWaitedBeginsAgain() {
+        fill(1);
+        Preparation preparation = rig.machine.prepare(OpCode.GET_CHILDREN, Identities.NONE, PARENT);
+        assertFalse(preparation.goOn(steps -> true));
+        for (String other : List.of("/q", "/r")) {
+            rig.made(other, 0);
+            for (int i = 0; i < NAMES; i++) {
+                rig.made(other + "/", 2);
+            }
+            rig.children(other);
+        }
+        assertTrue(preparation.goOn(Turn.ENDLESS));
+        assertFollowsWithoutTheBase(this::assertListed);
+    }
+
+    @Test
     void whoMayNotReadCannotTellTheSizeByTheTime() {
         fill(1);
         rig.setAcl("/p", List.of(new Acl(Perms.CREATE, new Id("world", "anyone"))), -1);

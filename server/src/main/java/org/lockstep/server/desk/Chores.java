@@ -1,6 +1,5 @@
 package org.lockstep.server.desk;
 
-import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -30,21 +29,6 @@ final class Chores {
     void add(Chore chore) {
         line.add(chore);
         schedule();
-    }
-
-    /** Runs tasks of so many steps each in their order, as one chore however many they are. */
-    Executor ofTasks(int steps) {
-        ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-        Chore chore = turn -> {
-            while (!tasks.isEmpty() && !turn.isOver(steps)) {
-                tasks.poll().run();
-            }
-            return tasks.isEmpty();
-        };
-        return task -> {
-            tasks.add(task);
-            add(chore);
-        };
     }
 
     private void schedule() {

@@ -49,6 +49,8 @@ public final class ClientDesk implements Reception, ViewListener {
      * Of reads that may take long: all that wait behind a write are answered as of one moment, and nobody is served meanwhile.
      */
     private static final int WAITING_BROAD_PER_CONNECTION_MAX = 4;
+    /** Of reads that wait only for the writes of others: their answers come at once, however slowly their client takes them. */
+    private static final int WAITING_WITHOUT_WRITE_MAX = 16;
     /** ZooKeeper's patience, or a tick if that is longer: an ensemble that is only starting hands out no read-only sessions. */
     private static final int READ_ONLY_AFTER_MILLIS_MIN = 2_000;
 
@@ -387,10 +389,15 @@ public final class ClientDesk implements Reception, ViewListener {
         attention.heard(connection, clock.nanos());
     }
 
+    private static boolean hasManyReadsWaiting(DeskConnection connection) {
+        return connection.waitingBroadCount >= WAITING_BROAD_PER_CONNECTION_MAX
+                || connection.waitingCount >= WAITING_WITHOUT_WRITE_MAX && connection.waitingCount == connection.waitingReads.size();
+    }
+
     private boolean isOverLimit(DeskConnection connection) {
         return connection.waitingCount >= WAITING_PER_CONNECTION_MAX
                 || connection.waitingBytes >= WAITING_BYTES_PER_CONNECTION_MAX
-                || connection.waitingBroadCount >= WAITING_BROAD_PER_CONNECTION_MAX
+                || hasManyReadsWaiting(connection)
                 || (connection.waitingCount > 0 && (order.isFull() || waitingReads.isFull()));
     }
 
@@ -497,7 +504,7 @@ public final class ClientDesk implements Reception, ViewListener {
         for (DeskConnection connection : waiting) {
             if (connection.channel.isOpen() && (connection.waitingCount > WAITING_PER_CONNECTION_MAX / 2
                     || connection.waitingBytes > WAITING_BYTES_PER_CONNECTION_MAX / 2
-                    || connection.waitingBroadCount >= WAITING_BROAD_PER_CONNECTION_MAX
+                    || hasManyReadsWaiting(connection)
                     || (connection.waitingCount > 0 && waitingReads.isFull()))) {
                 paused.add(connection);
             } else {

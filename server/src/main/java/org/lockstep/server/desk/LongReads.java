@@ -43,6 +43,9 @@ final class LongReads {
         }
 
         void abandon(DeskConnection connection) {
+            if (!reads.isEmpty() && reads.keySet().iterator().next() == connection) {
+                turnsOfFirst = 0;
+            }
             Read read = reads.remove(connection);
             if (read != null) {
                 read.preparation.abandon();

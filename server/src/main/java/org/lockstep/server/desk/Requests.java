@@ -66,7 +66,7 @@ final class Requests {
         this.waitingReads = waitingReads;
         this.longReads = new LongReads(chores);
         this.largeWrites = new LargeWrites(chores);
-        this.watchSetting = chores.ofTasks(WatchPieces.PATHS_MAX);
+        this.watchSetting = new WatchSetting(chores, order::whenWhole);
         this.desk = desk;
         this.order = order;
         this.state = order.state();
@@ -457,7 +457,7 @@ final class Requests {
     }
 
     private void setNext(DeskConnection connection, int xid, int opcode, byte[] record, long receivedNanos, WatchPieces pieces) {
-        watchSetting.execute(() -> order.whenWhole(() -> setSome(connection, xid, opcode, record, receivedNanos, pieces)));
+        watchSetting.execute(() -> setSome(connection, xid, opcode, record, receivedNanos, pieces));
     }
 
     private void setSome(DeskConnection connection, int xid, int opcode, byte[] record, long receivedNanos, WatchPieces pieces) {

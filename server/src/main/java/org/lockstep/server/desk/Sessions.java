@@ -307,7 +307,7 @@ public final class Sessions implements SessionListener {
         }
         List<LocalSession> heard = new ArrayList<>();
         for (LocalSession session : guarded.values()) {
-            if (session.connection != null && session.lastHeardMillis >= lastReportMillis) {
+            if (session.connection != null && (session.lastHeardMillis >= lastReportMillis || isKeptWaiting(session))) {
                 heard.add(session);
             }
         }
