@@ -7,8 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.config.TlsConfig;
-import org.lockstep.server.tls.ServerTls;
+import org.lockstep.server.tls.ClientTls;
 import org.lockstep.wire.door.ClientDoor;
 import org.lockstep.wire.door.Reception;
 import org.slf4j.Logger;
@@ -23,7 +22,7 @@ final class ClientPorts implements AutoCloseable {
 
     private final ClientDoor door;
     private final EventLoopGroup io;
-    private final ServerTls tls;
+    private final ClientTls tls;
     private InetSocketAddress plain;
     private InetSocketAddress secure;
 
@@ -63,9 +62,8 @@ final class ClientPorts implements AutoCloseable {
 
     private ClientPorts(ServerConfig config, EventLoop loop, Reception desk, Thread.UncaughtExceptionHandler failed)
             throws ConfigException {
-        TlsConfig keys = config.tls();
-        tls = keys == null ? null : new ServerTls(keys);
-        io = keys == null ? null : ClientDoor.newIoLoops("lockstep-tls", config.ioThreads(), failed);
+        tls = config.tls() == null ? null : new ClientTls(config);
+        io = tls == null ? null : ClientDoor.newIoLoops("lockstep-tls", config.ioThreads(), failed);
         door = ClientDoor.of(loop, ConfiguredOptions.door(config), desk);
     }
 
@@ -79,8 +77,8 @@ final class ClientPorts implements AutoCloseable {
             secure = door.listen(config.secureBindAddress(), io, tls, config.handshakeTimeoutMillis(), false);
         }
         if (tls != null) {
-            io.next().scheduleWithFixedDelay(tls::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-            LOG.info("TLS on {}, by {}", secure == null ? plain : secure, tls.provider());
+            io.next().scheduleWithFixedDelay(tls.keys()::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+            LOG.info("TLS on {}, by {}", secure == null ? plain : secure, tls.keys().provider());
         }
     }
 
@@ -97,7 +95,7 @@ final class ClientPorts implements AutoCloseable {
     /** Reads keys and certificates again; when they are refused, nothing changes. */
     void renew(ServerConfig config) throws ConfigException {
         if (tls != null) {
-            tls.renew(config.tls());
+            tls.renew(config);
         }
     }
 

@@ -1,12 +1,11 @@
 package org.lockstep.server;
 
-import java.util.Set;
+import org.lockstep.replica.ReplicaOptions;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.desk.AuthRules;
 import org.lockstep.server.desk.ClientLimits;
 import org.lockstep.server.desk.DeskOptions;
 import org.lockstep.server.desk.SessionPasswords;
-import org.lockstep.replica.ReplicaOptions;
 import org.lockstep.wire.door.DoorOptions;
 
 /** What the parts of a server are told of its configuration. */
@@ -21,7 +20,7 @@ final class ConfiguredOptions {
                 ClientLimits.of(config.maxIdentities(), config.maxAclEntries(), config.watchBytes(),
                         config.ephemeralBytes()),
                 new AuthRules(config.requiredAuthSchemes(), config.saslFailedClientsAllowed(),
-                        config.saslSuperUser() == null ? Set.of() : Set.of(config.saslSuperUser())),
+                        config.saslSuperUsers(), config.ensembleNames(), config.certificateRules().pluggedScheme()),
                 config.topSamplesPerSecond(), config.slowRequestMillis(), passwords(config));
     }
 

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.DigestAuth;
 import org.lockstep.wire.Acl;
@@ -20,8 +21,8 @@ final class Exposure {
     /** Clauses for one warning; none when only this machine can connect, or nothing is wide open. */
     static List<String> of(ServerConfig config, List<Acl> aclOfRoot) {
         List<String> open = new ArrayList<>();
-        boolean local = config.bindAddress() != null && config.bindAddress().getAddress().isLoopbackAddress();
-        if (local) {
+        if (Stream.of(config.bindAddress(), config.secureBindAddress())
+                .allMatch(port -> port == null || port.getAddress().isLoopbackAddress())) {
             return open;
         }
         if (config.skipAcl()) {

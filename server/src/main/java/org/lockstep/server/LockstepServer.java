@@ -294,7 +294,15 @@ public final class LockstepServer implements AutoCloseable {
     private Providers openProviders() throws StartException {
         try {
             Providers own = Providers.open(config.authProviders(), config.authProviderPath());
-            return own == null ? null : keep(own);
+            if (own != null) {
+                keep(own);
+            }
+            String scheme = config.certificateRules().pluggedScheme();
+            if (scheme != null && (own == null || own.of(scheme) == null)) {
+                throw new ConfigException("ssl.authProvider=" + scheme + ": no provider offers that scheme; name its class with"
+                        + " authProvider.N");
+            }
+            return own;
         } catch (ConfigException e) {
             throw new StartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
         }

@@ -3,6 +3,7 @@ package org.lockstep.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
@@ -38,6 +39,13 @@ class ExposureTest {
         assertEquals(3, open.size(), open.toString());
         assertTrue(open.get(2).contains("superDigest"));
         assertTrue(of(READ_ONLY, "skipACL=yes").get(0).contains("skipACL"));
+    }
+
+    @Test
+    void thePortForTlsIsAWayInToo() throws Exception {
+        String key = "ssl.keyStore.location=" + Files.createFile(directory.resolve("key.pem"));
+        assertEquals(1, of(OPEN, "clientPortAddress=127.0.0.1", "secureClientPort=2281", key).size());
+        assertEquals(List.of(), of(OPEN, "clientPort=0", "secureClientPort=2281", "secureClientPortAddress=127.0.0.1", key));
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 
 /** A certificate authority of its own, and files with keys that it vouches for, in every form that ZooKeeper knows. */
 final class TlsKeys {
@@ -60,7 +61,8 @@ final class TlsKeys {
     }
 
     private static KeyStore empty(String type) throws Exception {
-        KeyStore store = KeyStore.getInstance(type.equals("p12") ? "PKCS12" : type);
+        KeyStore store = type.equals("bcfks") ? KeyStore.getInstance(type, new BouncyCastleProvider())
+                : KeyStore.getInstance(type.equals("p12") ? "PKCS12" : type);
         store.load(null, null);
         return store;
     }

@@ -9,6 +9,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.wire.door.FreePorts;
@@ -34,6 +35,11 @@ class TlsRevocationTest {
             assertFalse(ask(server, server.keys.keyFile("bad", bad, "pem")).contains("Mode: "));
             assertFalse(ask(server, server.keys.keyFile("unknown", server.keys.client("CN=unknown"), "pem")).contains("Mode: "),
                     "it names no list");
+            for (String version : List.of("-tls1_2", "-tls1_3")) {
+                String session = directory.resolve("session" + version).toString();
+                assertTrue(server.askAs(good, version, "-sess_out", session).contains("Mode: standalone"));
+                assertFalse(server.openssl("srvr", version, "-sess_in", session).contains("Mode: "), "resumed, and not looked up");
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -24,7 +25,7 @@ final class TlsServer implements AutoCloseable {
     final ServerProcess process;
     private final List<ZooKeeper> clients = new ArrayList<>();
 
-    /** @param type of the server's files: pem, jks or p12 */
+    /** @param type of the server's files: pem, jks, p12 or bcfks */
     TlsServer(Path directory, String type, Consumer<ServerOptions> settings) throws Exception {
         keys = new TlsKeys(directory.resolve("keys"));
         ServerOptions options = new ServerOptions(Files.createDirectories(directory)).heapMegabytes(256)
@@ -90,6 +91,12 @@ final class TlsServer implements AutoCloseable {
         String printed = new String(process.getInputStream().readAllBytes());
         process.waitFor(10, TimeUnit.SECONDS);
         return printed;
+    }
+
+    /** Asks {@code srvr} by OpenSSL, as the owner of {@code key}; returns all that it prints. */
+    String askAs(X509Bundle key, String... arguments) throws Exception {
+        String file = keys.keyFile("asking", key, "pem").toString();
+        return openssl("srvr", Stream.concat(Stream.of("-cert", file, "-key", file), Stream.of(arguments)).toArray(String[]::new));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -138,7 +139,18 @@ final class ConfigReader {
         KeyCatalogue catalogue = new KeyCatalogue(source);
         List<String> warnings = warnings(catalogue, reader);
         source.requireNothingRefused();
-        return new ServerConfig(source.values(), source.given(), ensemble, catalogue.notices(), warnings, catalogue.unknown());
+        return new ServerConfig(source.values(), source.given(), ensemble, catalogue.notices(), warnings, exported(catalogue));
+    }
+
+    /** What becomes system properties. Classes that were written for ZooKeeper's TLS look for its keys there. */
+    private TreeMap<String, String> exported(KeyCatalogue catalogue) {
+        TreeMap<String, String> keys = new TreeMap<>(catalogue.unknown());
+        if (Stream.of(Setting.CERTIFICATE_SCHEME, Setting.CONTEXT_SUPPLIER, Setting.QUORUM_CONTEXT_SUPPLIER)
+                .anyMatch(setting -> source.values().get(setting) != null)) {
+            Stream.of("ssl.", Setting.X509_SUPER_USER.key, Setting.FIPS_MODE.key)
+                .flatMap(prefix -> source.keysBeginning(prefix).stream()).forEach(key -> keys.put(key, source.given(key)));
+        }
+        return keys;
     }
 
     private EnsembleReader ensembleReader() {
@@ -379,6 +391,11 @@ final class ConfigReader {
             }
         }
         source.keep(Setting.LEAVE_OUT_REQUESTS, requests);
+        String superUser = Setting.SASL_SUPER_USER.key;
+        source.keep(Setting.SASL_SUPER_USER, Stream.concat(Stream.of(superUser), source.keysBeginning(superUser + ".").stream())
+            .filter(source::has).map(source::text).toList());
+        String names = source.text(Setting.ENSEMBLE_NAMES.key);
+        source.keep(Setting.ENSEMBLE_NAMES, names == null || names.isEmpty() ? List.of() : List.of(names.split("\\s*,\\s*")));
         String words = source.text("4lw.commands.whitelist");
         source.keep(Setting.FOUR_LETTER_WORDS, words == null ? List.of() : List.of(words.trim().split("\\s*,\\s*")));
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Typed look-ups in zoo.cfg, with {@code -Dzookeeper.KEY} behind it: as in ZooKeeper, the file wins over the command line.
@@ -97,6 +98,12 @@ final class ConfigSource {
             }
         }
         return keys;
+    }
+
+    /** The keys of the file and of the command line that begin so, sorted. */
+    List<String> keysBeginning(String prefix) {
+        return Stream.concat(file.stringPropertyNames().stream(), commandLineKeys().stream())
+            .filter(key -> key.startsWith(prefix)).sorted().toList();
     }
 
     // ---- what is wrong
@@ -237,12 +244,6 @@ final class ConfigSource {
     boolean isSet(String key) {
         String text = text(key);
         return text != null && attempt(() -> either(key, text, "true", "false"), false);
-    }
-
-    /** As {@link Form.Kind#TRUE}, likewise. */
-    boolean isTrue(String key) {
-        String text = text(key);
-        return text != null && counts(key, text, text.equalsIgnoreCase("true"), Form.isTrue());
     }
 
     private boolean either(String key, String text, String yes, String no) throws ConfigException {

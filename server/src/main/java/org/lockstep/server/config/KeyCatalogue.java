@@ -7,7 +7,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * ZooKeeper's keys that Lockstep does not act on, in three classes: those that mean nothing here (snapshots, ZAB, thread
@@ -26,9 +25,9 @@ final class KeyCatalogue {
         "observerMasterPort", "multiAddress.", "watchManagerName", "jvm.pause.", "quorum.", "sslQuorum",
         "sslQuorumReloadCertFiles", "ssl.", "client.certReload", "secureClientPortAddress", "ioThreads",
         "portUnification", "netty.", "messageTracker.", "pathStats.enabled",
-        "localSessionsEnabled", "localSessionsUpgradingEnabled", "fips-mode", "IPAuthenticationProvider.", "superUser",
+        "localSessionsEnabled", "localSessionsUpgradingEnabled", "IPAuthenticationProvider.",
         "readonlymode.enabled", "kerberos.", "sasl.", "allowSaslFailedClients", "letAnySaslUserDoX",
-        "X509AuthenticationProvider.", "SASLAuthenticationProvider.", "ensembleAuthName", "jute.maxbuffer.extrasize",
+        "X509AuthenticationProvider.", "SASLAuthenticationProvider.", "jute.maxbuffer.extrasize",
         "syncSnapshot.", "follower.", "learnerAsyncSending", "intBufferStartingSizeBytes", "security.");
 
     /** Not built yet; a server without it still serves its clients rightly. */
@@ -45,6 +44,7 @@ final class KeyCatalogue {
     /** ZooKeeper's names for schemes that are built in. */
     private static final Set<String> BUILT_IN_SCHEMES = Set.of("org.apache.zookeeper.server.auth.DigestAuthenticationProvider",
         "org.apache.zookeeper.server.auth.IPAuthenticationProvider",
+        "org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider",
         SASL_PROVIDER,
         "org.apache.zookeeper.server.auth.X509AuthenticationProvider");
 
@@ -91,12 +91,10 @@ final class KeyCatalogue {
 
     /** The classes of a user's own that {@code authProvider.N} names, each as {@code key=class}. */
     static List<String> authProviders(ConfigSource source) {
-        TreeSet<String> keys = new TreeSet<>(source.commandLineKeys());
-        keys.addAll(source.file().stringPropertyNames());
         List<String> named = new ArrayList<>();
-        for (String key : keys) {
-            String name = key.startsWith("authProvider.") ? source.text(key) : null;
-            if (name == null || BUILT_IN_SCHEMES.contains(name)) {
+        for (String key : source.keysBeginning("authProvider.")) {
+            String name = source.text(key);
+            if (BUILT_IN_SCHEMES.contains(name)) {
                 continue;
             } else if (name.isEmpty()) {
                 source.refuse(source.bad(key, name, "names no class", "name an authentication provider, or remove the line"));
@@ -108,14 +106,7 @@ final class KeyCatalogue {
 
     /** Whether the configuration asks for SASL with clients. */
     static boolean wantsSasl(ConfigSource source) {
-        return Stream.concat(source.file().stringPropertyNames().stream(), source.commandLineKeys().stream())
-            .anyMatch(key -> key.startsWith("authProvider.") && SASL_PROVIDER.equals(source.given(key)));
-    }
-
-    private static void refuseWhenTrue(ConfigSource source, String key, String why) {
-        if (source.isTrue(key)) {
-            source.refuse(source.bad(key, "true", "cannot be honoured: " + why, "remove the line if you can do without"));
-        }
+        return source.keysBeginning("authProvider.").stream().map(source::given).anyMatch(SASL_PROVIDER::equals);
     }
 
     /** Keys that become system properties {@code zookeeper.KEY}, as in ZooKeeper: everything Lockstep does not parse. */

@@ -35,21 +35,21 @@ public final class ServerConfig {
     private final EnsembleConfig ensemble;
     private final List<String> notices;
     private final List<String> warnings;
-    private final Map<String, String> unknownKeys;
+    private final Map<String, String> exportedKeys;
 
     /**
      * @param values of the settings that matter to this server
      * @param given those of them that the operator has set
-     * @param unknownKeys what ZooKeeper would make system properties of
+     * @param exportedKeys what ZooKeeper would make system properties of
      */
     ServerConfig(Map<Setting, Object> values, Set<Setting> given, EnsembleConfig ensemble, List<String> notices,
-            List<String> warnings, Map<String, String> unknownKeys) {
+            List<String> warnings, Map<String, String> exportedKeys) {
         this.values = values;
         this.given = given;
         this.ensemble = ensemble;
         this.notices = notices;
         this.warnings = warnings;
-        this.unknownKeys = unknownKeys;
+        this.exportedKeys = exportedKeys;
     }
 
     /** The configuration that {@code zooCfg} gives, with {@code -Dzookeeper.KEY} behind it. Changes nothing outside. */
@@ -63,7 +63,7 @@ public final class ServerConfig {
      */
     public static ServerConfig load(Path zooCfg) throws ConfigException {
         ServerConfig config = ConfigReader.readFile(zooCfg, System.getProperties());
-        config.unknownKeys.forEach((key, value) -> System.setProperty("zookeeper." + key, value));
+        config.exportedKeys.forEach((key, value) -> System.setProperty("zookeeper." + key, value));
         return config;
     }
 
@@ -79,7 +79,7 @@ public final class ServerConfig {
 
     /** The same with other servers in the ensemble. */
     public ServerConfig with(EnsembleConfig changed) {
-        return new ServerConfig(values, given, changed, notices, warnings, unknownKeys);
+        return new ServerConfig(values, given, changed, notices, warnings, exportedKeys);
     }
 
     /** What {@code setting} has, as it would be written in zoo.cfg; never a credential. */
@@ -123,7 +123,7 @@ public final class ServerConfig {
             }
         }
         read.warnings.stream().filter(line -> !warnings.contains(line)).forEach(lines::add);
-        return new ConfigChange(new ServerConfig(merged, read.given, ensemble, notices, read.warnings, unknownKeys), lines);
+        return new ConfigChange(new ServerConfig(merged, read.given, ensemble, notices, read.warnings, exportedKeys), lines);
     }
 
     /**
@@ -137,7 +137,7 @@ public final class ServerConfig {
         }
         Map<Setting, Object> changed = new EnumMap<>(values);
         changed.put(setting, Math.max(0, value));
-        ServerConfig made = new ServerConfig(changed, given, ensemble, notices, warnings, unknownKeys);
+        ServerConfig made = new ServerConfig(changed, given, ensemble, notices, warnings, exportedKeys);
         if (made.minSessionTimeoutMillis() > made.maxSessionTimeoutMillis()) {
             throw new IllegalArgumentException("minSessionTimeout would be above maxSessionTimeout");
         }
@@ -221,6 +221,17 @@ public final class ServerConfig {
         return TlsReader.forClients(values);
     }
 
+    /** So many TLS handshakes of clients are worked on at once. Only to be asked where there is {@link #tls}. */
+    public int tlsHandshakesMax() {
+        int given = (Integer) values.get(Setting.HANDSHAKES);
+        return given > 0 ? given : Integer.parseInt(Setting.HANDSHAKES.absent);
+    }
+
+    /** What is made of the certificates that clients show. */
+    public CertificateRules certificateRules() {
+        return CertificateRules.of(values);
+    }
+
     /** How the servers speak TLS with each other; null when they speak plain text. */
     public PeerTlsConfig peerTls() {
         return TlsReader.forServers(values);
@@ -291,9 +302,14 @@ public final class ServerConfig {
         return (Boolean) values.get(Setting.SASL_FAILED_ALLOWED);
     }
 
-    /** {@code superUser}: who may do everything once he has proven this name by SASL; null for nobody. */
-    public String saslSuperUser() {
-        return (String) values.get(Setting.SASL_SUPER_USER);
+    /** {@code superUser} and {@code superUser.N}: who has proven one of these names by SASL may do everything. */
+    public Set<String> saslSuperUsers() {
+        return Set.copyOf(texts(Setting.SASL_SUPER_USER));
+    }
+
+    /** {@code ensembleAuthName}: what clients may call this ensemble; empty for anything. */
+    public Set<String> ensembleNames() {
+        return Set.copyOf(texts(Setting.ENSEMBLE_NAMES));
     }
 
     /** {@code electionPortBindRetry}: how often to try to listen for the other servers, a second apart; 0 is for ever. */

@@ -12,9 +12,10 @@ import java.util.List;
  * @param crl whether revoked certificates are looked for in the lists that they name
  * @param ocsp whether their signers are asked about them
  * @param reload whether the files are read again when they change
+ * @param supplier a class that has the keys and the trust instead of the two stores, which may be null then; null for none
  */
 public record TlsConfig(StoreConfig keyStore, StoreConfig trustStore, ClientAuth clientAuth, List<String> protocols,
-        List<String> ciphers, boolean boringSsl, boolean crl, boolean ocsp, boolean reload) {
+        List<String> ciphers, boolean boringSsl, boolean crl, boolean ocsp, boolean reload, String supplier) {
     /** Whether a client has to show a certificate. */
     public enum ClientAuth {
         NEED,

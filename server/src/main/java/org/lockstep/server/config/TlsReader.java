@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Reads what is about TLS, where it is spoken: with clients, with the other servers. */
 final class TlsReader {
@@ -35,12 +36,15 @@ final class TlsReader {
         source.value(Setting.IO_THREADS, Setting.IO_THREADS.form, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
         source.value(Setting.TRUST_STORE);
         if (port == 0) {
-            requireFiles(Setting.PORT_UNIFICATION, "true", Setting.KEY_STORE);
+            requireFiles(TlsKeys.CLIENTS, Setting.PORT_UNIFICATION, "true", Setting.KEY_STORE);
         } else {
-            requireFiles(Setting.SECURE_CLIENT_PORT, Integer.toString(port), Setting.KEY_STORE);
+            requireFiles(TlsKeys.CLIENTS, Setting.SECURE_CLIENT_PORT, Integer.toString(port), Setting.KEY_STORE);
         }
         source.keep(Setting.CLIENT_AUTH, word(Setting.CLIENT_AUTH, "need", "want", "none"));
         read(TlsKeys.CLIENTS);
+        source.value(Setting.HANDSHAKES);
+        source.keep(Setting.X509_ID_TYPE, word(Setting.X509_ID_TYPE, "subject", "san"));
+        CertificateRules.read(source);
         return port != 0;
     }
 
@@ -52,8 +56,8 @@ final class TlsReader {
             return;
         }
         // Without a list of its own the JDK's would let in half of the world.
-        requireFiles(dials ? Setting.QUORUM_TLS : Setting.QUORUM_PORT_UNIFICATION, "true", Setting.QUORUM_KEY_STORE,
-            Setting.QUORUM_TRUST_STORE);
+        requireFiles(TlsKeys.SERVERS, dials ? Setting.QUORUM_TLS : Setting.QUORUM_PORT_UNIFICATION, "true",
+            Setting.QUORUM_KEY_STORE, Setting.QUORUM_TRUST_STORE);
         source.flag(Setting.QUORUM_HOSTNAME_VERIFICATION);
         read(TlsKeys.SERVERS);
     }
@@ -67,9 +71,9 @@ final class TlsReader {
         }
         Setting cause = forced ? Setting.ADMIN_FORCE_HTTPS : Setting.ADMIN_PORT_UNIFICATION;
         if (source.flag(Setting.ADMIN_NEED_CLIENT_AUTH)) {
-            requireFiles(cause, "true", Setting.QUORUM_KEY_STORE, Setting.QUORUM_TRUST_STORE);
+            requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE, Setting.QUORUM_TRUST_STORE);
         } else {
-            requireFiles(cause, "true", Setting.QUORUM_KEY_STORE);
+            requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE);
             source.value(Setting.QUORUM_TRUST_STORE);
         }
         if (!source.values().containsKey(Setting.QUORUM_PROTOCOLS)) { // else they are read
@@ -77,9 +81,9 @@ final class TlsReader {
         }
     }
 
-    private void requireFiles(Setting cause, String causeValue, Setting... files) {
+    private void requireFiles(TlsKeys keys, Setting cause, String causeValue, Setting... files) {
         List<String> missing = Arrays.stream(files).filter(file -> source.value(file) == null).map(Setting::key).toList();
-        if (!missing.isEmpty()) {
+        if (source.value(keys.of(Setting.CONTEXT_SUPPLIER)) == null && !missing.isEmpty()) {
             source.refuse(source.bad(cause.key, causeValue, "needs " + String.join(" and ", missing),
                 "add " + String.join("=/path/to/a/file.pem, ", missing) + "=/path/to/a/file.pem"));
         }
@@ -88,12 +92,17 @@ final class TlsReader {
     private void read(TlsKeys keys) {
         store(keys.key);
         store(keys.trust);
-        source.keep(keys.provider, word(keys.provider, "openssl", "jdk"));
+        source.keep(keys.of(Setting.TLS_PROVIDER), word(keys.of(Setting.TLS_PROVIDER), "openssl", "jdk"));
         protocols(keys);
-        source.keep(keys.ciphers, list((String) source.value(keys.ciphers)));
-        source.value(keys.crl);
-        source.value(keys.ocsp);
-        source.value(keys.reload);
+        source.keep(keys.of(Setting.CIPHERS), list((String) source.value(keys.of(Setting.CIPHERS))));
+        Setting supplier = keys.of(Setting.CONTEXT_SUPPLIER);
+        for (Setting revocation : List.of(keys.of(Setting.CRL), keys.of(Setting.OCSP))) {
+            if (source.flag(revocation) && source.has(supplier.key)) {
+                source.refuse(source.bad(revocation.key, "true", "cannot be honoured beside " + supplier.key,
+                    "remove it, and let that class look for revoked certificates"));
+            }
+        }
+        source.value(keys.of(Setting.CERT_RELOAD));
     }
 
     private void store(TlsKeys.Store store) {
@@ -133,18 +142,18 @@ final class TlsReader {
     }
 
     private void protocols(TlsKeys keys) {
-        List<String> versions = list((String) source.value(keys.protocols));
-        String only = (String) source.value(keys.protocol);
+        List<String> versions = list((String) source.value(keys.of(Setting.PROTOCOLS)));
+        String only = (String) source.value(keys.of(Setting.PROTOCOL));
         if (versions.isEmpty()) {
             versions = only == null ? PROTOCOLS_DEFAULT : List.of(only);
         }
         for (String version : versions) {
             if (!PROTOCOLS_DEFAULT.contains(version)) {
-                source.refuse(source.bad(only == null ? keys.protocols.key : keys.protocol.key, version,
+                source.refuse(source.bad(keys.of(only == null ? Setting.PROTOCOLS : Setting.PROTOCOL).key, version,
                     "is not a version of TLS that is held to be safe", "choose TLSv1.3 and TLSv1.2"));
             }
         }
-        source.keep(keys.protocols, versions);
+        source.keep(keys.of(Setting.PROTOCOLS), versions);
     }
 
     private static List<String> list(String text) {
@@ -180,9 +189,12 @@ final class TlsReader {
     }
 
     private static TlsConfig of(Map<Setting, Object> values, TlsKeys keys, TlsConfig.ClientAuth clientAuth) {
-        return new TlsConfig(store(values, keys.key), store(values, keys.trust), clientAuth, texts(values.get(keys.protocols)),
-            texts(values.get(keys.ciphers)), !"jdk".equals(values.get(keys.provider)),
-            (Boolean) values.get(keys.crl), (Boolean) values.get(keys.ocsp), (Boolean) values.get(keys.reload));
+        Function<Setting, Object> value = setting -> values.get(keys.of(setting));
+        boolean boringSsl = !"jdk".equals(value.apply(Setting.TLS_PROVIDER)) && !(Boolean) values.get(Setting.FIPS_MODE);
+        return new TlsConfig(store(values, keys.key), store(values, keys.trust), clientAuth,
+            texts(value.apply(Setting.PROTOCOLS)), texts(value.apply(Setting.CIPHERS)), boringSsl,
+            (Boolean) value.apply(Setting.CRL), (Boolean) value.apply(Setting.OCSP), (Boolean) value.apply(Setting.CERT_RELOAD),
+            (String) value.apply(Setting.CONTEXT_SUPPLIER));
     }
 
     private static StoreConfig store(Map<Setting, Object> values, TlsKeys.Store store) {

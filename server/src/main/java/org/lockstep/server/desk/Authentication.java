@@ -1,6 +1,7 @@
 package org.lockstep.server.desk;
 
 import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +40,12 @@ final class Authentication {
             if ("ip".equals(scheme)) {
                 return ErrorCode.OK; // every connection has proven its address by being there
             }
+            if (NameAuth.X509.equals(scheme) && connection.channel.certificates() != null) {
+                return ErrorCode.OK; // and its certificate by shaking hands
+            }
+            if ("ensemble".equals(scheme)) {
+                return ensemble(connection, proof == null ? "" : new String(proof, StandardCharsets.UTF_8));
+            }
             if (!DigestAuth.SCHEME.equals(scheme) || !options.get().digestEnabled()) {
                 LOG.warn("Authentication of {} failed: scheme '{}' is not offered", client, ClientText.shown(scheme));
                 return ErrorCode.AUTH_FAILED;
@@ -54,6 +61,18 @@ final class Authentication {
             LOG.warn("Authentication of {} failed: {}", client, e.getMessage());
             return ErrorCode.AUTH_FAILED;
         }
+    }
+
+    /** A client at the wrong ensemble gets no answer: told that it has failed, it would give up, and not try its next server. */
+    private int ensemble(DeskConnection connection, String wanted) {
+        Set<String> names = options.get().rules().ensembleNames();
+        if (wanted.isEmpty() || names.isEmpty() || names.contains(wanted)) {
+            return ErrorCode.OK;
+        }
+        LOG.warn("Closing {}: it wants the ensemble '{}', and this is {} (ensembleAuthName)", connection.channel.remoteAddress(),
+                ClientText.shown(wanted), names);
+        connection.channel.close();
+        return ErrorCode.AUTH_FAILED;
     }
 
     private int digest(DeskConnection connection, byte[] proof) throws NoSuchAlgorithmException {
@@ -89,6 +108,11 @@ final class Authentication {
         }
         connection.identities = grown;
         return ErrorCode.OK;
+    }
+
+    /** The plugged-in provider that says whose a certificate is; null for none. */
+    String certificateScheme() {
+        return options.get().rules().certificateScheme();
     }
 
     /** A plugged-in provider has looked at a proof. Returns the error code for the reply. */

@@ -358,6 +358,10 @@ public final class ClientDesk implements Reception, ViewListener {
     @Override
     public void onConnect(ClientConnection channel, ConnectRequest request) {
         stats.received();
+        requests.afterCertificate(of(channel), () -> connect(channel, request));
+    }
+
+    private void connect(ClientConnection channel, ConnectRequest request) {
         if (isServing()) {
             handshakes.connect(of(channel), request);
         } else if (isReadOnly()) {

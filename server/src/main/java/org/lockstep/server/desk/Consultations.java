@@ -16,6 +16,7 @@ import org.lockstep.wire.door.ClientLog;
  */
 final class Consultations {
     private static final ClientLog LOG = ClientLog.of(Consultations.class);
+    private static final int WITHOUT_SESSION_MILLIS = 10_000;
 
     private final ClientDesk desk;
     private final Providers providers;
@@ -47,7 +48,8 @@ final class Consultations {
      * connection is closed.
      */
     <T> void begin(DeskConnection connection, Supplier<T> work, Consumer<T> next) {
-        long dueMillis = desk.clock().nowMillis() + connection.session.timeoutMillis / 2;
+        int patienceMillis = connection.session == null ? WITHOUT_SESSION_MILLIS : connection.session.timeoutMillis / 2;
+        long dueMillis = desk.clock().nowMillis() + patienceMillis;
         Consultation<T> begun = new Consultation<>(connection, next, dueMillis);
         ongoing.add(begun);
         begun.task = providers.submit(() -> {

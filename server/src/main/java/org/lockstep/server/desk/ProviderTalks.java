@@ -97,6 +97,19 @@ final class ProviderTalks {
         });
     }
 
+    /** Has the certificate looked at of a client that has no session yet; nothing is read from such a one. */
+    void showCertificate(DeskConnection connection, String scheme, Consumer<Proof> then) {
+        AuthClient client = clientOf(connection);
+        connection.authClient = null; // the next will know its session
+        List<Id> before = connection.identities.ids();
+        consultations.begin(connection, () -> prove(scheme, client, before, null), (Proof result) -> {
+            if (result != null && connection.channel.isOpen()) {
+                then.accept(result);
+                desk.onReadComplete(connection.channel);
+            }
+        });
+    }
+
     private Proof prove(String scheme, AuthClient client, List<Id> before, byte[] proof) {
         int err = ErrorCode.AUTH_FAILED;
         try {

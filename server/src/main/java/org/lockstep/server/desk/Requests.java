@@ -592,6 +592,23 @@ final class Requests {
         }
     }
 
+    /** Runs {@code next} once the provider of {@code ssl.authProvider} has believed the certificate, if there are both. */
+    void afterCertificate(DeskConnection connection, Runnable next) {
+        String scheme = authentication.certificateScheme();
+        if (scheme == null || connection.channel.certificates() == null) {
+            next.run();
+            return;
+        }
+        providerTalks.showCertificate(connection, scheme, proof -> {
+            if (authentication.providerSays(connection, scheme, proof) == ErrorCode.OK) {
+                next.run();
+            } else {
+                desk.stats().authFailed();
+                connection.channel.close();
+            }
+        });
+    }
+
     private void answerProof(DeskConnection connection, int xid, int err) {
         connection.channel.reply(xid, 0, err, out);
         connection.countSent();

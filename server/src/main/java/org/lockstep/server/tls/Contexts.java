@@ -1,11 +1,22 @@
 package org.lockstep.server.tls;
 
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.DelegatingSslContext;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.internal.tcnative.SSL;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.TlsConfig;
 
@@ -15,11 +26,13 @@ final class Contexts {
 
     /** For those who connect to this server. */
     static SslContext ofDialed(TlsConfig config) throws ConfigException {
-        return build(config, KeyFiles.withKey(config.keyStore(), true).clientAuth(switch (config.clientAuth()) {
+        ClientAuth clientAuth = switch (config.clientAuth()) {
             case NEED -> ClientAuth.REQUIRE;
             case WANT -> ClientAuth.OPTIONAL;
             case NONE -> ClientAuth.NONE;
-        }));
+        };
+        return config.supplier() != null ? supplied(config, false, clientAuth)
+                : build(config, KeyFiles.withKey(config.keyStore(), true).clientAuth(clientAuth));
     }
 
     /**
@@ -28,25 +41,78 @@ final class Contexts {
      * @param checksHosts their certificates must name the host that was dialed
      */
     static SslContext ofDialing(TlsConfig config, boolean checksHosts) throws ConfigException {
-        return build(config, KeyFiles.withKey(config.keyStore(), false)
-                .endpointIdentificationAlgorithm(checksHosts ? "HTTPS" : null));
+        String check = checksHosts ? "HTTPS" : null;
+        if (config.supplier() == null) {
+            return build(config, KeyFiles.withKey(config.keyStore(), false).endpointIdentificationAlgorithm(check));
+        }
+        return withEachEngine(supplied(config, true, ClientAuth.NONE), engine -> {
+            SSLParameters parameters = engine.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm(check);
+            engine.setSSLParameters(parameters);
+        });
     }
 
     private static SslContext build(TlsConfig config, SslContextBuilder builder) throws ConfigException {
+        boolean asks = Revocation.checks(config);
         try {
-            return builder.trustManager(Revocation.checks(config) ? Revocation.trusted(config) : KeyFiles.trusted(config.trustStore()))
-                    .sslProvider(config.boringSsl() && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
+            SslContext context = builder.trustManager(asks ? Revocation.trusted(config) : KeyFiles.trusted(config.trustStore()))
+                    .sslProvider(isBoringSsl(config) ? SslProvider.OPENSSL : SslProvider.JDK)
                     .protocols(config.protocols())
                     .ciphers(config.ciphers().isEmpty() ? null : config.ciphers())
                     .build();
+            return asks ? withoutResumption(context) : withTickets(context);
         } catch (SSLException | IllegalArgumentException e) {
             throw new ConfigException("no TLS with " + config.keyStore() + " and the keys beside it: " + e.getMessage()
                     + "; mend what it names", e);
         }
     }
 
+    /** The JDK gives them out unasked. */
+    private static SslContext withTickets(SslContext context) {
+        if (context.isServer() && context.sessionContext() instanceof OpenSslSessionContext sessions) {
+            sessions.setTicketKeys(); // none: BoringSSL draws them, and new ones in time
+        }
+        return context;
+    }
+
+    /** Who resumes shows no certificate, so nobody would find out that it was revoked since. */
+    private static SslContext withoutResumption(SslContext context) {
+        if (!(context.sessionContext() instanceof OpenSslSessionContext sessions)) {
+            context.sessionContext().setSessionTimeout(1); // seconds; the JDK takes 0 for ever
+            return context;
+        }
+        sessions.setSessionCacheEnabled(false);
+        return withEachEngine(context,
+                engine -> SSL.setOptions(((ReferenceCountedOpenSslEngine) engine).sslPointer(), SSL.SSL_OP_NO_TICKET));
+    }
+
+    private static SslContext withEachEngine(SslContext context, Consumer<SSLEngine> setUp) {
+        return new DelegatingSslContext(context) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+                setUp.accept(engine);
+            }
+        };
+    }
+
+    private static SslContext supplied(TlsConfig config, boolean dials, ClientAuth clientAuth) throws ConfigException {
+        try {
+            Supplier<?> supplier = (Supplier<?>) Class.forName(config.supplier()).getConstructor().newInstance();
+            return new JdkSslContext((SSLContext) supplier.get(), dials, config.ciphers().isEmpty() ? null : config.ciphers(),
+                    IdentityCipherSuiteFilter.INSTANCE, null, clientAuth, config.protocols().toArray(String[]::new), false);
+        } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
+            throw new ConfigException("context.supplier.class=" + config.supplier() + " gives no SSLContext ("
+                    + (e.getCause() == null ? e : e.getCause())
+                    + "); name a public Supplier<SSLContext>, and put its jar on CLASSPATH", e);
+        }
+    }
+
+    private static boolean isBoringSsl(TlsConfig config) {
+        return config.supplier() == null && config.boringSsl() && OpenSsl.isAvailable();
+    }
+
     /** What does the work, for the log. */
-    static String providerOf(SslContext context) {
-        return context.getClass().getSimpleName().startsWith("Jdk") ? "the JDK" : "BoringSSL";
+    static String providerOf(TlsConfig config) {
+        return isBoringSsl(config) ? "BoringSSL" : "the JDK";
     }
 }

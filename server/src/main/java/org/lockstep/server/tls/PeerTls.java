@@ -42,7 +42,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     public PeerTls(PeerTlsConfig config) throws ConfigException {
         renew(config);
         helpers.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-        LOG.info("TLS between servers, by {}{}", Contexts.providerOf(dialed), !config.plainToo() ? ""
+        LOG.info("TLS between servers, by {}{}", Contexts.providerOf(config.keys()), !config.plainToo() ? ""
                 : config.dials() ? "; others may come without it (portUnification)"
                 : "; this server connects without it (sslQuorum), others may come either way");
     }

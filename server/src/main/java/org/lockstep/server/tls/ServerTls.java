@@ -7,30 +7,22 @@ import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.TlsConfig;
-import org.lockstep.state.NameAuth;
-import org.lockstep.wire.Id;
-import org.lockstep.wire.door.TlsTerms;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The keys that hold now. New ones are for connections that come later. */
-public final class ServerTls implements TlsTerms {
+public final class ServerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
     private static final int HELPERS_MAX = 8;
 
     /** For handshakes that ask other machines about a certificate: the I/O loops have other clients. */
-    private static final Executor HELPERS = new ThreadPoolExecutor(HELPERS_MAX, HELPERS_MAX, 1, TimeUnit.MINUTES,
+    static final Executor HELPERS = new ThreadPoolExecutor(HELPERS_MAX, HELPERS_MAX, 1, TimeUnit.MINUTES,
             new LinkedBlockingQueue<>(), new DefaultThreadFactory("lockstep-revocation", true));
 
     static {
@@ -82,22 +74,11 @@ public final class ServerTls implements TlsTerms {
     }
 
     /** What does the work, for the log. */
-    public String provider() {
-        return Contexts.providerOf(context);
+    public synchronized String provider() {
+        return Contexts.providerOf(config);
     }
 
-    @Override
-    public SslHandler newHandler(ByteBufAllocator buffers) {
+    SslHandler newHandler(ByteBufAllocator buffers) {
         return asks ? context.newHandler(buffers, HELPERS) : context.newHandler(buffers);
-    }
-
-    @Override
-    public List<Id> identify(SSLSession session, InetSocketAddress client) {
-        try {
-            X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
-            return List.of(new Id(NameAuth.X509, certificate.getSubjectX500Principal().getName()));
-        } catch (SSLPeerUnverifiedException none) {
-            return List.of();
-        }
     }
 }

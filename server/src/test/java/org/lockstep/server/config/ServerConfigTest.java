@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -273,6 +274,21 @@ class ServerConfigTest {
         ServerConfig ofLine = read("clientPort", "server.1=localhost:1:2;;127.0.0.1:2281", "ssl.keyStore.location=" + key);
         assertEquals("/127.0.0.1:2281", ofLine.secureBindAddress().toString());
         assertNull(ofLine.bindAddress());
+    }
+
+    @Test
+    void whatCannotHoldForCertificatesIsRefused() throws ConfigException {
+        String port = "secureClientPort=2281";
+        String supplier = "ssl.context.supplier.class=com.example.Keys";
+        assertNull(read(port, supplier).tls().keyStore());
+        assertTrue(error(port, supplier, "ssl.crl=true").contains("cannot be honoured beside ssl.context.supplier.class"));
+        assertTrue(error(port, supplier, "ssl.x509.clientCertIdSanMatchRegex=(").contains("is no regular expression"));
+        assertTrue(error(port, supplier, "ssl.x509.clientCertIdSanExtractMatcherGroupIndex=1").contains("has no group 1"));
+    }
+
+    @Test
+    void thereMayBeSeveralSuperUsers() throws ConfigException {
+        assertEquals(Set.of("ann", "bob"), read("superUser=ann", "superUser.night=bob").saslSuperUsers());
     }
 
     @Test

@@ -36,8 +36,6 @@ import java.util.function.Supplier;
 public final class ClientDoor implements AutoCloseable {
     /** However many sockets are ready, what the log and the timers have for the event loop is done after so many. */
     private static final int SOCKETS_A_ROUND = 256;
-    /** So many TLS handshakes are under way at once, at most; the next wait. */
-    private static final int HANDSHAKES_MAX = 256;
     private static final int WRITE_LOW_BYTES = 256 * 1024;
     private static final int WRITE_HIGH_BYTES = 1024 * 1024;
 
@@ -126,7 +124,7 @@ public final class ClientDoor implements AutoCloseable {
      */
     public InetSocketAddress listen(InetSocketAddress address, EventLoopGroup io, TlsTerms terms, int handshakeTimeoutMillis,
             boolean plainToo) throws IOException {
-        TlsEntrance.Common common = new TlsEntrance.Common(loop, connections, terms, new HandshakeRoom(HANDSHAKES_MAX),
+        TlsEntrance.Common common = new TlsEntrance.Common(loop, connections, terms, new HandshakeRoom(terms.handshakesMax()),
                 handshakeTimeoutMillis, plainToo);
         return listen(address, io, () -> new TlsEntrance(common));
     }

@@ -1,17 +1,20 @@
 package org.lockstep.wire.door;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Id;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,8 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
     private static final Logger DETAILS = LoggerFactory.getLogger(TlsEntrance.class);
     /** How a TLS handshake begins. Neither a four-letter word nor the length of a ZooKeeper handshake does. */
     private static final byte HANDSHAKE_RECORD = 22;
+    /** A handshake that takes longer waits for its client, not for this server: it goes on, but keeps nobody else out. */
+    private static final int PLACE_MILLIS = 1_000;
 
     /** What all entrances of a door have in common. */
     record Common(EventLoop main, Supplier<ClientConnection> connections, TlsTerms terms, HandshakeRoom room,
@@ -33,8 +38,11 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
 
     private final Common common;
     private Future<?> deadline;
-    private ByteBuf firstBytes;
-    private boolean shakes;
+    private Future<?> placeDeadline;
+    private HandshakeRoom.Arrival arrival;
+    /** What has come while the client waits for a place, or to be identified. */
+    private ByteBuf held;
+    private boolean speaksTls;
 
     TlsEntrance(Common common) {
         this.common = common;
@@ -46,25 +54,36 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
             DETAILS.debug("Closing {}: no handshake in time", ctx.channel().remoteAddress());
             ctx.close();
         }, common.timeoutMillis, TimeUnit.MILLISECONDS);
+        int most = common.terms.arrivalsOfAddressMax();
+        arrival = common.room.arrive(addressOf(ctx), most, () -> ctx.executor().execute(() -> shakeHands(ctx)));
+        if (arrival == null) {
+            LOG.warn("Refusing {}: maxClientCnxns={} connections from that address have not shaken hands yet",
+                    ctx.channel().remoteAddress(), most);
+            ctx.close();
+        }
+    }
+
+    private static InetAddress addressOf(ChannelHandlerContext ctx) {
+        return ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (firstBytes != null) {
-            firstBytes.writeBytes(bytes);
+        if (held != null) {
+            ctx.channel().config().setAutoRead(false);
+            held.writeBytes(bytes);
             bytes.release();
-        } else if (shakes || !bytes.isReadable()) {
+        } else if (speaksTls || arrival == null || !bytes.isReadable()) {
             bytes.release(); // there is a reader for all that comes after the handshake, unless the socket closes
         } else if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
-            firstBytes = bytes;
+            held = bytes;
             ctx.channel().config().setAutoRead(false);
-            common.room.enter(() -> ctx.executor().execute(() -> shakeHands(ctx)));
+            speaksTls = true;
+            common.room.askForPlace(arrival);
         } else if (common.plainToo) {
+            held = bytes;
             letIn(ctx, List.of());
-            ctx.fireChannelRead(bytes);
-            ctx.fireChannelReadComplete();
-            ctx.pipeline().remove(this);
         } else {
             bytes.release();
             LOG.warn("Closing {}: it does not speak TLS, and this port takes nothing else", ctx.channel().remoteAddress());
@@ -74,25 +93,27 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
 
     /** There is room now, perhaps later than this client was ready to wait. */
     private void shakeHands(ChannelHandlerContext ctx) {
-        shakes = true;
-        if (!ctx.channel().isActive() || firstBytes == null) {
-            leaveRoom();
+        if (!ctx.channel().isActive() || held == null) {
             return;
         }
+        placeDeadline = ctx.executor().schedule(() -> common.room.givePlaceBack(arrival), PLACE_MILLIS, TimeUnit.MILLISECONDS);
         SslHandler handler = common.terms.newHandler(ctx.alloc());
         handler.setHandshakeTimeoutMillis(common.timeoutMillis);
         ctx.pipeline().addBefore(ctx.name(), null, handler);
-        ByteBuf bytes = firstBytes;
-        firstBytes = null;
+        ByteBuf bytes = held;
+        held = null;
+        ctx.channel().config().setAutoRead(true);
         ctx.pipeline().fireChannelRead(bytes);
         ctx.pipeline().fireChannelReadComplete();
-        ctx.channel().config().setAutoRead(true);
     }
 
     private void leaveRoom() {
-        if (shakes) {
-            shakes = false;
-            common.room.leave();
+        deadline.cancel(false);
+        if (placeDeadline != null) {
+            placeDeadline.cancel(false);
+        }
+        if (arrival != null) {
+            common.room.leave(arrival);
         }
     }
 
@@ -101,22 +122,27 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         if (!(event instanceof SslHandshakeCompletionEvent shaken)) {
             return;
         }
-        leaveRoom();
         if (!shaken.isSuccess()) {
             refuse(ctx, shaken.cause());
             return;
         }
-        try {
-            SslHandler handler = ctx.pipeline().get(SslHandler.class);
-            letIn(ctx, common.terms.identify(handler.engine().getSession(), (InetSocketAddress) ctx.channel().remoteAddress()));
-            ctx.pipeline().remove(this);
-        } catch (SSLException e) {
-            refuse(ctx, e);
+        if (held != null) {
+            return; // it shakes hands once more while it is being identified
         }
+        held = Unpooled.buffer(0);
+        SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
+        common.terms.identify(session, addressOf(ctx)).whenComplete((identities, failure) -> {
+            Runnable next = failure == null ? () -> letIn(ctx, identities) : () -> refuse(ctx, failure);
+            if (ctx.executor().inEventLoop()) {
+                next.run();
+            } else {
+                ctx.executor().execute(next);
+            }
+        });
     }
 
     private static void refuse(ChannelHandlerContext ctx, Throwable why) {
-        LOG.warn("Closing {}: no TLS with it: {}", ctx.channel().remoteAddress(), why.getMessage());
+        LOG.warn("Closing {}: no TLS with it: {}", ctx.channel().remoteAddress(), ClientText.shown(why.getMessage()));
         ctx.close();
     }
 
@@ -126,23 +152,31 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
      */
     @SuppressWarnings("deprecation")
     private void letIn(ChannelHandlerContext ctx, List<Id> identities) {
-        deadline.cancel(false);
+        leaveRoom();
         if (!ctx.channel().isActive()) {
             return; // nobody would hear of its end
         }
         ClientConnection connection = common.connections.get();
         connection.prove(identities);
+        ctx.channel().config().setAutoRead(true); // from here on the connection decides that
         ctx.pipeline().addLast(common.main, connection);
         ctx.fireChannelActive();
+        if (held.isReadable()) {
+            ctx.fireChannelRead(held);
+            ctx.fireChannelReadComplete();
+        } else {
+            held.release();
+        }
+        held = null;
+        ctx.pipeline().remove(this);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        deadline.cancel(false);
         leaveRoom();
-        if (firstBytes != null) {
-            firstBytes.release();
-            firstBytes = null;
+        if (held != null) {
+            held.release();
+            held = null;
         }
     }
 

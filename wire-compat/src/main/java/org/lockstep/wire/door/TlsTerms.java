@@ -2,9 +2,9 @@ package org.lockstep.wire.door;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.util.List;
-import javax.net.ssl.SSLException;
+import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLSession;
 import org.lockstep.wire.Id;
 
@@ -16,8 +16,14 @@ public interface TlsTerms {
     /**
      * Who a client has proven to be, once it has shaken hands.
      *
-     * @return its identities, none when it has shown no certificate
-     * @throws SSLException when it must not come in after all; the message says why
+     * @return its identities, none when it has shown no certificate; maybe later, on any thread. Fails when it must not come in
+     *     after all, and the message says why
      */
-    List<Id> identify(SSLSession session, InetSocketAddress client) throws SSLException;
+    CompletionStage<List<Id>> identify(SSLSession session, InetAddress client);
+
+    /** So many handshakes are worked on at once, at least 1; asked once. */
+    int handshakesMax();
+
+    /** So many connections of one address may be on their way in; 0 for no limit. */
+    int arrivalsOfAddressMax();
 }
