@@ -20,7 +20,7 @@ import org.lockstep.wire.ErrorCode;
 final class CutOver {
     private static final int SYNC_MILLIS = 30_000;
     private static final int LOOK_MILLIS = 5;
-    private static final LogTail.Mark NO_MARK = new LogTail.Mark(null, 0);
+    private static final LogTail.FilePlace NO_PLACE = new LogTail.FilePlace(null, 0);
     private static final int COUNT_ATTEMPTS = 50;
     private static final String DAMAGED = " The old leader's tree may be damaged: let another server lead, call this off"
             + " (zkMigrate.sh cancel), and copy again";
@@ -33,7 +33,7 @@ final class CutOver {
     private OldEnsemble old;
     private final Plan plan;
     private final Consumer<String> out;
-    private final Map<Path, LogTail.Mark> marks = new HashMap<>();
+    private final Map<Path, LogTail.FilePlace> places = new HashMap<>();
     /** Nobody knows what the old servers did between the copy's last word and their end. */
     private boolean endedBefore;
 
@@ -139,7 +139,7 @@ final class CutOver {
         requireEqual(status);
         requireSameCount();
         plan.logs().forEach(LogTail::filesIn);
-        plan.logs().forEach(directory -> marks.put(directory, LogTail.mark(directory, status.zxid())));
+        plan.logs().forEach(directory -> places.put(directory, LogTail.placeBehind(directory, status.zxid())));
         out.accept("Proven: the new ensemble has everything up to zxid " + ZooKeeperData.hex(status.zxid()) + "; "
                 + MigrationText.digests(status));
     }
@@ -224,7 +224,7 @@ final class CutOver {
         List<String> unread = new ArrayList<>();
         for (Path directory : plan.logs()) {
             try {
-                LogTail tail = LogTail.behind(directory, status.zxid(), marks.getOrDefault(directory, NO_MARK));
+                LogTail tail = LogTail.behind(directory, status.zxid(), places.getOrDefault(directory, NO_PLACE));
                 read++;
                 best = best == null || tail.winsAgainst(best) ? tail : best;
             } catch (ZooKeeperDataException e) {

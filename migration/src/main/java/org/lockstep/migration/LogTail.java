@@ -44,7 +44,7 @@ record LogTail(List<byte[]> transactions, long lastZxid, long epoch, long curren
      *
      * @param file null: none is known
      */
-    record Mark(Path file, long offset) {}
+    record FilePlace(Path file, long offset) {}
 
     /** What is in a directory in which a server of ZooKeeper has its log; fails where there is none. */
     static ZooKeeperFiles filesIn(Path dataLogDir) {
@@ -60,7 +60,7 @@ record LogTail(List<byte[]> transactions, long lastZxid, long epoch, long curren
      * Reads the log of a server that runs, up to what is behind {@code zxid}, so that there is little left to read once it has
      * ended.
      */
-    static Mark mark(Path dataLogDir, long zxid) {
+    static FilePlace placeBehind(Path dataLogDir, long zxid) {
         Path file = null;
         long offset = 0;
         try {
@@ -74,24 +74,24 @@ record LogTail(List<byte[]> transactions, long lastZxid, long epoch, long curren
                 }
             }
         } catch (IOException | ZooKeeperDataException e) {
-            return new Mark(file, offset); // its last record is being written
+            return new FilePlace(file, offset); // its last record is being written
         }
-        return new Mark(file, offset);
+        return new FilePlace(file, offset);
     }
 
     /**
      * What stands behind {@code zxid}.
      *
-     * @param mark of the same directory, with a lower zxid
+     * @param place of the same directory, with a lower zxid
      * @throws ZooKeeperDataException when it cannot be read, or the server still runs
      */
-    static LogTail behind(Path dataLogDir, long zxid, Mark mark) {
+    static LogTail behind(Path dataLogDir, long zxid, FilePlace place) {
         ZooKeeperData.requireStopped(dataLogDir, dataLogDir);
         ZooKeeperFiles files = filesIn(dataLogDir);
         List<byte[]> tail = new ArrayList<>();
         long last = 0;
         for (ZooKeeperFiles.Named each : files.logsBehind(zxid)) {
-            try (LogFile log = each.file().equals(mark.file()) && mark.offset() > 0 ? new LogFile(each.file(), mark.offset())
+            try (LogFile log = each.file().equals(place.file()) && place.offset() > 0 ? new LogFile(each.file(), place.offset())
                     : new LogFile(each.file(), read -> { })) {
                 for (byte[] next = log.next(); next != null; next = log.next()) {
                     last = Transactions.zxidOf(next);

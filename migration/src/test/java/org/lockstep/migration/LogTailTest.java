@@ -50,16 +50,16 @@ class LogTailTest {
     }
 
     @Test
-    void whatWasWrittenSinceIsFoundFromTheMarkOn() throws IOException {
+    void whatWasWrittenSinceIsFoundFromThatPlaceOn() throws IOException {
         writeLog(1, 5);
         writeLog(6, 8);
-        LogTail.Mark mark = LogTail.mark(directory, 7);
+        LogTail.FilePlace place = LogTail.placeBehind(directory, 7);
         writeLog(6, 11);
         writeLog(12, 13);
-        assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, mark)));
-        assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, new LogTail.Mark(null, 0))));
-        assertEquals(13, LogTail.behind(directory, 8, mark).lastZxid());
-        assertEquals(List.of(), zxids(LogTail.behind(directory, 13, mark)));
+        assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, place)));
+        assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, new LogTail.FilePlace(null, 0))));
+        assertEquals(13, LogTail.behind(directory, 8, place).lastZxid());
+        assertEquals(List.of(), zxids(LogTail.behind(directory, 13, place)));
     }
 
     /** A leader that dies may have written down what nobody else has; the others elect another one, and their clients read on. */
@@ -69,7 +69,7 @@ class LogTailTest {
         Path alive = Files.createDirectories(directory.resolve("alive"));
         writeLog(dead, 1, 9);
         writeLog(alive, 1, 8);
-        LogTail.Mark none = new LogTail.Mark(null, 0);
+        LogTail.FilePlace none = new LogTail.FilePlace(null, 0);
         assertTrue(LogTail.behind(dead, 7, none).winsAgainst(LogTail.behind(alive, 7, none)));
         Files.writeString(dead.resolve("currentEpoch"), "3");
         Files.writeString(alive.resolve("currentEpoch"), "4");
