@@ -171,7 +171,7 @@ final class Checker {
         return registers.computeIfAbsent(path, key -> new Register());
     }
 
-    private boolean isLost(long zxid) {
+    boolean isLost(long zxid) {
         for (int id = 1; id <= simulation.servers(); id++) {
             LostWrites lost = simulation.machine(id).lostWrites();
             if (lost != null && lost.includes(zxid)) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.lockstep.replica.sim.Operation.Kind;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -201,8 +202,19 @@ final class Client {
         }
     }
 
+    private boolean canSend() {
+        return simulation.machine(server).desk() != null;
+    }
+
+    /** A request that goes into the history of {@code register}. */
+    private void send(String register, Operation operation, int opcode, JuteWriter body, Answer answer) {
+        if (canSend()) {
+            send(opcode, body, simulation.histories().note(register, operation, answer));
+        }
+    }
+
     private void send(int opcode, JuteWriter body, Answer answer) {
-        if (simulation.machine(server).desk() == null) {
+        if (!canSend()) {
             return; // it will be told
         }
         asked++;
@@ -235,12 +247,14 @@ final class Client {
 
     private void write(String register, int version) {
         byte[] data = data();
-        send(OpCode.SET_DATA, new JuteWriter().writeString(register).writeBuffer(data).writeInt(version), (err, zxid, body) -> {
+        JuteWriter request = new JuteWriter().writeString(register).writeBuffer(data).writeInt(version);
+        send(register, new Operation(Kind.SET, version, data, world.now()), OpCode.SET_DATA, request, (err, zxid, body) -> {
             if (err == ErrorCode.OK) {
                 checker.written(register, zxid, Stat.read(new JuteReader(body)), version);
             } else if (err == ErrorCode.NO_NODE) {
                 checker.absent(register, -1);
-                send(OpCode.CREATE, node(register, data, 0), (error, at, reply) -> checker.made(register, error, at));
+                send(register, new Operation(Kind.CREATE, ANY_VERSION, data, world.now()), OpCode.CREATE, node(register, data, 0),
+                        (error, at, reply) -> checker.made(register, error, at));
             } else {
                 SimulationFailure.require(err == ErrorCode.BAD_VERSION && version != ANY_VERSION,
                         "writing %s fails: %d", register, err);
@@ -255,7 +269,8 @@ final class Client {
             multi.writeInt(OpCode.SET_DATA).writeBoolean(false).writeInt(-1).writeString(register).writeBuffer(data).writeInt(ANY_VERSION);
         }
         multi.writeInt(OpCode.CHECK).writeBoolean(false).writeInt(-1).writeString(checked).writeInt(world.oneIn(3) ? 0 : ANY_VERSION);
-        send(OpCode.MULTI, multi.writeInt(-1).writeBoolean(true).writeInt(-1), (err, zxid, body) -> {
+        Operation write = new Operation(Kind.MULTI, ANY_VERSION, data(), world.now());
+        send(register, write, OpCode.MULTI, multi.writeInt(-1).writeBoolean(true).writeInt(-1), (err, zxid, body) -> {
             SimulationFailure.require(err == ErrorCode.OK, "a multi on %s fails: %d", register, err);
             if (ByteBuffer.wrap(body).getInt() == OpCode.SET_DATA) {
                 checker.made(register, err, zxid);
@@ -265,7 +280,9 @@ final class Client {
 
     private void read(String register, boolean watch) {
         long floor = simulation.machine(server).isObserver() ? checker.floorOf(register, zxidSeen) : checker.floorOf(register);
-        send(OpCode.GET_DATA, new JuteWriter().writeString(register).writeBoolean(watch), (err, zxid, body) -> {
+        // An observer may be behind: as if the read had been under way for ever.
+        Operation read = new Operation(Kind.READ, ANY_VERSION, null, simulation.machine(server).isObserver() ? 0 : world.now());
+        send(register, read, OpCode.GET_DATA, new JuteWriter().writeString(register).writeBoolean(watch), (err, zxid, body) -> {
             if (err == ErrorCode.NO_NODE) {
                 checker.absent(register, floor);
                 return;

@@ -20,6 +20,7 @@ final class Simulation {
     private final World world;
     private final Network network;
     private final Checker checker;
+    private final Histories histories;
     private final Nemesis nemesis;
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
@@ -43,6 +44,7 @@ final class Simulation {
         this.config = config;
         this.world = new World(config.seed(), trace);
         this.checker = new Checker(this);
+        this.histories = new Histories(world);
         this.network = new Network(world, checker, config.servers(), config.delayNanos());
         this.nemesis = new Nemesis(this);
         this.machines = new Machine[config.servers() + 1];
@@ -69,6 +71,10 @@ final class Simulation {
 
     Checker checker() {
         return checker;
+    }
+
+    Histories histories() {
+        return histories;
     }
 
     Nemesis nemesis() {
@@ -119,6 +125,7 @@ final class Simulation {
         clients.forEach(Client::fallSilent);
         require(world.runTo(this::isQuiet, MEND_NANOS), "sessions do not end, or the states differ%n%s", this);
         counted().forEach(machine -> checker.finalState(machine.serverId(), machine.state()));
+        histories.requireLinearizable(checker::isLost);
         return new Result(world.hash(), checker.acknowledged(), machines[1].replica().applied().viewId(), checker.barriers(),
                 checker.expiries(), copies());
     }
