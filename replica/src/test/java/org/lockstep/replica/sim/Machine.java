@@ -158,6 +158,11 @@ final class Machine {
         return state;
     }
 
+    /** As a start would find it now. */
+    StateMachine storedState() {
+        return new StateMachine(stored, new StateOptions(false, true, true, false, true, 1 << 20));
+    }
+
     /** Who serves clients; null while the server is down. */
     Service desk() {
         return isUp() ? desk : null;
@@ -189,7 +194,7 @@ final class Machine {
     private void open(SimProcess begun) {
         MemberLog log = new SimLog(disk, begun);
         takeImport(log);
-        state = new StateMachine(stored, new StateOptions(false, true, true, false, true, 1 << 20));
+        state = storedState();
         Position applied = Positions.ofMark(state.mark());
         Recovered found = LogFit.of(log, applied, config.policy().isLazy());
         SimulationFailure.require(found != null, "the log of server %d is older than its state, at %s", serverId, applied);

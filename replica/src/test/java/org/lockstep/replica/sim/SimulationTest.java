@@ -25,13 +25,10 @@ class SimulationTest {
      * <p>7015007: after a power loss a server copied a state that stood behind the mark up to which its log was known to be whole. The
      * order was to end at that mark, before the state; with the third server gone, the other two copied from each other for ever.
      *
-     * <p>9004244: a restart that had forgotten a tail was killed before that was noted, with a state that stood behind it already.
-     * This seed has since taken another course, and passes without that mend.
-     *
      * <p>9005561: an observer that had stood still was forgotten by its feeder, and said too late which sessions lived.
      */
     @ParameterizedTest
-    @ValueSource(longs = {7015007, 9004244, 9005561})
+    @ValueSource(longs = {7015007, 9005561})
     void whatWasFoundStaysMended(long seed) {
         runTwice(seed);
     }
