@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 /** The process: {@code Main zoo.cfg}, or ZooKeeper's {@code Main clientPort dataDir [tickTime [maxClientCnxns]]}. */
 public final class Main {
     private static final Logger LOG;
+    private static final QueuedLogging LOGGING;
 
     static {
         // Netty takes a stack trace for one buffer in 128, and wraps it, which slows the code for all of them. Tests look for leaks.
@@ -22,6 +23,7 @@ public final class Main {
         load(LmdbLibrary::load); // beside the logging, which takes as long
         LogDefaults.apply();
         LOG = LoggerFactory.getLogger(Main.class);
+        LOGGING = new QueuedLogging(LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME));
     }
 
     private Main() {}
@@ -87,10 +89,8 @@ public final class Main {
     }
 
     private static ExitCode refuse(ExitCode code, String message) {
-        message.lines().forEach(line -> {
-            LOG.error("{} (exit code {})", line, code.value());
-            System.err.println("lockstep: " + line);
-        });
+        message.lines().forEach(line -> LOG.error("{} (exit code {})", line, code.value()));
+        LOGGING.endWith(String.join("\n", message.lines().map(line -> "lockstep: " + line).toList()));
         return code;
     }
 
@@ -125,13 +125,14 @@ public final class Main {
         } else {
             LOG.error("Stopping (exit code {}): {}", code.value(), why);
         }
-        System.err.println("lockstep: stopping: " + why);
+        LOGGING.endWith("lockstep: stopping: " + why);
     }
 
     private static void stop(LockstepServer server, CountDownLatch stopped) {
         ServiceManager.stopping();
         server.close();
         LOG.info("Stopped");
+        LOGGING.awaitWritten();
         stopped.countDown();
     }
 }

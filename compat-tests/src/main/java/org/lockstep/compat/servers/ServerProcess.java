@@ -265,6 +265,7 @@ public abstract class ServerProcess implements AutoCloseable {
         command.add(System.getProperty("java.home") + File.separator + "bin" + File.separator + "java");
         command.add("-Xmx" + options.heapMegabytes() + "m");
         command.add("-Dlogback.configurationFile=" + logback);
+        command.add("-Dlockstep.log.direct=true"); // tests read the output right after an event, or after kill -9
         command.addAll(requiredJvmFlags());
         command.addAll(start.jvmFlags());
         command.addAll(JVM_FLAGS);
