@@ -3,7 +3,9 @@ package org.lockstep.replica.sim;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.Pending;
@@ -22,6 +24,8 @@ final class CheckedOrder implements InvocationHandler {
     private final Map<Integer, Position> syncs = new HashMap<>();
     /** By session: what its client had seen when it came here. */
     private final Map<Long, Long> zxidsSeen = new HashMap<>();
+    /** The xids of the closes of sessions that were applied, and whose answers have yet to leave. */
+    private final Set<Integer> closes = new HashSet<>();
     private int xids;
 
     CheckedOrder(Simulation simulation, Machine machine, Replica replica, LostWrites lostWrites) {
@@ -42,10 +46,16 @@ final class CheckedOrder implements InvocationHandler {
 
     /** A barrier is judged at the socket, whatever the desk has waited for; in a step of its own, as Netty swallows failures. */
     void answerLeaves(int xid) {
+        closes.remove(xid);
         Position at = syncs.remove(xid);
         if (at != null) {
             simulation.world().after(0, () -> simulation.checker().barrier(at));
         }
+    }
+
+    /** A server that has ceased to serve drops its clients, whatever they wait for. */
+    boolean owesAnswerToClose(int xid) {
+        return closes.contains(xid) && machine.isUp() && machine.replica() == replica && machine.desk().isServing();
     }
 
     @Override
@@ -68,6 +78,9 @@ final class CheckedOrder implements InvocationHandler {
     private Pending checked(Pending pending, int opcode, long sessionId, int xid) {
         if (opcode == OpCode.SYNC && simulation.config().policy() == FsyncPolicy.WRITE_BARRIER) {
             return onSuccess(() -> syncs.put(xid, replica.applied()), pending);
+        }
+        if (opcode == OpCode.CLOSE_SESSION) {
+            return onSuccess(() -> closes.add(xid), pending);
         }
         if (opcode == OpCode.EXPIRE_SESSION && !hasSeenLostWrites(sessionId)) {
             int timeoutMillis = replica.state().sessionTimeoutMillis(sessionId);

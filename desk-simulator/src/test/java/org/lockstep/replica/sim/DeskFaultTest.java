@@ -16,7 +16,12 @@ class DeskFaultTest {
         SYNC_LEAVES_BEFORE_THE_FLUSH("DeskConnection", "channel.holdOutput();", "", 1),
         READ_OF_HALF_A_MULTI("Requests", "state.isInTheWayOf(opcode, frame, offset, length)", "false", 12),
         ORPHANS_UNGUARDED("Sessions", " || isGuardian(sessionId, owner));", ");", 1),
-        REQUESTS_KEEP_NOBODY_ALIVE("Sessions", "session.lastHeardMillis = nowMillis;", "", 1);
+        REQUESTS_KEEP_NOBODY_ALIVE("Sessions", "session.lastHeardMillis = nowMillis;", "", 1),
+        NOBODY_HEARS_THAT_EPHEMERALS_GO("DeskConnection", "channel.event(type, path, zxid);",
+                "if (!path.startsWith(\"/e\")) channel.event(type, path, zxid);", 2),
+        HANGS_UP_BEFORE_THE_ANSWER_TO_A_CLOSE("Requests", "connection.closesItself = true;", "", 2),
+        STAYS_CONNECTED_AFTER_A_CLOSE("Requests", "CLOSE_SESSION) {\n                connection.closeBehindOutput();",
+                "CLOSE_SESSION) {", 2);
 
         private final String source;
         private final String sound;

@@ -30,12 +30,14 @@ final class WireLine implements Line {
     private long lastAtServer;
     private long lastAtClient;
     private boolean welcome;
+    /** Of the request that closes the session; 0 without one. */
+    private int closeXid;
 
     WireLine(World world, Client client, SimProcess process, CheckedOrder order) {
         this.world = world;
         this.client = client;
         this.order = order;
-        this.socket = new SimSocket(process, this::written, this::broken);
+        this.socket = new SimSocket(process, this::written, this::closed);
     }
 
     SimSocket socket() {
@@ -58,6 +60,7 @@ final class WireLine implements Line {
     public void request(int opcode, byte[] body, Client.Answer answer) {
         int xid = order.newXid();
         awaited.put(xid, answer);
+        closeXid = opcode == OpCode.CLOSE_SESSION ? xid : closeXid;
         JuteWriter frame = new JuteWriter().writeInt(xid).writeInt(opcode);
         frame.writeRaw(body, 0, body.length);
         send(frame);
@@ -69,6 +72,11 @@ final class WireLine implements Line {
                 .writeInt(paths.size());
         paths.forEach(frame::writeString);
         send(frame.writeInt(0).writeInt(0));
+        return true;
+    }
+
+    @Override
+    public boolean canCloseSession() {
         return true;
     }
 
@@ -95,6 +103,15 @@ final class WireLine implements Line {
     }
 
     // ---- to the client
+
+    /** Judged in a step of its own, as Netty swallows failures. */
+    private void closed() {
+        if (closeXid != 0) {
+            world.after(0, () -> SimulationFailure.require(!client.isOn(this) || !order.owesAnswerToClose(closeXid),
+                    "%s loses its connection before the answer to its close", client));
+        }
+        broken();
+    }
 
     /** The server has closed the connection, or is gone. */
     void broken() {

@@ -30,6 +30,7 @@ final class Client {
     private final Simulation simulation;
     private final World world;
     private final Checker checker;
+    private final Farewells farewells;
     private final int number;
     private final int timeoutMillis;
     private final Map<String, Long> watched = new TreeMap<>();
@@ -47,11 +48,14 @@ final class Client {
     private long nodesMade;
     private boolean welcome;
     private boolean silent;
+    /** It has asked for the end of its session, and says no more on this connection. */
+    private boolean closing;
 
     Client(Simulation simulation, int number, int timeoutMillis) {
         this.simulation = simulation;
         this.world = simulation.world();
         this.checker = simulation.checker();
+        this.farewells = simulation.farewells();
         this.number = number;
         this.timeoutMillis = timeoutMillis;
     }
@@ -107,6 +111,7 @@ final class Client {
         server = 1 + world.random().nextInt(simulation.servers());
         heardAt = world.now();
         welcome = false;
+        closing = false;
         Service desk = simulation.machine(server).desk();
         if (desk == null) {
             connectSoon();
@@ -121,11 +126,12 @@ final class Client {
             return;
         }
         if (connection != null && world.now() - heardAt > timeoutMillis * World.MILLI * 2 / 3) {
+            SimulationFailure.require(!closing || !farewells.isClosed(sessionId), "%s stays connected after its close", this);
             Line left = connection;
             connection = null;
             left.close();
             connectSoon();
-        } else if (connection != null && welcome && simulation.machine(server).desk() != null) {
+        } else if (connection != null && welcome && canSend()) {
             connection.ping();
         }
         world.after(timeoutMillis * World.MILLI / 4, this::look);
@@ -139,6 +145,7 @@ final class Client {
 
     void welcomed(Line on, long id) {
         heard();
+        SimulationFailure.require(!farewells.isClosed(id), "%s is given a session that was closed", this);
         if (sessionId != id) {
             nodes.keySet().removeIf(path -> path.startsWith("/e"));
             watched.clear();
@@ -188,6 +195,14 @@ final class Client {
     }
 
     private void askNow() {
+        if (simulation.config().hasFarewells() && connection.canCloseSession() && world.oneIn(3)) {
+            if (world.oneIn(8)) {
+                closeSession();
+            } else {
+                watchEphemeral();
+            }
+            return;
+        }
         SplittableRandom random = world.random();
         String register = "/r" + random.nextInt(simulation.config().registers());
         switch (random.nextInt(simulation.config().hasLongRequests() ? 14 : 12)) {
@@ -203,7 +218,7 @@ final class Client {
     }
 
     private boolean canSend() {
-        return simulation.machine(server).desk() != null;
+        return !closing && simulation.machine(server).desk() != null;
     }
 
     /** A request that goes into the history of {@code register}. */
@@ -231,6 +246,7 @@ final class Client {
             SimulationFailure.require(zxid >= zxidSeen,
                     "client %d goes back in time: from 0x%x to 0x%x at server %d", number, zxidSeen, zxid, server);
             zxidSeen = zxid;
+            farewells.requireTold(this, watched.keySet(), zxid);
             answer.came(err, zxid, reply);
             ask();
         });
@@ -319,6 +335,9 @@ final class Client {
                 nodes.put(path, true);
                 checker.keeps(path, session, zxid);
             }
+            if (flags == EPHEMERAL) {
+                farewells.made(path, session);
+            }
         });
     }
 
@@ -339,6 +358,31 @@ final class Client {
             send(OpCode.DELETE, new JuteWriter().writeString(path).writeInt(ANY_VERSION), (err, zxid, body) ->
                     checker.deleted(path, err, zxid));
         }
+    }
+
+    /** It then asks for that session again, to hear that it is over. */
+    private void closeSession() {
+        send(OpCode.CLOSE_SESSION, new JuteWriter(), (err, zxid, body) -> {
+            SimulationFailure.require(err == ErrorCode.OK, "%s cannot close its session: %d", this, err);
+            farewells.closed(sessionId, zxid);
+        });
+        closing = true;
+    }
+
+    private void watchEphemeral() {
+        String path = farewells.someEphemeral(world);
+        if (path == null) {
+            create(EPHEMERAL);
+            return;
+        }
+        boolean wasGone = !simulation.machine(server).isObserver() && farewells.isGone(path, Long.MAX_VALUE);
+        send(OpCode.GET_DATA, new JuteWriter().writeString(path).writeBoolean(true), (err, zxid, body) -> {
+            if (err != ErrorCode.NO_NODE) {
+                SimulationFailure.require(!farewells.isGone(path, wasGone ? Long.MAX_VALUE : zxid),
+                        "%s finds %s, whose session is closed", this, path);
+                watched.put(path, zxid);
+            }
+        });
     }
 
     @Override

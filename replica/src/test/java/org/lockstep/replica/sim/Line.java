@@ -13,5 +13,9 @@ interface Line {
         return false;
     }
 
+    default boolean canCloseSession() {
+        return false;
+    }
+
     void close();
 }

@@ -21,6 +21,7 @@ final class Simulation {
     private final Network network;
     private final Checker checker;
     private final Histories histories;
+    private final Farewells farewells;
     private final Nemesis nemesis;
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
@@ -45,6 +46,7 @@ final class Simulation {
         this.world = new World(config.seed(), trace);
         this.checker = new Checker(this);
         this.histories = new Histories(world);
+        this.farewells = new Farewells(checker);
         this.network = new Network(world, checker, config.servers(), config.delayNanos());
         this.nemesis = new Nemesis(this);
         this.machines = new Machine[config.servers() + 1];
@@ -75,6 +77,10 @@ final class Simulation {
 
     Histories histories() {
         return histories;
+    }
+
+    Farewells farewells() {
+        return farewells;
     }
 
     Nemesis nemesis() {
