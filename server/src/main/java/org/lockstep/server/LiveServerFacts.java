@@ -29,6 +29,7 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.Perms;
 import org.lockstep.wire.RecordTooLargeException;
+import org.lockstep.wire.door.Refusal;
 
 /** The running server as the admin surface sees it. Asked on the main event loop, which owns all that it reads. */
 final class LiveServerFacts implements ServerFacts {
@@ -171,8 +172,8 @@ final class LiveServerFacts implements ServerFacts {
     }
 
     @Override
-    public long rejectedConnections() {
-        return desk.rejectedCount();
+    public long refusedCount(Refusal kind) {
+        return desk.refusals().count(kind);
     }
 
     @Override

@@ -7,14 +7,16 @@ import static org.lockstep.server.admin.Figure.Kind.WORD;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.lockstep.state.MigrationStatus.Phase;
+import org.lockstep.wire.door.Refusal;
 
 /** The figures that no meter holds: the server is asked for them. Names and order are ZooKeeper's where it has them. */
 final class AskedFigures {
-    static final List<Figure> ALL = List.of(
+    static final List<Figure> ALL = withRefusals(
             word("version", "`3.9.5-lockstep-…, built on …`", server -> Version.full()),
             word("server_state", "`standalone`, or [as in an ensemble](operations.md#what-an-ensemble-shows)", ServerFacts::mode),
             word("peer_state", "`server_state` in ZooKeeper's longer words, in an ensemble", ensemble(AskedFigures::peerState)),
@@ -64,8 +66,6 @@ final class AskedFigures {
                     server -> server.config().fsyncPolicy().number()),
             gauge("unsafe_fsync_policy", "", "1 if the policy is not `durable`. Alert on it where you do not mean it",
                     server -> server.config().fsyncPolicy().isLazy() ? 1 : 0),
-            counter("connection_rejected", "connections", "closed at once because of `maxClientCnxns` or `maxCnxns`",
-                    ServerFacts::rejectedConnections),
             gauge("auth_failed_count", "requests", "authentications that failed", server -> server.stats().authFailedCount()),
             gauge("last_client_response_size", "bytes", "of the latest reply; -1 before the first",
                     server -> server.stats().lastReplyBytes()),
@@ -76,6 +76,14 @@ final class AskedFigures {
             Figure.asked("updatelatency", DETAILED_SUMMARY, "ms", "like `readlatency`, for requests with a zxid", server -> server.stats().updates()));
 
     private AskedFigures() {}
+
+    private static List<Figure> withRefusals(Figure... others) {
+        List<Figure> all = new ArrayList<>(List.of(others));
+        for (Refusal kind : Refusal.values()) {
+            all.add(counter(kind.figure(), kind.unit(), kind.meaning(), server -> server.refusedCount(kind)));
+        }
+        return List.copyOf(all);
+    }
 
     private static Figure word(String name, String meaning, Function<ServerFacts, Object> source) {
         return Figure.asked(name, WORD, "", meaning, source);

@@ -8,6 +8,7 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.traffic.TrafficCounts;
 import org.lockstep.state.Identities;
 import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * What the four-letter words need to know of a server. The words are answered on whatever thread asks; the implementation sees to
@@ -79,8 +80,8 @@ public interface ServerFacts {
     /** Has a session expire now, whatever its client says; likewise. */
     Void endSession(long sessionId);
 
-    /** Connections closed at once because there were too many. */
-    long rejectedConnections();
+    /** How often clients were refused or cut off in this way since the start. */
+    long refusedCount(Refusal kind);
 
     void forEachConnection(Consumer<ConnectionFacts> consumer);
 

@@ -31,6 +31,8 @@ import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ConnectRequest;
 import org.lockstep.wire.door.Reception;
+import org.lockstep.wire.door.Refusal;
+import org.lockstep.wire.door.Refusals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +65,7 @@ public final class ClientDesk implements Reception, ViewListener {
     private final RequestOrder order;
     private final StateMachine state;
     private final ServerStats stats = new ServerStats();
+    private final Refusals refusals = new Refusals();
     private final Traffic traffic;
     private final SlowRequests slow;
     private final Sessions sessions;
@@ -106,7 +109,7 @@ public final class ClientDesk implements Reception, ViewListener {
         this.waitingReads = new WaitingReads(waitingReadBytesMax);
         this.unread = new UnreadOutput(connections, unreadBytesMax);
         this.options = options;
-        this.limits = new ConnectionLimits(this::options);
+        this.limits = new ConnectionLimits(this::options, refusals);
         this.clock = clock;
         this.traffic = new Traffic(options.topSamplesPerSecond(), clock.nanos());
         this.slow = new SlowRequests(options.slowRequestMillis(), clock::exactNanos, metrics);
@@ -332,9 +335,9 @@ public final class ClientDesk implements Reception, ViewListener {
         return connections.size();
     }
 
-    /** Connections closed at once because of a limit. */
-    public long rejectedCount() {
-        return limits.rejectedCount();
+    @Override
+    public Refusals refusals() {
+        return refusals;
     }
 
     public Sessions sessions() {
@@ -367,7 +370,7 @@ public final class ClientDesk implements Reception, ViewListener {
         } else if (isReadOnly()) {
             readOnlySessions.connect(of(channel), request);
         } else {
-            channel.close();
+            of(channel).cutOff(Refusal.NOT_SERVING, "this server does not serve now");
         }
     }
 
@@ -523,7 +526,7 @@ public final class ClientDesk implements Reception, ViewListener {
         long deadline = clock.nowMillis() - options.handshakeTimeoutMillis();
         for (DeskConnection connection : List.copyOf(connections)) {
             if (connection.session == null && connection.acceptedMillis < deadline) {
-                connection.channel.close();
+                connection.cutOff(Refusal.SILENT, "no session within nio.sessionlessCnxnTimeout");
             }
         }
     }

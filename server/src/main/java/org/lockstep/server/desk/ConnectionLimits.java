@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.lockstep.wire.door.ClientLog;
+import org.lockstep.wire.door.Refusal;
+import org.lockstep.wire.door.Refusals;
 
 /** How many connections there may be, from one address and in all. On the main event loop. */
 final class ConnectionLimits {
@@ -13,9 +15,10 @@ final class ConnectionLimits {
 
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
     private final Supplier<DeskOptions> options;
-    private long rejectedCount;
+    private final Refusals refusals;
 
-    ConnectionLimits(Supplier<DeskOptions> options) {
+    ConnectionLimits(Supplier<DeskOptions> options, Refusals refusals) {
+        this.refusals = refusals;
         this.options = options;
     }
 
@@ -34,18 +37,12 @@ final class ConnectionLimits {
     }
 
     private boolean reject(InetSocketAddress remote, String why) {
-        rejectedCount++;
-        LOG.warn("Refusing {}: {}", remote, why);
+        LOG.warn(refusals.add(Refusal.CONNECTION_LIMIT), "Refusing {}: {}", remote, why);
         return false;
     }
 
     /** A connection that was admitted has ended. */
     void closed(InetAddress address) {
         byAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
-    }
-
-    /** Connections that were too many. */
-    long rejectedCount() {
-        return rejectedCount;
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.lockstep.server.provider.Providers;
 import org.lockstep.wire.door.ClientLog;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * Work of plugged-in authentication providers that is under way, each for one client. It is done by threads that may wait. A
@@ -73,7 +74,8 @@ final class Consultations {
         long now = desk.clock().nowMillis();
         for (Consultation<?> each : List.copyOf(ongoing)) {
             if (now - each.dueMillis >= 0) {
-                LOG.warn("Closing {}: an authentication provider did not answer within half of its session's timeout;"
+                LOG.warn(each.connection.channel.refused(Refusal.PROVIDER),
+                        "Closing {}: an authentication provider did not answer within half of its session's timeout;"
                         + " it must try another server", each.connection.channel.remoteAddress());
                 each.task.cancel(true);
                 each.connection.channel.close();

@@ -14,9 +14,13 @@ import org.lockstep.state.Watcher;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.ClientConnection.Pause;
+import org.lockstep.wire.door.ClientLog;
+import org.lockstep.wire.door.Refusal;
 
 /** A connection with its session, its identities, and the requests of it that wait for their turn. */
 final class DeskConnection implements Watcher {
+    private static final ClientLog LOG = ClientLog.of(DeskConnection.class);
+
     final ClientConnection channel;
     private final ClientDesk desk;
     /** Of its client, as a key to count by. */
@@ -42,8 +46,8 @@ final class DeskConnection implements Watcher {
     boolean hasUnflushedEvent;
     /** What waits for the client, as {@link UnreadOutput} last saw it. */
     long unreadBytes;
-    /** The log has said that a request of it was above a limit. */
-    boolean toldOfLimit;
+    /** A bit for each kind of {@link Refusal} of its requests that the log has told of. */
+    long toldRefusals;
     /** Its unfinished conversation by SASL; belongs to {@link SaslTalks}. */
     volatile SaslServer saslTalk;
     /** As plugged-in providers see it; null until one is asked. */
@@ -166,6 +170,25 @@ final class DeskConnection implements Watcher {
         channel.releaseOutput();
         if (closesWhenReleased) {
             channel.closeAfterFlush();
+        }
+    }
+
+    /** Closes without a word to the client; counted and logged, unless it is closed already. */
+    void cutOff(Refusal kind, String why) {
+        tellOfEnd(kind, why);
+        channel.close();
+    }
+
+    /** Answers the handshake with "expired"; counted and logged likewise. */
+    void refuseSession(Refusal kind, String why) {
+        tellOfEnd(kind, why);
+        channel.refuseSession();
+    }
+
+    /** Counts and logs why it is about to be closed. */
+    void tellOfEnd(Refusal kind, String why) {
+        if (channel.isOpen()) {
+            LOG.info(channel.refused(kind), "Closing {}: {}", channel.remoteAddress(), why);
         }
     }
 

@@ -14,6 +14,7 @@ import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientLog;
 import org.lockstep.wire.door.ConnectRequest;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * Gives sessions to clients that connect: new ones, or their own again, from whichever server they come.
@@ -71,7 +72,8 @@ final class Handshakes {
     }
 
     private void refuseAsBehind(DeskConnection connection, ConnectRequest request) {
-        LOG.info("Refusing {}: it has seen zxid 0x{}, this server is at 0x{}; it must try another server",
+        LOG.info(connection.channel.refused(Refusal.CLIENT_AHEAD),
+                "Refusing {}: it has seen zxid 0x{}, this server is at 0x{}; it must try another server",
                 connection.channel.remoteAddress(), Long.toHexString(request.lastZxidSeen()),
                 Long.toHexString(state.lastZxid()));
         connection.channel.close();
@@ -81,7 +83,8 @@ final class Handshakes {
         int timeoutMillis = options.get().negotiate(request.timeoutMillis());
         if (request.sessionId() == 0 && state.isFollower() && !request.readOnly()) {
             // Its list of servers has those of both ensembles, and only the other one takes writes.
-            LOG.info("Closing {}: this ensemble follows a running ZooKeeper, and its client has not said that reading will do",
+            LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
+                    "Closing {}: this ensemble follows a running ZooKeeper, and its client has not said that reading will do",
                     connection.channel.remoteAddress());
             connection.channel.close();
         } else if (request.sessionId() == 0) {
@@ -111,7 +114,8 @@ final class Handshakes {
 
     private void created(DeskConnection connection, long sessionId, int timeoutMillis, Reply reply) {
         if (reply.err != ErrorCode.OK) {
-            LOG.warn("Closing {}: its session 0x{} could not be made: error {}", connection.channel.remoteAddress(),
+            LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
+                    "Closing {}: its session 0x{} could not be made: error {}", connection.channel.remoteAddress(),
                     Long.toHexString(sessionId), reply.err);
             connection.channel.close();
             return;
@@ -121,7 +125,8 @@ final class Handshakes {
 
     private void begin(DeskConnection connection, LocalSession session) {
         if (!sessions.areKept()) {
-            connection.channel.close(); // asked for from outside a view, and ordered when this server served there no more
+            // Asked for from outside a view, and ordered when this server served there no more.
+            connection.cutOff(Refusal.NOT_SERVING, "this server serves no more");
             return;
         }
         sessions.guard(session);
@@ -135,20 +140,25 @@ final class Handshakes {
         SessionPasswords passwords = options.get().passwords();
         if (!passwords.matches(sessionId, request.password())) {
             if (passwords.haveSecret()) {
-                LOG.warn("Refusing {}: its password is not that of session 0x{}. If many are refused,"
+                LOG.warn(connection.channel.refused(Refusal.SESSION_PASSWORD),
+                        "Refusing {}: its password is not that of session 0x{}. If many are refused,"
                         + " sessionSecretFile is not the same on all servers, or sessionSecretUse=required came too early",
                         connection.channel.remoteAddress(),
                         Long.toHexString(sessionId));
+                connection.channel.refuseSession();
+            } else {
+                connection.refuseSession(Refusal.SESSION_PASSWORD, "its password is not that of the session");
             }
-            connection.channel.refuseSession();
             return false;
         }
         if (sessions.isAlone() && !state.hasSession(sessionId) && !state.isFollower()) {
-            connection.channel.refuseSession(); // with others in the view, only the order knows
+            // With others in the view, only the order knows.
+            connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
             return false;
         }
         if (isLost(request.lastZxidSeen())) {
-            LOG.warn("Expiring session 0x{}: its client has seen zxid 0x{}, which a power loss has taken back",
+            LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
+                    "Expiring session 0x{}: its client has seen zxid 0x{}, which a power loss has taken back",
                     Long.toHexString(sessionId), Long.toHexString(request.lastZxidSeen()));
             sessions.dismiss(sessionId);
             sessions.expire(sessionId, expectedAttach(sessionId));
@@ -178,21 +188,22 @@ final class Handshakes {
         switch (reply.err) {
             case ErrorCode.OK -> begin(connection,
                     new LocalSession(sessionId, timeoutMillis, counterOf(reply), clock.nowMillis()));
-            case ErrorCode.SESSION_EXPIRED -> connection.channel.refuseSession();
+            case ErrorCode.SESSION_EXPIRED -> connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
             case ErrorCode.SESSION_MOVED -> {
                 // Another attach came first. If that client's latest connection is this one, it is still open.
                 if (connection.channel.isOpen() && attempt < ATTACH_ATTEMPTS_MAX) {
                     attach(connection, sessionId, timeoutMillis, attempt + 1);
                 } else {
-                    connection.channel.close();
+                    connection.cutOff(Refusal.SESSION_GONE, "its session has moved elsewhere");
                 }
             }
             case ErrorCode.NOT_READ_ONLY -> {
-                LOG.info("Closing {}: its session 0x{} belongs to the ensemble that this one follows", connection.channel.remoteAddress(),
-                        Long.toHexString(sessionId));
+                LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
+                        "Closing {}: its session 0x{} belongs to the ensemble that this one follows",
+                        connection.channel.remoteAddress(), Long.toHexString(sessionId));
                 connection.channel.close();
             }
-            default -> connection.channel.close();
+            default -> connection.cutOff(Refusal.SESSION_GONE, "its session could not be taken up");
         }
     }
 

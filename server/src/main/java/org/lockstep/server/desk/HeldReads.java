@@ -2,6 +2,7 @@ package org.lockstep.server.desk;
 
 import java.util.Arrays;
 import org.lockstep.replica.FreshReads;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * Reads that must wait for what others have written. Where their client has sent more than this, and this server writes that
@@ -53,7 +54,7 @@ final class HeldReads {
 
         @Override
         public void giveUp() {
-            connection.channel.close();
+            connection.cutOff(Refusal.READ_TIMEOUT, "its read can wait no longer for the writes of other servers");
         }
     }
 }

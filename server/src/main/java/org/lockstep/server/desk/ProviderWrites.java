@@ -12,6 +12,7 @@ import org.lockstep.state.StateMachine;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ClientLog;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * Writes that one client has sent at once, and that hang on plugged-in authentication providers, or may come to. They are asked
@@ -209,7 +210,8 @@ final class ProviderWrites {
 
     private void abandon(String why) {
         if (connection.channel.isOpen()) {
-            LOG.warn("Closing {}: the ACLs that its request needs an authentication provider for cannot be decided: {}",
+            LOG.warn(connection.channel.refused(Refusal.PROVIDER),
+                    "Closing {}: the ACLs that its request needs an authentication provider for cannot be decided: {}",
                     connection.channel.remoteAddress(), why);
             connection.channel.close();
         }

@@ -3,6 +3,7 @@ package org.lockstep.server.desk;
 import java.util.function.Supplier;
 import org.lockstep.state.StateMachine;
 import org.lockstep.wire.door.ConnectRequest;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * Sessions of clients that are content with reading while this server is cut off from the others ({@code readonlymode.enabled}).
@@ -37,12 +38,14 @@ final class ReadOnlySessions {
 
     void connect(DeskConnection connection, ConnectRequest request) {
         boolean returns = request.sessionId() != 0;
-        if (!request.readOnly() || request.lastZxidSeen() > state.lastZxid()) {
-            connection.channel.close();
+        if (!request.readOnly()) {
+            connection.cutOff(Refusal.NOT_SERVING, "this server can only be read");
+        } else if (request.lastZxidSeen() > state.lastZxid()) {
+            connection.cutOff(Refusal.CLIENT_AHEAD, "it has seen more than this server, which is cut off");
         } else if (returns && !options.get().passwords().matches(request.sessionId(), request.password())) {
-            connection.channel.refuseSession();
+            connection.refuseSession(Refusal.SESSION_PASSWORD, "its password is not that of the session");
         } else if (returns && !state.hasSession(request.sessionId())) {
-            connection.channel.close(); // it may have been made where this server cannot see it
+            connection.cutOff(Refusal.NOT_SERVING, "its session may have been made where this server cannot see it");
         } else {
             LocalSession session = new LocalSession(returns ? request.sessionId() : ids.draw(),
                     options.get().negotiate(request.timeoutMillis()), 0, returns ? Origin.REPLICATED : Origin.LOCAL,

@@ -21,6 +21,7 @@ import org.lockstep.wire.RecordTooLargeException;
 import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ClientLog;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * What becomes of a client's requests: ordered ones go to the replica, the rest is answered from the applied state, each in
@@ -266,9 +267,16 @@ final class Requests {
             connection.writes.hold(() -> refuse(connection, xid, opcode, err, why, receivedNanos));
             return;
         }
-        tellOfLimit(connection, why);
+        tellOfLimit(connection, kindOf(err), why);
         connection.waitingCount++;
         order.afterOwnWrites(none -> answerRefused(connection, xid, opcode, err, receivedNanos));
+    }
+
+    private static Refusal kindOf(int err) {
+        return switch (err) {
+            case ErrorCode.SYSTEM_ERROR -> Refusal.DISK_LOW;
+            default -> Refusal.REQUEST_LIMIT;
+        };
     }
 
     private void answerRefused(DeskConnection connection, int xid, int opcode, int err, long receivedNanos) {
@@ -285,6 +293,8 @@ final class Requests {
         answered(connection, opcode, xid, state.lastZxid(), nowNanos);
         if (farewell) {
             connection.closeBehindOutput();
+        } else {
+            tellOfLimit(connection, Refusal.READ_ONLY, "this server is cut off, and can only be read");
         }
     }
 
@@ -334,17 +344,20 @@ final class Requests {
                 largeWrites.ended(connection, weight);
             }
             if (reply.err == ErrorCode.SESSION_MOVED) {
-                connection.channel.close();
+                connection.cutOff(Refusal.SESSION_GONE, "its session has moved elsewhere");
                 return;
             }
             if (opcode == OpCode.SYNC) {
                 holdUntilFlushed(connection);
             }
             if (reply.err == ErrorCode.NOT_READ_ONLY) {
-                tellOfLimit(connection, "this ensemble follows a running ZooKeeper, and can only be read until it has taken over "
-                        + "(bin/zkMigrate.sh status)");
+                tellOfLimit(connection, Refusal.READ_ONLY, "this ensemble follows a running ZooKeeper, and can only be read "
+                        + "until it has taken over (bin/zkMigrate.sh status)");
             }
             if (reply.quotaExcess != null) {
+                if (reply.quotaExcess.refused()) {
+                    connection.channel.refused(Refusal.QUOTA);
+                }
                 quotaLog.note(reply.quotaExcess, connection.sessionId(), desk.clock().nowMillis());
             }
             connection.channel.reply(xid, reply.zxid, reply.err, reply.body);
@@ -406,6 +419,7 @@ final class Requests {
 
     private void answer(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length, long receivedNanos) {
         if (!RequestType.of(opcode).isFromClients()) {
+            connection.tellOfEnd(Refusal.MALFORMED, "there is no request of type " + opcode);
             connection.channel.reply(xid, ZXID_UNKNOWN_OPCODE, ErrorCode.UNIMPLEMENTED, null);
             connection.countSent();
             connection.closeBehindOutput();
@@ -497,17 +511,19 @@ final class Requests {
         providerTalks.decideRead(connection, () -> answerLocal(connection, xid, opcode, record, 0, record.length, receivedNanos));
     }
 
-    /** Once for each connection. */
-    private static void tellOfLimit(DeskConnection connection, String why) {
-        if (!connection.toldOfLimit) {
-            connection.toldOfLimit = true;
-            LOG.warn("Refusing a request of {}, session 0x{}: {}", connection.channel.remoteAddress(),
+    /** Counts each; logs once for each connection and kind. */
+    private static void tellOfLimit(DeskConnection connection, Refusal kind, String why) {
+        connection.channel.refused(kind);
+        long bit = 1L << kind.ordinal();
+        if ((connection.toldRefusals & bit) == 0) {
+            connection.toldRefusals |= bit;
+            LOG.warn(kind, "Refusing a request of {}, session 0x{}: {}", connection.channel.remoteAddress(),
                     Long.toHexString(connection.sessionId()), why);
         }
     }
 
     private void watchRefused(DeskConnection connection, int opcode) {
-        tellOfLimit(connection, "there is no room for more watches; let it watch less, or raise watchBytes");
+        tellOfLimit(connection, Refusal.WATCHES, "there is no room for more watches; let it watch less, or raise watchBytes");
         if (opcode == OpCode.SET_WATCHES || opcode == OpCode.SET_WATCHES2) {
             connection.closeBehindOutput(); // clients take these for set, whatever the answer is
         }
@@ -523,7 +539,7 @@ final class Requests {
         } catch (MalformedRecordException e) {
             return ErrorCode.MARSHALLING_ERROR;
         } catch (RecordTooLargeException e) {
-            tellOfLimit(connection, "the answer is too large for this server: " + e.getMessage());
+            tellOfLimit(connection, Refusal.ANSWER_SIZE, "the answer is too large for this server: " + e.getMessage());
             return ErrorCode.MARSHALLING_ERROR;
         }
     }
@@ -553,7 +569,7 @@ final class Requests {
     }
 
     private void turnAway(DeskConnection connection, int xid) {
-        tellOfLimit(connection, "it has not proven who it is, as this server demands");
+        tellOfLimit(connection, Refusal.UNAUTHENTICATED, "it has not proven who it is, as this server demands");
         connection.channel.reply(xid, 0, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH, null);
         connection.countSent();
         connection.closeBehindOutput();
@@ -622,6 +638,7 @@ final class Requests {
         try {
             saslTalks.receive(connection, xid, reader.readBuffer());
         } catch (MalformedRecordException e) {
+            connection.tellOfEnd(Refusal.MALFORMED, "its request for SASL holds no token");
             connection.channel.reply(xid, 0, ErrorCode.AUTH_FAILED, null);
             connection.countSent();
             connection.closeBehindOutput();

@@ -76,6 +76,9 @@ final class SaslTalks {
         } else if (outcome.name() != null) {
             err = authentication.saslProven(connection, outcome.name());
         }
+        if (outcome.failure() != null || err != ErrorCode.OK) {
+            desk.stats().authFailed();
+        }
         out.reset();
         out.writeBuffer(outcome.answer());
         connection.channel.replyWhole(xid, 0, err, out);

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import org.lockstep.wire.door.ClientLog;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * Bounds what waits in this server for clients that do not read: for each, and for all together. Answers are held back at their
@@ -74,8 +75,9 @@ final class UnreadOutput {
     }
 
     private void drop(DeskConnection connection, String why) {
-        LOG.warn("Closing {} of session 0x{}: it does not read, and {} bytes wait for it, {}", connection.channel.remoteAddress(),
-                Long.toHexString(connection.sessionId()), connection.unreadBytes, why);
+        LOG.warn(connection.channel.refused(Refusal.UNREAD_OUTPUT),
+                "Closing {} of session 0x{}: it does not read, and {} bytes wait for it, {}",
+                connection.channel.remoteAddress(), Long.toHexString(connection.sessionId()), connection.unreadBytes, why);
         connection.channel.close();
         gone(connection);
     }

@@ -14,6 +14,7 @@ import org.lockstep.server.traffic.TrafficCounts;
 import org.lockstep.state.Identities;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.door.Refusal;
 
 /** A server that only exists as the numbers a test gives it. */
 final class FakeServer implements ServerFacts {
@@ -145,7 +146,7 @@ final class FakeServer implements ServerFacts {
     }
 
     @Override
-    public long rejectedConnections() {
+    public long refusedCount(Refusal kind) {
         return 3;
     }
 

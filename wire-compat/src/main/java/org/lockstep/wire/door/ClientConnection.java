@@ -148,6 +148,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return stats;
     }
 
+    /** Counts a refusal of this client; returns {@code kind}, for the line in the {@link ClientLog}. */
+    public Refusal refused(Refusal kind) {
+        return reception.refusals().add(kind);
+    }
+
     /** Whatever the reception ties to this connection. */
     public Object attachment() {
         return attachment;
@@ -505,7 +510,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             phase = Phase.HANDSHAKE;
         }
         if (length < 0 || length > options.frameBytesMax()) {
-            LOG.warn("Closing {}: a frame of {} bytes is announced, jute.maxbuffer is {}", remoteAddress(), length,
+            LOG.warn(refused(Refusal.FRAME_SIZE),
+                    "Closing {}: a frame of {} bytes is announced, jute.maxbuffer is {}", remoteAddress(), length,
                     options.frameBytesMax());
             close();
             return false;
@@ -544,14 +550,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             pauseReading(Pause.HANDSHAKE);
             reception.onConnect(this, request);
         } catch (MalformedRecordException e) {
-            LOG.warn("Closing {}: no ZooKeeper handshake: {}", remoteAddress(), e.getMessage());
+            LOG.warn(refused(Refusal.MALFORMED), "Closing {}: no ZooKeeper handshake: {}", remoteAddress(), e.getMessage());
             close();
         }
     }
 
     private void request(byte[] frame, int length) {
         if (length < REQUEST_HEADER_BYTES) {
-            LOG.warn("Closing {}: a request of {} bytes has no header", remoteAddress(), length);
+            LOG.warn(refused(Refusal.MALFORMED), "Closing {}: a request of {} bytes has no header", remoteAddress(), length);
             close();
             return;
         }
@@ -578,6 +584,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        countDrop();
         phase = Phase.CLOSING;
         if (input != null && !parsing) {
             input.release();
@@ -601,15 +608,22 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             DETAILS.debug("Connection of {} broke: {}", remoteAddress(), cause.toString());
+            countDrop();
             close();
         } else {
             closeAfterError(cause);
         }
     }
 
+    private void countDrop() {
+        if (phase != Phase.CLOSING) {
+            refused(Refusal.DROPPED);
+        }
+    }
+
     /** For what has gone wrong in this server with a request of this client, and concerns nobody else. */
     public void closeAfterError(Throwable cause) {
-        LOG.error("Closing {} after an internal error", remoteAddress(), cause);
+        LOG.error(refused(Refusal.INTERNAL_ERROR), "Closing {} after an internal error", remoteAddress(), cause);
         close();
     }
 }

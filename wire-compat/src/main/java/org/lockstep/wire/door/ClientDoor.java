@@ -41,6 +41,7 @@ public final class ClientDoor implements AutoCloseable {
 
     private final EventLoop loop;
     private final DoorOptions options;
+    private final Refusals refusals;
     private final Supplier<ClientConnection> connections;
     private final List<Channel> listeners = new ArrayList<>();
 
@@ -50,6 +51,7 @@ public final class ClientDoor implements AutoCloseable {
         UnfinishedInput unfinished = new UnfinishedInput(unfinishedBytesMax);
         this.loop = loop;
         this.options = options;
+        this.refusals = reception.refusals();
         this.connections = () -> new ClientConnection(reception, options, scratch, slices, unfinished);
     }
 
@@ -125,7 +127,7 @@ public final class ClientDoor implements AutoCloseable {
     public InetSocketAddress listen(InetSocketAddress address, EventLoopGroup io, TlsTerms terms, int handshakeTimeoutMillis,
             boolean plainToo) throws IOException {
         TlsEntrance.Common common = new TlsEntrance.Common(loop, connections, terms, new HandshakeRoom(terms.handshakesMax()),
-                handshakeTimeoutMillis, plainToo);
+                handshakeTimeoutMillis, plainToo, refusals);
         return listen(address, io, () -> new TlsEntrance(common));
     }
 

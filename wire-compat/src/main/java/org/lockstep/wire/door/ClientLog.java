@@ -40,6 +40,25 @@ public final class ClientLog {
         write(Level.WARN, format, arguments);
     }
 
+    /** Tells of a refusal that is part of normal life; the line ends with the name of its counter. */
+    public void info(Refusal kind, String format, Object... arguments) {
+        write(Level.INFO, named(kind, format), arguments);
+    }
+
+    /** The same for one that an operator should look at. */
+    public void warn(Refusal kind, String format, Object... arguments) {
+        write(Level.WARN, named(kind, format), arguments);
+    }
+
+    /** The same for one that is this server's fault. */
+    public void error(Refusal kind, String format, Object... arguments) {
+        write(Level.ERROR, named(kind, format), arguments);
+    }
+
+    private static String named(Refusal kind, String format) {
+        return format + " [" + kind.figure() + "]";
+    }
+
     /** As with any logger, a last argument without a place in {@code format} may be a {@link Throwable}. */
     public void error(String format, Object... arguments) {
         write(Level.ERROR, format, arguments);

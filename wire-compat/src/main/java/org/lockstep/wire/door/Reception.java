@@ -5,6 +5,9 @@ package org.lockstep.wire.door;
  * in the order of its bytes.
  */
 public interface Reception {
+    /** Where the door counts whom it refuses; always the same. May be asked on any thread. */
+    Refusals refusals();
+
     /** A connection was accepted; false to close it at once without a byte (limits). */
     boolean onAccept(ClientConnection connection);
 

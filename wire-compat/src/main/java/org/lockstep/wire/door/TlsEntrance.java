@@ -34,7 +34,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
 
     /** What all entrances of a door have in common. */
     record Common(EventLoop main, Supplier<ClientConnection> connections, TlsTerms terms, HandshakeRoom room,
-            int timeoutMillis, boolean plainToo) {}
+            int timeoutMillis, boolean plainToo, Refusals refusals) {}
 
     private final Common common;
     private Future<?> deadline;
@@ -51,13 +51,14 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         deadline = ctx.executor().schedule(() -> {
-            DETAILS.debug("Closing {}: no handshake in time", ctx.channel().remoteAddress());
+            LOG.info(common.refusals.add(Refusal.SILENT), "Closing {}: no handshake in time", ctx.channel().remoteAddress());
             ctx.close();
         }, common.timeoutMillis, TimeUnit.MILLISECONDS);
         int most = common.terms.arrivalsOfAddressMax();
         arrival = common.room.arrive(addressOf(ctx), most, () -> ctx.executor().execute(() -> shakeHands(ctx)));
         if (arrival == null) {
-            LOG.warn("Refusing {}: maxClientCnxns={} connections from that address have not shaken hands yet",
+            LOG.warn(common.refusals.add(Refusal.CONNECTION_LIMIT),
+                    "Refusing {}: maxClientCnxns={} connections from that address have not shaken hands yet",
                     ctx.channel().remoteAddress(), most);
             ctx.close();
         }
@@ -86,7 +87,8 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
             letIn(ctx, List.of());
         } else {
             bytes.release();
-            LOG.warn("Closing {}: it does not speak TLS, and this port takes nothing else", ctx.channel().remoteAddress());
+            LOG.warn(common.refusals.add(Refusal.TLS),
+                    "Closing {}: it does not speak TLS, and this port takes nothing else", ctx.channel().remoteAddress());
             ctx.close();
         }
     }
@@ -141,8 +143,9 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private static void refuse(ChannelHandlerContext ctx, Throwable why) {
-        LOG.warn("Closing {}: no TLS with it: {}", ctx.channel().remoteAddress(), ClientText.shown(why.getMessage()));
+    private void refuse(ChannelHandlerContext ctx, Throwable why) {
+        LOG.warn(common.refusals.add(Refusal.TLS),
+                "Closing {}: no TLS with it: {}", ctx.channel().remoteAddress(), ClientText.shown(why.getMessage()));
         ctx.close();
     }
 

@@ -50,7 +50,8 @@ final class UnfinishedInput {
             ClientConnection oldest = sender.getKey();
             // Else it is the server that keeps it waiting.
             if (oldest.isReading() && !oldest.isPaused(ClientConnection.Pause.SLICE)) {
-                LOG.warn("Closing {}: {} bytes of a request have come, and not the rest; of all such requests {} bytes are kept",
+                LOG.warn(oldest.refused(Refusal.UNFINISHED_INPUT),
+                        "Closing {}: {} bytes of a request have come, and not the rest; of all such requests {} bytes are kept",
                         oldest.remoteAddress(), sender.getValue(), bytesMax);
                 oldest.close();
                 note(oldest, 0, true);

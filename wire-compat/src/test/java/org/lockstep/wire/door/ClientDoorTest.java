@@ -42,6 +42,12 @@ class ClientDoorTest {
     /** Echoes every request's body; opcode 99 throws, 98 pauses reading, 97 runs out of memory, 96 takes its time. */
     private final class Echo implements Reception {
         private final JuteWriter out = new JuteWriter();
+        private final Refusals refusals = new Refusals();
+
+        @Override
+        public Refusals refusals() {
+            return refusals;
+        }
 
         @Override
         public boolean onAccept(ClientConnection connection) {

@@ -1,0 +1,68 @@
+package org.lockstep.compat.clients;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.FourLetterWord;
+import org.lockstep.compat.servers.LockstepProcess;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.wire.door.FreePorts;
+
+/** What is refused has the same name in the log, in {@code mntr} and for Prometheus. */
+class RefusalsTest {
+    private static final int TIMEOUT_MILLIS = 40_000;
+
+    private int metricsPort;
+
+    private interface Deed {
+        void by(RawClient client) throws IOException;
+    }
+
+    @Test
+    void eachKindIsCountedAndToldOnce(@TempDir Path directory) throws Exception {
+        metricsPort = FreePorts.next();
+        ServerOptions options = new ServerOptions(directory).heapMegabytes(128).logLevel("INFO")
+                .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
+                .set("metricsProvider.httpHost", ServerProcess.HOST).set("metricsProvider.httpPort", "" + metricsPort);
+        try (ServerProcess server = new LockstepProcess(options).start()) {
+            check(server, "lockstep_refused_frame_size_total", client -> client.write(new byte[] {1, 0, 0, 0}));
+            check(server, "lockstep_refused_malformed_total", client -> client.write(RawClient.framed(new byte[3])));
+            check(server, "lockstep_refused_session_password_total",
+                    client -> client.handshake(0, TIMEOUT_MILLIS, 7, new byte[16]));
+            check(server, "lockstep_refused_client_ahead_total", client ->
+                    assertThrows(IOException.class, () -> client.handshake(Long.MAX_VALUE, TIMEOUT_MILLIS, 0, new byte[16])));
+            long dropped = count(server, "connection_drop_count");
+            new RawClient(server.host(), server.port()).close();
+            Await.until("the drop is counted", () -> count(server, "connection_drop_count") == dropped + 1);
+        }
+    }
+
+    private void check(ServerProcess server, String name, Deed deed) throws Exception {
+        assertEquals(0, count(server, name), name);
+        try (RawClient client = new RawClient(server.host(), server.port())) {
+            deed.by(client);
+            assertTrue(client.isClosedByServer(), name);
+        }
+        assertEquals(1, count(server, name), name);
+        assertEquals(1, Files.readAllLines(server.logFile()).stream().filter(line -> line.endsWith("[" + name + "]")).count());
+        Await.until(name + " for Prometheus", () -> {
+            try (InputStream page = URI.create("http://" + server.host() + ":" + metricsPort + "/metrics").toURL().openStream()) {
+                return new String(page.readAllBytes(), StandardCharsets.UTF_8).contains("\n" + name + " 1");
+            }
+        });
+    }
+
+    static long count(ServerProcess server, String name) throws IOException {
+        return Long.parseLong(FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_" + name));
+    }
+}

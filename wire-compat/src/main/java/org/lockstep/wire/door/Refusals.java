@@ -1,0 +1,18 @@
+package org.lockstep.wire.door;
+
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/** How often one server has refused its clients since its start, by kind. For any thread. */
+public final class Refusals {
+    private final AtomicLongArray counts = new AtomicLongArray(Refusal.values().length);
+
+    /** Counts one; returns {@code kind}, for the line in the {@link ClientLog}. */
+    public Refusal add(Refusal kind) {
+        counts.incrementAndGet(kind.ordinal());
+        return kind;
+    }
+
+    public long count(Refusal kind) {
+        return counts.get(kind.ordinal());
+    }
+}
