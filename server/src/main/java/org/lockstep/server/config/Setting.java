@@ -57,7 +57,9 @@ public enum Setting {
         "Accept backlog; -1 leaves it to the system"),
     MAX_CLIENT_CNXNS(CLIENTS, "maxClientCnxns", limit(), "60", AT_ONCE,
         "Most connections from one address. What is above is closed at once"),
-    MAX_CNXNS(CLIENTS, "maxCnxns", limit(), "0", AT_ONCE, "Most connections in all. What is above is closed at once"),
+    MAX_CNXNS(CLIENTS, "maxCnxns", limit(), "0", AT_ONCE,
+        "Most connections in all. What is above is closed, but for a tenth more of"
+            + " [sessions that come back](operations.md#sessions-that-come-back)"),
     CLIENT_TCP_KEEP_ALIVE(CLIENTS, "clientTcpKeepAlive", isTrue(), "false", RESTART,
         "SO_KEEPALIVE on client sockets"),
     HANDSHAKE_TIMEOUT(CLIENTS, "nio.sessionlessCnxnTimeout", number(1, Integer.MAX_VALUE), "10000", RESTART,

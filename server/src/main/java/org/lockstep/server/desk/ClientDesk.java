@@ -70,6 +70,7 @@ public final class ClientDesk implements Reception, ViewListener {
     private final SlowRequests slow;
     private final Sessions sessions;
     private final Handshakes handshakes;
+    private final HandshakeLine handshakeLine;
     private final ReadOnlySessions readOnlySessions;
     private final Requests requests;
     private final Set<DeskConnection> connections = new LinkedHashSet<>();
@@ -123,7 +124,8 @@ public final class ClientDesk implements Reception, ViewListener {
         SessionIds ids = new SessionIds(options.serverId(), clock.wallMillis());
         this.fullDisks = new FullDisks(order, options.serverId(), clock);
         this.sessions = new Sessions(order, this::options, clock, fullDisks);
-        this.handshakes = new Handshakes(order, this::options, clock, ids, sessions, lostWrites);
+        this.handshakeLine = new HandshakeLine(chores);
+        this.handshakes = new Handshakes(order, this::options, clock, ids, sessions, lostWrites, handshakeLine);
         this.readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
         this.requests = new Requests(this, order, sessions, waitingReads, chores, this::options);
         attention = new Attention(clock.nanos());
@@ -353,6 +355,7 @@ public final class ClientDesk implements Reception, ViewListener {
             return false;
         }
         DeskConnection connection = new DeskConnection(this, channel, address, clock.nowMillis());
+        connection.hasSparePlace = limits.isFull(connections.size());
         channel.attach(connection);
         connections.add(connection);
         return true;
@@ -365,8 +368,11 @@ public final class ClientDesk implements Reception, ViewListener {
     }
 
     private void connect(ClientConnection channel, ConnectRequest request) {
-        if (isServing()) {
-            handshakes.connect(of(channel), request);
+        boolean returns = handshakes.returns(request);
+        if (!limits.admitSession(of(channel), returns)) {
+            channel.close();
+        } else if (isServing()) {
+            handshakeLine.enter(of(channel), returns, () -> handshakes.connect(of(channel), request));
         } else if (isReadOnly()) {
             readOnlySessions.connect(of(channel), request);
         } else {
@@ -449,6 +455,7 @@ public final class ClientDesk implements Reception, ViewListener {
     public void onClosed(ClientConnection channel) {
         DeskConnection connection = of(channel);
         connections.remove(connection);
+        handshakeLine.gone(connection);
         unread.gone(connection);
         waitingReads.gone(connection);
         attention.gone(connection);
@@ -534,6 +541,7 @@ public final class ClientDesk implements Reception, ViewListener {
     /** Closes every connection; sessions stay. */
     public void closeConnections() {
         requests.drop();
+        handshakeLine.drop();
         for (DeskConnection connection : List.copyOf(connections)) {
             connection.channel.close();
         }

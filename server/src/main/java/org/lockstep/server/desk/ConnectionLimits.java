@@ -12,6 +12,8 @@ import org.lockstep.wire.door.Refusals;
 /** How many connections there may be, from one address and in all. On the main event loop. */
 final class ConnectionLimits {
     private static final ClientLog LOG = ClientLog.of(ConnectionLimits.class);
+    /** For so many of {@code maxCnxns} there is a spare place above it: only its handshake tells whether a client comes back. */
+    private static final int PLACES_PER_SPARE = 10;
 
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
     private final Supplier<DeskOptions> options;
@@ -29,10 +31,25 @@ final class ConnectionLimits {
         if (now.maxClientCnxns() > 0 && ofAddress >= now.maxClientCnxns()) {
             return reject(remote, "maxClientCnxns=" + now.maxClientCnxns() + " connections from that address are open");
         }
-        if (now.maxCnxns() > 0 && open >= now.maxCnxns()) {
+        if (isFull(open - now.maxCnxns() / PLACES_PER_SPARE)) {
             return reject(remote, "maxCnxns=" + now.maxCnxns() + " connections are open");
         }
         byAddress.put(remote.getAddress(), ofAddress + 1);
+        return true;
+    }
+
+    /** Whether only spare places are left, if any, while {@code open} connections are there. */
+    boolean isFull(int open) {
+        int max = options.get().maxCnxns();
+        return max > 0 && open >= max;
+    }
+
+    /** Whether a connection may go on with its handshake; {@code returns}: to a session that is proven to be its own. */
+    boolean admitSession(DeskConnection connection, boolean returns) {
+        InetSocketAddress remote = connection.channel.remoteAddress();
+        if (connection.hasSparePlace && !returns) {
+            return reject(remote, "maxCnxns=" + options.get().maxCnxns() + " connections are open");
+        }
         return true;
     }
 

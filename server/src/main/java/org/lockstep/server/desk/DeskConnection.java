@@ -28,6 +28,8 @@ final class DeskConnection implements Watcher {
     Identities identities;
     LocalSession session;
     long acceptedMillis;
+    /** It came above {@code maxCnxns}, and may stay only with a session that it had before. */
+    boolean hasSparePlace;
     /** Ordered requests on their way, and reads queued behind them. */
     int waitingCount;
     /** Queued reads that may take long. */

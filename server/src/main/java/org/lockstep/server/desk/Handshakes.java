@@ -35,10 +35,12 @@ final class Handshakes {
     private final SessionIds ids;
     private final Sessions sessions;
     private final LostWrites lostWrites;
+    private final HandshakeLine line;
     private final JuteWriter body = new JuteWriter();
 
     Handshakes(RequestOrder order, Supplier<DeskOptions> options, DeskClock clock, SessionIds ids, Sessions sessions,
-            LostWrites lostWrites) {
+            LostWrites lostWrites, HandshakeLine line) {
+        this.line = line;
         this.order = order;
         this.state = order.state();
         this.options = options;
@@ -46,6 +48,12 @@ final class Handshakes {
         this.ids = ids;
         this.sessions = sessions;
         this.lostWrites = lostWrites;
+    }
+
+    /** Whether it asks for a session that is alive, with its password: a made-up id earns no precedence. */
+    boolean returns(ConnectRequest request) {
+        return request.sessionId() != 0 && state.hasSession(request.sessionId())
+                && options.get().passwords().matches(request.sessionId(), request.password());
     }
 
     void connect(DeskConnection connection, ConnectRequest request) {
@@ -96,7 +104,7 @@ final class Handshakes {
     }
 
     private void submit(Pending pending, int opcode, long sessionId, int attach, Identities identities) {
-        order.submit(pending, opcode, sessionId, attach, 0, identities.encoded(), body.array(), 0, body.length());
+        order.submit(line.counted(pending), opcode, sessionId, attach, 0, identities.encoded(), body.array(), 0, body.length());
     }
 
     // ---- new sessions

@@ -86,6 +86,8 @@ final class DeskRig implements AutoCloseable {
         final MetricRegistry metrics = new MetricRegistry();
         final ClientDesk desk;
         final ClientDoor door;
+        /** The opcodes of all that it has put into the order. */
+        final List<Integer> submitted = new ArrayList<>();
         private final Deque<Entry> own = new ArrayDeque<>();
         private final List<Entry> held = new ArrayList<>();
         private final BatchWriter batch = new BatchWriter();
@@ -207,6 +209,7 @@ final class DeskRig implements AutoCloseable {
             batch.add(opcode, sessionId, attach, cxid, ids, body, offset, length);
             Entry entry = new Entry(this, incarnation, batch.toByteArray(), new ArrayList<>(List.of(pending)));
             own.add(entry);
+            submitted.add(opcode);
             (holding ? held : log).add(entry);
             schedule();
         }

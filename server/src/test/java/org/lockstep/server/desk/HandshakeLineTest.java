@@ -1,0 +1,72 @@
+package org.lockstep.server.desk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.OpCode;
+
+/** Who is served first when more clients shake hands than the order takes. */
+class HandshakeLineTest {
+    private final List<DeskClient> clients = new ArrayList<>();
+
+    @AfterEach
+    void hangUp() throws IOException {
+        for (DeskClient client : clients) {
+            client.close();
+        }
+    }
+
+    @Test
+    void threeThatComeBackGoBeforeEachNewOne() throws Exception {
+        try (DeskRig rig = new DeskRig(1)) {
+            rig.beginView();
+            DeskRig.Server server = rig.server(1);
+            for (int i = 0; i < 7; i++) {
+                clients.add(server.connect());
+            }
+            crowd(rig, HandshakeLine.UNDER_WAY_MAX + 4);
+            for (int i = 0; i < 7; i++) {
+                clients.add(server.resume(clients.get(i)));
+            }
+            awaitHeard(rig);
+            server.release();
+            for (DeskClient client : clients.subList(7, clients.size())) {
+                assertEquals(DeskClient.TIMEOUT_MILLIS, client.welcomed().timeoutMillis);
+            }
+            List<String> served = rig.on(() -> server.submitted.stream()
+                    .filter(opcode -> opcode == OpCode.CREATE_SESSION || opcode == OpCode.ATTACH_SESSION)
+                    .skip(7 + HandshakeLine.UNDER_WAY_MAX).map(opcode -> opcode == OpCode.CREATE_SESSION ? "n" : "R").toList());
+            assertEquals("RRRnRRRnRnn", String.join("", served));
+        }
+    }
+
+    @Test
+    void handshakesThatAreLostWithAViewKeepNoPlace() throws Exception {
+        try (DeskRig rig = new DeskRig(1)) {
+            rig.beginView();
+            crowd(rig, HandshakeLine.UNDER_WAY_MAX + 1);
+            rig.server(1).exclude();
+            rig.beginView();
+            try (DeskClient client = rig.server(1).connect()) {
+                assertEquals(ErrorCode.OK, client.ping());
+            }
+        }
+    }
+
+    private void crowd(DeskRig rig, int count) throws Exception {
+        rig.server(1).hold();
+        for (int i = 0; i < count; i++) {
+            clients.add(rig.server(1).client().hello(false));
+            awaitHeard(rig);
+        }
+    }
+
+    private void awaitHeard(DeskRig rig) throws InterruptedException {
+        DeskRig.await(() -> rig.on(() -> rig.server(1).desk.stats().receivedCount()) == clients.size());
+    }
+}
