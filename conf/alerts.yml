@@ -68,7 +68,7 @@ groups:
         expr: increase(connection_rejected[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has closed connections above maxClientCnxns or maxCnxns"
+          summary: "{{ $labels.instance }} has closed connections above maxClientCnxns, maxCnxns or connection_throttle_tokens"
       - alert: FewFilesLeft
         expr: open_file_descriptor_count / max_file_descriptor_count > 0.85
         for: 5m

@@ -21,7 +21,7 @@ final class ConfiguredOptions {
                         config.ephemeralBytes()),
                 new AuthRules(config.requiredAuthSchemes(), config.saslFailedClientsAllowed(),
                         config.saslSuperUsers(), config.ensembleNames(), config.certificateRules().pluggedScheme()),
-                config.topSamplesPerSecond(), config.slowRequestMillis(), passwords(config));
+                config.topSamplesPerSecond(), config.slowRequestMillis(), passwords(config), config.throttles());
     }
 
     private static SessionPasswords passwords(ServerConfig config) {

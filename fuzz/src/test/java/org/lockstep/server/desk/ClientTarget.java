@@ -19,6 +19,7 @@ import org.lockstep.fuzz.Target;
 import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.server.audit.AuditLog;
+import org.lockstep.server.config.ThrottleConfig;
 import org.lockstep.state.DigestAuth;
 import org.lockstep.state.HeapShare;
 import org.lockstep.wire.door.DoorOptions;
@@ -43,7 +44,7 @@ public final class ClientTarget implements Target {
             byte[] proof = "super:secret".getBytes(StandardCharsets.UTF_8);
             options = new DeskOptions(1, 100, 200, 2000, 0, 0, 60_000, true, "SHA1", DigestAuth.idOf(proof, "SHA1"), false,
                     new ClientLimits(64, 1000, new HeapShare(1 << 20, 1 << 20), new HeapShare(1 << 20, 1 << 20)), AuthRules.NONE,
-                    1000, 1, SessionPasswords.ZOOKEEPERS);
+                    1000, 1, SessionPasswords.ZOOKEEPERS, ThrottleConfig.OFF);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

@@ -198,6 +198,7 @@ final class ConfigSource {
         return switch (form.kind()) {
             case NUMBER -> (int) toLong(key, text, form.min(), form.max());
             case LIMIT -> (int) Math.max(0, toLong(key, text, form.min(), form.max()));
+            case FRACTION -> toFraction(key, text);
             case BYTES -> toBytes(key, text, form.min(), form.max());
             case EITHER -> either(key, text, form.yes(), form.no());
             case TRUE -> counts(key, text, text.equalsIgnoreCase("true"), form);
@@ -225,6 +226,19 @@ final class ConfigSource {
             throw bad(key, text, "is out of range", remedy);
         }
         return number;
+    }
+
+    private double toFraction(String key, String text) throws ConfigException {
+        String remedy = "give a number from 0.0 to 1.0";
+        try {
+            double number = Double.parseDouble(text);
+            if (number >= 0 && number <= 1) {
+                return number;
+            }
+        } catch (NumberFormatException e) {
+            throw bad(key, text, "is not a number", remedy);
+        }
+        throw bad(key, text, "is out of range", remedy);
     }
 
     private long toBytes(String key, String text, long min, long max) throws ConfigException {

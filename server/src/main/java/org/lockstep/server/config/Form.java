@@ -18,6 +18,8 @@ record Form(Kind kind, long min, long max, String yes, String no, String hint, P
         NUMBER,
         /** An {@code Integer}, where everything below 1 is 0 and means no limit, as in ZooKeeper. */
         LIMIT,
+        /** A {@code Double} from 0 to 1. */
+        FRACTION,
         /** A {@code Long}: bytes, with an optional suffix k, m or g. */
         BYTES,
         /** A {@code Boolean}: one of two words and nothing else, for the keys that ZooKeeper is strict about. */
@@ -48,6 +50,10 @@ record Form(Kind kind, long min, long max, String yes, String no, String hint, P
 
     static Form limit() {
         return new Form(Kind.LIMIT, Integer.MIN_VALUE, Integer.MAX_VALUE, null, null, null, Place.PREFIXED);
+    }
+
+    static Form fraction() {
+        return new Form(Kind.FRACTION, 0, 1, null, null, null, Place.PREFIXED);
     }
 
     static Form bytes(long min, long max) {
@@ -83,6 +89,7 @@ record Form(Kind kind, long min, long max, String yes, String no, String hint, P
         return switch (kind) {
             case NUMBER -> max == Integer.MAX_VALUE ? min + " or more" : min + " to " + max;
             case LIMIT -> "a number; 0 or less is no limit";
+            case FRACTION -> "0.0 to 1.0";
             case BYTES -> sizeText(min) + " to " + sizeText(max);
             case EITHER, TRUE, YES, NOT_NO -> yes + ", " + no;
             case TEXT -> hint;

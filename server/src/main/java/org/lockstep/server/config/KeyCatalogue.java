@@ -31,9 +31,14 @@ final class KeyCatalogue {
         "syncSnapshot.", "follower.", "learnerAsyncSending", "intBufferStartingSizeBytes", "security.");
 
     /** Not built yet; a server without it still serves its clients rightly. */
-    private static final Set<String> NOT_BUILT = Set.of("admin.", "metricsProvider.", "connection_throttle_",
-        "request_throttle_", "request_throttler.", "request_stale_", "throttled_op_wait_time", "largeRequestThreshold",
-        "largeRequestMaxBytes", "oraclePath");
+    private static final Set<String> NOT_BUILT = Set.of("admin.", "metricsProvider.", "oraclePath");
+
+    /** Keys of the throttles to which nothing corresponds; the others are settings. */
+    private static final Set<String> NO_SUCH_THROTTLE = Set.of(
+        "connection_throttle_local_session_weight", // there are no local sessions: each new one costs what a global one does
+        "request_throttle_stall_time", // no thread sleeps and looks again: the line moves when a request is answered
+        "request_throttler.shutdownTimeout", // nor is there one to wait for at the end
+        "request_stale_connection_check"); // always so: what stands in line is kept with its connection, and ends with it
 
     /** On the command line only: what the start scripts of both set, and what concerns the clients of the same JVM flags. */
     private static final Set<String> NOT_OF_THE_SERVER = Set.of("log.", "root.", "console.", "tracelog.", "jmx.", "client.",
@@ -70,7 +75,7 @@ final class KeyCatalogue {
     }
 
     private boolean isKnown(String key, String shown, String value) {
-        if (matches(NO_EFFECT, key)) {
+        if (matches(NO_EFFECT, key) || NO_SUCH_THROTTLE.contains(key)) {
             noEffect.add(shown);
         } else if (!matches(NOT_BUILT, key)) {
             return false;

@@ -538,6 +538,11 @@ public final class ServerConfig {
         return (Integer) values.get(Setting.TOP_SAMPLES);
     }
 
+    /** ZooKeeper's throttles; all are off unless asked for. */
+    public ThrottleConfig throttles() {
+        return ThrottleConfig.of(values);
+    }
+
     /** A request that takes longer is logged; 0 for none. */
     public int slowRequestMillis() {
         return (Integer) values.get(Setting.SLOW_REQUEST);

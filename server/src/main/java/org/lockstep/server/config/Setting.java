@@ -4,6 +4,7 @@ import static org.lockstep.server.config.Form.Place.FILE;
 import static org.lockstep.server.config.Form.Place.UNPREFIXED;
 import static org.lockstep.server.config.Form.bytes;
 import static org.lockstep.server.config.Form.either;
+import static org.lockstep.server.config.Form.fraction;
 import static org.lockstep.server.config.Form.isNotNo;
 import static org.lockstep.server.config.Form.isTrue;
 import static org.lockstep.server.config.Form.isYes;
@@ -82,6 +83,38 @@ public enum Setting {
             + " before they sleep. It saves that client two fifths of its latency under the lazy policies and a tenth under"
             + " `durable`, and costs each server up to one processor, which it gives up to whoever wants it, until 10 ms after"
             + " the last request. 0: sleep at once"),
+    THROTTLE_TOKENS(CLIENTS, "connection_throttle_tokens", limit(), "0", RESTART,
+        "Handshakes that may come at once. Who finds no token is closed. [operations.md](operations.md#throttles)"),
+    THROTTLE_FILL_TIME(CLIENTS, "connection_throttle_fill_time", number(1, Integer.MAX_VALUE), "1", RESTART,
+        "How often (ms) tokens are added"),
+    THROTTLE_FILL_COUNT(CLIENTS, "connection_throttle_fill_count", number(0, Integer.MAX_VALUE), "1", RESTART,
+        "How many tokens are added each time"),
+    THROTTLE_FREEZE_TIME(CLIENTS, "connection_throttle_freeze_time", number(-1, Integer.MAX_VALUE), "-1", RESTART,
+        "How often (ms) the chance is adjusted with which handshakes are refused at random. -1: none are"),
+    THROTTLE_DROP_INCREASE(CLIENTS, "connection_throttle_drop_increase", fraction(), "0.02", RESTART,
+        "Added to that chance when no token is left"),
+    THROTTLE_DROP_DECREASE(CLIENTS, "connection_throttle_drop_decrease", fraction(), "0.002", RESTART,
+        "Taken off that chance when few tokens are missing"),
+    THROTTLE_DECREASE_RATIO(CLIENTS, "connection_throttle_decrease_ratio", fraction(), "0.0", RESTART,
+        "The share of the tokens that counts as few"),
+    THROTTLE_WEIGHTS(CLIENTS, "connection_throttle_weight_enabled", isTrue(), "false", RESTART,
+        "A session that comes back takes its weight, divided by that of a new one, in tokens. Else each takes one"),
+    THROTTLE_NEW_WEIGHT(CLIENTS, "connection_throttle_global_session_weight", number(1, Integer.MAX_VALUE), "3", RESTART,
+        "The weight of a new session"),
+    THROTTLE_RENEW_WEIGHT(CLIENTS, "connection_throttle_renew_session_weight", number(1, Integer.MAX_VALUE), "2", RESTART,
+        "The weight of a session that comes back"),
+    THROTTLE_REQUESTS(CLIENTS, "request_throttle_max_requests", limit(), "0", RESTART,
+        "Most writes and syncs of this server's clients that are under way. The next ones stand in line"),
+    THROTTLE_DROP_STALE(CLIENTS, "request_throttle_drop_stale", isTrue(), "true", RESTART,
+        "Whether `request_stale_latency_check` counts"),
+    THROTTLE_STALE_LATENCY(CLIENTS, "request_stale_latency_check", isTrue(), "false", RESTART,
+        "A request that stood in that line for longer than its session's timeout is dropped, and its connection closed"),
+    THROTTLE_WAIT_TIME(CLIENTS, "throttled_op_wait_time", limit(), "0", RESTART,
+        "A write or sync that stood in line for longer (ms) is not done, and answered with THROTTLEDOP (-127)"),
+    LARGE_REQUEST_THRESHOLD(CLIENTS, "largeRequestThreshold", limit(), "0", RESTART,
+        "A request of more bytes counts for `largeRequestMaxBytes`"),
+    LARGE_REQUEST_MAX_BYTES(CLIENTS, "largeRequestMaxBytes", bytes(1, 1L << 40), "100m", RESTART,
+        "Most bytes of such requests that are not answered yet. The connection that brings more is closed"),
     READS(CLIENTS, "reads", either("local", "linearizable"), "linearizable", RESTART,
         "What a read on an ensemble sees: with `linearizable` whatever any client was told before it, at whichever server. It"
             + " may have to wait for that: [what holds](compatibility.md#what-a-read-sees). `local`: it is answered from what"

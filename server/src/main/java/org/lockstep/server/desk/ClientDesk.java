@@ -110,7 +110,7 @@ public final class ClientDesk implements Reception, ViewListener {
         this.waitingReads = new WaitingReads(waitingReadBytesMax);
         this.unread = new UnreadOutput(connections, unreadBytesMax);
         this.options = options;
-        this.limits = new ConnectionLimits(this::options, refusals);
+        this.limits = new ConnectionLimits(this::options, refusals, clock);
         this.clock = clock;
         this.traffic = new Traffic(options.topSamplesPerSecond(), clock.nanos());
         this.slow = new SlowRequests(options.slowRequestMillis(), clock::exactNanos, metrics);
@@ -369,14 +369,14 @@ public final class ClientDesk implements Reception, ViewListener {
 
     private void connect(ClientConnection channel, ConnectRequest request) {
         boolean returns = handshakes.returns(request);
-        if (!limits.admitSession(of(channel), returns)) {
+        if (!isServing() && !isReadOnly()) {
+            of(channel).cutOff(Refusal.NOT_SERVING, "this server does not serve now");
+        } else if (!limits.admitSession(of(channel), returns)) {
             channel.close();
         } else if (isServing()) {
             handshakeLine.enter(of(channel), returns, () -> handshakes.connect(of(channel), request));
-        } else if (isReadOnly()) {
-            readOnlySessions.connect(of(channel), request);
         } else {
-            of(channel).cutOff(Refusal.NOT_SERVING, "this server does not serve now");
+            readOnlySessions.connect(of(channel), request);
         }
     }
 

@@ -5,11 +5,12 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.lockstep.server.config.ThrottleConfig;
 import org.lockstep.wire.door.ClientLog;
 import org.lockstep.wire.door.Refusal;
 import org.lockstep.wire.door.Refusals;
 
-/** How many connections there may be, from one address and in all. On the main event loop. */
+/** How many connections there may be, from one address and in all, and how fast they may come. On the main event loop. */
 final class ConnectionLimits {
     private static final ClientLog LOG = ClientLog.of(ConnectionLimits.class);
     /** For so many of {@code maxCnxns} there is a spare place above it: only its handshake tells whether a client comes back. */
@@ -18,10 +19,18 @@ final class ConnectionLimits {
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
     private final Supplier<DeskOptions> options;
     private final Refusals refusals;
+    private final DeskClock clock;
+    /** One for each kind, so that neither can shut the other out. */
+    private final TokenBucket newSessions;
+    private final TokenBucket returningSessions;
 
-    ConnectionLimits(Supplier<DeskOptions> options, Refusals refusals) {
+    ConnectionLimits(Supplier<DeskOptions> options, Refusals refusals, DeskClock clock) {
         this.refusals = refusals;
         this.options = options;
+        this.clock = clock;
+        ThrottleConfig.Bucket rules = options.get().throttles().handshakes();
+        this.newSessions = new TokenBucket(rules, rules.newWeight(), clock.nowMillis());
+        this.returningSessions = new TokenBucket(rules, rules.renewWeight(), clock.nowMillis());
     }
 
     /** Counts a connection that comes while {@code open} are there; false: it is one too many, and is not counted. */
@@ -50,7 +59,8 @@ final class ConnectionLimits {
         if (connection.hasSparePlace && !returns) {
             return reject(remote, "maxCnxns=" + options.get().maxCnxns() + " connections are open");
         }
-        return true;
+        return (returns ? returningSessions : newSessions).take(clock.nowMillis())
+                || reject(remote, "clients come faster than connection_throttle_tokens allows");
     }
 
     private boolean reject(InetSocketAddress remote, String why) {

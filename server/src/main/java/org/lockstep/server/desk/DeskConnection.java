@@ -38,6 +38,10 @@ final class DeskConnection implements Watcher {
     long waitingBytes;
     /** What they count for with {@link LargeWrites}. */
     long largeWeight;
+    /** The places that they have with {@link RequestThrottle}. */
+    int throttlePlaces;
+    /** Null without {@code largeRequestThreshold}. */
+    LargeRequests.Account largeRequests;
     /** Records of queued reads, in order; see {@link WaitingReads}. */
     final ArrayDeque<byte[]> waitingReads = new ArrayDeque<>(1);
     /** The client has asked for the end of its session: its connection is closed behind the answer, not before. */

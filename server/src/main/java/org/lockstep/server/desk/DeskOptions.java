@@ -1,5 +1,7 @@
 package org.lockstep.server.desk;
 
+import org.lockstep.server.config.ThrottleConfig;
+
 /**
  * Limits and rules for clients; names as in zoo.cfg.
  *
@@ -16,11 +18,12 @@ package org.lockstep.server.desk;
  * @param topSamplesPerSecond about so many requests a second are looked at to tell who is busy; 0 for none
  * @param slowRequestMillis what takes longer is logged; 0 for nothing
  * @param passwords what sessions are taken up again with
+ * @param throttles as they are at the start
  */
 public record DeskOptions(int serverId, int tickTimeMillis, int minSessionTimeoutMillis, int maxSessionTimeoutMillis,
         int maxClientCnxns, int maxCnxns, int handshakeTimeoutMillis, boolean digestEnabled,
         String digestAlgorithm, String superDigest, boolean readOnlyMode, ClientLimits limits, AuthRules rules,
-        int topSamplesPerSecond, int slowRequestMillis, SessionPasswords passwords) {
+        int topSamplesPerSecond, int slowRequestMillis, SessionPasswords passwords, ThrottleConfig throttles) {
     private static final int SLOW_REQUEST_MILLIS = 1000;
 
     /** With the limits that hold unless told otherwise. */
@@ -29,7 +32,7 @@ public record DeskOptions(int serverId, int tickTimeMillis, int minSessionTimeou
             String digestAlgorithm, String superDigest, boolean readOnlyMode) {
         this(serverId, tickTimeMillis, minSessionTimeoutMillis, maxSessionTimeoutMillis, maxClientCnxns, maxCnxns,
                 handshakeTimeoutMillis, digestEnabled, digestAlgorithm, superDigest, readOnlyMode, ClientLimits.DEFAULTS, AuthRules.NONE,
-                0, SLOW_REQUEST_MILLIS, SessionPasswords.ZOOKEEPERS);
+                0, SLOW_REQUEST_MILLIS, SessionPasswords.ZOOKEEPERS, ThrottleConfig.OFF);
     }
 
     /** The session timeout that a client gets which asks for {@code timeoutMillis}. */

@@ -48,6 +48,8 @@ final class Requests {
     private final HeldReads heldReads;
     private final LongReads longReads;
     private final LargeWrites largeWrites;
+    private final LargeRequests largeRequests;
+    private final RequestThrottle throttle;
     private final Executor watchSetting;
     private SaslTalks saslTalks;
     /** Null without providers of a user's own. */
@@ -67,6 +69,8 @@ final class Requests {
         this.waitingReads = waitingReads;
         this.longReads = new LongReads(chores);
         this.largeWrites = new LargeWrites(chores);
+        this.largeRequests = new LargeRequests(options.get().throttles());
+        this.throttle = new RequestThrottle(options.get().throttles(), chores, desk.clock());
         this.watchSetting = new WatchSetting(chores, order::whenWhole);
         this.desk = desk;
         this.order = order;
@@ -116,6 +120,8 @@ final class Requests {
     void gone(DeskConnection connection) {
         longReads.gone(connection);
         largeWrites.gone(connection);
+        largeRequests.gone(connection);
+        throttle.gone(connection);
     }
 
     void receive(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length) {
@@ -141,12 +147,14 @@ final class Requests {
             authenticate(connection, xid, opcode, frame, offset, length);
         } else if (authentication.isStranger(connection)) {
             turnAway(connection, xid);
+        } else if (!largeRequests.admit(connection, length)) {
+            connection.cutOff(Refusal.LARGE_REQUEST, "with its request more than largeRequestMaxBytes would be under way");
         } else if (type.isOrdered() && type.isFromClients()) {
-            if (LargeWrites.weightOf(opcode, length) > 0 && largeWrites.isFull() && connection.writes == null) {
-                byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
-                largeWrites.add(connection, () -> receiveOrdered(connection, xid, opcode, record, 0, length, nowNanos));
+            if (throttle.enter(connection, opcode)) {
+                receiveAdmitted(connection, xid, opcode, frame, offset, length, nowNanos);
             } else {
-                receiveOrdered(connection, xid, opcode, frame, offset, length, nowNanos);
+                byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
+                throttle.await(connection, nowNanos, () -> receiveAdmitted(connection, xid, opcode, record, 0, length, nowNanos));
             }
         } else if (state.needsPreparation(opcode, connection.identities, frame, offset, length)) {
             byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
@@ -160,6 +168,16 @@ final class Requests {
         }
     }
 
+    private void receiveAdmitted(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length,
+            long nowNanos) {
+        if (LargeWrites.weightOf(opcode, length) > 0 && largeWrites.isFull() && connection.writes == null) {
+            byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
+            largeWrites.add(connection, () -> receiveOrdered(connection, xid, opcode, record, 0, length, nowNanos));
+        } else {
+            receiveOrdered(connection, xid, opcode, frame, offset, length, nowNanos);
+        }
+    }
+
     private void receiveOrdered(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length,
             long nowNanos) {
         if (connection.session.isReadOnly()) {
@@ -167,13 +185,15 @@ final class Requests {
             return;
         }
         limits.refuseGrowth(desk.isDiskLow(), desk.clock().nanos());
-        int err = limits.check(opcode, connection.session.id, connection.identities, frame, offset, length);
+        boolean tooOld = throttle.isTooOld(nowNanos);
+        int err = tooOld ? ErrorCode.THROTTLED_OP
+                : limits.check(opcode, connection.session.id, connection.identities, frame, offset, length);
         if (err != ErrorCode.OK) {
             AuditedRequest audited = audited(connection, opcode, frame, offset, length);
             if (audited != null) {
                 audited.refused();
             }
-            refuse(connection, xid, opcode, err, limits.reason(), nowNanos);
+            refuse(connection, xid, opcode, err, tooOld ? "it is older than throttled_op_wait_time" : limits.reason(), nowNanos);
         } else if (opcode == OpCode.RECONFIG && reconfigurations != null) {
             reconfigure(connection, xid, frame, offset, length, nowNanos);
         } else if (!limits.makesQuota()) {
@@ -275,6 +295,7 @@ final class Requests {
     private static Refusal kindOf(int err) {
         return switch (err) {
             case ErrorCode.SYSTEM_ERROR -> Refusal.DISK_LOW;
+            case ErrorCode.THROTTLED_OP -> Refusal.THROTTLED;
             default -> Refusal.REQUEST_LIMIT;
         };
     }
@@ -545,6 +566,8 @@ final class Requests {
     }
 
     private void answered(DeskConnection connection, int opcode, int xid, long zxid, long receivedNanos) {
+        throttle.answered(connection, opcode);
+        largeRequests.answered(connection);
         long latencyMillis = (desk.clock().nanos() - receivedNanos) / 1_000_000;
         desk.stats().sent();
         desk.stats().replied(connection.channel.stats().lastReplyBytes);

@@ -25,6 +25,7 @@ import org.lockstep.replica.FreshReads;
 import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.server.config.ThrottleConfig;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Command;
@@ -69,8 +70,12 @@ final class DeskRig implements AutoCloseable {
     }
 
     DeskRig(int count, boolean readOnlyMode) throws Exception {
+        this(count, readOnlyMode, ThrottleConfig.OFF);
+    }
+
+    DeskRig(int count, boolean readOnlyMode, ThrottleConfig throttles) throws Exception {
         for (int id = 1; id <= count; id++) {
-            servers.add(new Server(id, readOnlyMode));
+            servers.add(new Server(id, readOnlyMode, throttles));
         }
     }
 
@@ -104,10 +109,10 @@ final class DeskRig implements AutoCloseable {
         private int incarnation;
         private int cursor;
 
-        Server(int id, boolean readOnlyMode) throws Exception {
+        Server(int id, boolean readOnlyMode, ThrottleConfig throttles) throws Exception {
             this.id = id;
             DeskOptions options = new DeskOptions(id, TICK_MILLIS, 2 * TICK_MILLIS, 20 * TICK_MILLIS, 0, 0, 60_000, true, "SHA1",
-                    null, readOnlyMode);
+                    null, readOnlyMode, ClientLimits.DEFAULTS, AuthRules.NONE, 0, 1000, SessionPasswords.ZOOKEEPERS, throttles);
             desk = on(() -> new ClientDesk(loop, this, options, lostWrites, metrics,
                     new DeskClock(() -> nowNanos), UNREAD_BYTES_MAX, WAITING_READ_BYTES_MAX));
             door = ClientDoor.open(loop, new DoorOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50, 1 << 20,

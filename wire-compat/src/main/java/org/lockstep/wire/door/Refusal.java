@@ -2,12 +2,17 @@ package org.lockstep.wire.door;
 
 /** Why a client was refused or cut off. Each kind has one name, in the log and as a metric: ZooKeeper's, where it has one. */
 public enum Refusal {
-    CONNECTION_LIMIT("connection_rejected", "connections", "closed because of `maxClientCnxns` or `maxCnxns`"),
+    CONNECTION_LIMIT("connection_rejected", "connections",
+            "closed because of `maxClientCnxns`, `maxCnxns` or `connection_throttle_tokens`"),
     DROPPED("connection_drop_count", "connections", "ended by the client or the network, not by this server; not in the log"),
     NOT_SERVING("cnxn_closed_without_zk_server_running", "connections",
             "asked for a session that this server cannot give now: it is in no view, or can only be read"),
     SILENT("sessionless_connections_expired", "connections", "had no session after `nio.sessionlessCnxnTimeout`"),
     TLS("unsuccessful_handshake", "connections", "TLS failed, or was not spoken where it must be"),
+    THROTTLED("throttled_ops", "requests", "had waited for longer than `throttled_op_wait_time`"),
+    STALE("stale_requests_dropped", "requests",
+            "waited for `request_throttle_max_requests` until their connection ended, or for their session's timeout"),
+    LARGE_REQUEST("large_requests_rejected", "requests", "above `largeRequestMaxBytes`; their connection is closed"),
     FRAME_SIZE("lockstep_refused_frame_size_total", "connections", "announced a request above `jute.maxbuffer`"),
     MALFORMED("lockstep_refused_malformed_total", "connections", "sent what is no handshake, or no known request"),
     UNFINISHED_INPUT("lockstep_refused_unfinished_input_total", "connections",
