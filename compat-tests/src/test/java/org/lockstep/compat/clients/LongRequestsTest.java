@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -27,6 +28,8 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.ExistsRequest;
+import org.apache.zookeeper.proto.ReconfigRequest;
+import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,6 +47,7 @@ class LongRequestsTest {
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> options.patient().heapMegabytes(256)
             .set("minSessionTimeout", Integer.toString(SESSION_MILLIS)).set("maxSessionTimeout", Integer.toString(SESSION_MILLIS))
+            .set("reconfigEnabled", "true")
             .set("checkpointMillis", "100").set("reads", options.serverId() == 1 ? "local" : "linearizable"));
 
     @BeforeAll
@@ -184,6 +188,23 @@ class LongRequestsTest {
             assertEquals(Set.of(), paths);
             assertEquals(NODES, reader.getAllChildrenNumber("/list"));
         });
+    }
+
+    /** Anybody may ask for a reconfig, and must not get around anything by that. */
+    @Test
+    void answersKeepTheirOrderBehindAReconfigThatIsRefused() throws Exception {
+        RawClient client = ENSEMBLE.raw(0);
+        client.handshake(SESSION_MILLIS);
+        for (int round = 0; round < 10; round++) {
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            all.write(RawClient.request(1, OpCode.reconfig, new ReconfigRequest(null, "3", null, -1)));
+            all.write(RawClient.request(2, OpCode.setWatches,
+                    new SetWatches(0, List.of(), children("/absent").subList(0, 2_000), List.of())));
+            all.write(RawClient.request(3, OpCode.exists, new ExistsRequest("/", false)));
+            client.write(all.toByteArray());
+            assertEquals(KeeperException.Code.NOAUTH.intValue(), client.readReply().getErr());
+            assertEquals(List.of(2, 3), List.of(client.readReply().getXid(), client.readReply().getXid()));
+        }
     }
 
     /** Bare connections: the answer to a ping would take along an event that was left lying. */

@@ -66,12 +66,14 @@ final class Reconfigurations {
 
     void submit(DeskConnection connection, int xid, byte[] frame, int offset, int length, Answer answer) {
         connection.behindReconfig = new ArrayDeque<>();
+        connection.channel.pauseReading(Pause.RECONFIG); // requests are held only for who turns out to have the right
         connection.waitingCount++;
         byte[] change = servers.plan(frame, offset, length, order.state().membership()).encode();
         order.submit(reply -> {
             connection.waitingCount--;
             if (reply.err == ErrorCode.OK) {
                 waiting.add(new Waiting(connection, answer, reply, order.state().membership()));
+                connection.channel.resumeReading(Pause.RECONFIG);
             } else {
                 answer(connection, answer, reply.zxid, reply.err, null);
             }
