@@ -1,0 +1,73 @@
+package org.lockstep.compat.clients;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.RevocationServer;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.providers.OwnKeys;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
+import org.lockstep.compat.servers.EnsembleProcesses.Place;
+import org.lockstep.compat.servers.ServerOptions;
+
+/** What the {@code ssl.quorum.} keys do between servers. */
+class PeerTlsOptionsTest {
+    @TempDir
+    Path directory;
+    private final List<ServerOptions> options = new ArrayList<>();
+
+    private EnsembleProcesses ensemble(int size) throws IOException {
+        return new EnsembleProcesses(Kind.LOCKSTEP, size, Place.LOOPBACK, directory, each -> options.add(each.heapMegabytes(192)
+                .jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1").set("sslQuorum", "true")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClassOfTheUsersHasTheKeys(boolean checksHosts) throws Exception {
+        TlsKeys keys = new TlsKeys(directory.resolve("keys"));
+        Path key = keys.keyFile("server", checksHosts ? keys.server() : keys.client("CN=elsewhere"), "pem");
+        try (EnsembleProcesses ensemble = ensemble(2)) {
+            for (ServerOptions each : options) {
+                each.set("ssl.quorum.context.supplier.class", OwnKeys.class.getName()).set("own.key", key.toString())
+                        .set("own.trust", keys.trustFile("pem").toString())
+                        .set("ssl.quorum.hostnameVerification", Boolean.toString(checksHosts));
+            }
+            ensemble.launch();
+            new RollingChange(ensemble, options).awaitView(0, "1,2");
+        }
+    }
+
+    @Test
+    void aServerWhoseCertificateWasRevokedStaysOut() throws Exception {
+        TlsKeys keys = new TlsKeys(directory.resolve("keys"));
+        RevocationServer lists = RevocationServer.getInstance();
+        lists.register(keys.authority());
+        try (EnsembleProcesses ensemble = ensemble(3)) {
+            for (ServerOptions each : options) {
+                X509Bundle key = new CertificateBuilder().subject("CN=server").addSanIpAddress("127.0.0.1").rsa2048()
+                        .addCrlDistributionPoint(lists.getCrlUri(keys.authority())).buildIssuedBy(keys.authority());
+                if (each.serverId() == 3) {
+                    lists.revoke(key, Instant.now());
+                }
+                each.set("ssl.quorum.keyStore.location", keys.keyFile("server-" + each.serverId(), key, "pem").toString())
+                        .set("ssl.quorum.trustStore.location", keys.trustFile("pem").toString())
+                        .set("ssl.quorum.crl", "true").set("bootstrap.expect", "2");
+            }
+            ensemble.launch();
+            RollingChange change = new RollingChange(ensemble, options);
+            change.awaitView(0, "1,2");
+            change.awaitLine(0, "no TLS with it");
+            assertEquals("1,2", change.members(0));
+        }
+    }
+}
