@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +30,9 @@ public final class ServerConfig {
 
     /** The id that ZooKeeper's standalone server puts into its session ids. */
     static final int STANDALONE_ID = 1;
+
+    /** The system properties that {@link #load} has set, each with what it was before: null, or what -D gave. */
+    private static final Map<String, String> COVERED = new HashMap<>();
 
     private final Map<Setting, Object> values;
     private final Set<Setting> given;
@@ -59,11 +63,20 @@ public final class ServerConfig {
 
     /**
      * Reads a zoo.cfg (a Java properties file). As in ZooKeeper, each key that the server does not parse becomes the system
-     * property {@code zookeeper.KEY}, even over one given with -D.
+     * property {@code zookeeper.KEY}, even over one given with -D; until a file is read that does not have it.
      */
-    public static ServerConfig load(Path zooCfg) throws ConfigException {
-        ServerConfig config = ConfigReader.readFile(zooCfg, System.getProperties());
-        config.exportedKeys.forEach((key, value) -> System.setProperty("zookeeper." + key, value));
+    public static synchronized ServerConfig load(Path zooCfg) throws ConfigException {
+        Properties flags = (Properties) System.getProperties().clone();
+        COVERED.forEach((name, before) -> flags.compute(name, (same, now) -> before));
+        ServerConfig config = ConfigReader.readFile(zooCfg, flags);
+        Map<String, String> changes = new HashMap<>(COVERED);
+        COVERED.clear();
+        config.exportedKeys.forEach((key, value) -> {
+            String name = ConfigSource.PREFIX + key;
+            COVERED.put(name, flags.getProperty(name));
+            changes.put(name, value);
+        });
+        changes.forEach((name, value) -> System.getProperties().compute(name, (same, now) -> value));
         return config;
     }
 
@@ -115,7 +128,7 @@ public final class ServerConfig {
             if (Objects.equals(values.get(setting), read.values.get(setting))) {
                 continue;
             }
-            if (setting.live) {
+            if (setting.live && !waitsForSupplier(setting, read)) {
                 merged.put(setting, read.values.get(setting));
                 lines.add(setting.key + " is now " + shown(read, setting) + ", was " + shown(this, setting));
             } else {
@@ -124,6 +137,12 @@ public final class ServerConfig {
         }
         read.warnings.stream().filter(line -> !warnings.contains(line)).forEach(lines::add);
         return new ConfigChange(new ServerConfig(merged, read.given, ensemble, notices, read.warnings, exportedKeys), lines);
+    }
+
+    /** Settings that were written for another source of keys must not be mixed with the one that stays until a restart. */
+    private boolean waitsForSupplier(Setting setting, ServerConfig read) {
+        Setting supplier = setting.key.startsWith("ssl.quorum.") ? Setting.QUORUM_CONTEXT_SUPPLIER : Setting.CONTEXT_SUPPLIER;
+        return setting.key.startsWith("ssl.") && !Objects.equals(values.get(supplier), read.values.get(supplier));
     }
 
     /**

@@ -363,8 +363,31 @@ class ServerConfigTest {
             assertEquals(0, config.clientPort());
             assertEquals("v1", System.getProperty("zookeeper.lockstep-test.key"));
         } finally {
+            ServerConfig.load(write(file, "dataDir=" + dir + "\nclientPort=0\n"));
             System.clearProperty("zookeeper.lockstep-test.key");
         }
+    }
+
+    @Test
+    void aLineThatWasRemovedDoesNotLiveOnAsSystemProperty(@TempDir Path dir) throws Exception {
+        String plain = "dataDir=" + dir + "\nclientPort=0\n";
+        String tls = plain + "secureClientPort=2281\nssl.context.supplier.class=Own\n";
+        Path file = write(dir.resolve("zoo.cfg"), tls + "X509AuthenticationProvider.superUser=CN=root\n");
+        try {
+            assertEquals("CN=root", ServerConfig.load(file).certificateRules().superUser());
+            assertNull(ServerConfig.load(write(file, tls)).certificateRules().superUser());
+            assertNull(System.getProperty("zookeeper.X509AuthenticationProvider.superUser"));
+        } finally {
+            ServerConfig.load(write(file, plain));
+        }
+    }
+
+    @Test
+    void theFilesStayWhileTheirSupplierWaitsForARestart(@TempDir Path dir) throws Exception {
+        Path key = write(dir.resolve("key.pem"), "-");
+        ServerConfig files = read("secureClientPort=2281", "ssl.keyStore.location=" + key, "ssl.trustStore.location=" + key);
+        ServerConfig supplied = read("secureClientPort=2281", "ssl.keyStore.location=" + key, "ssl.context.supplier.class=Own");
+        assertEquals(files.tls(), files.changeTo(supplied).config().tls(), "else all whom the JDK trusts come in");
     }
 
     @Test
