@@ -82,7 +82,11 @@ final class TlsServer implements AutoCloseable {
 
     /** Runs {@code openssl s_client} with {@code input}; returns all that it prints. */
     String openssl(String input, String... arguments) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder("openssl", "s_client", "-connect", ServerProcess.HOST + ":" + securePort,
+        return openssl(securePort, input, arguments);
+    }
+
+    String openssl(int port, String input, String... arguments) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder("openssl", "s_client", "-connect", ServerProcess.HOST + ":" + port,
                 "-CAfile", keys.trustFile("pem").toString(), "-verify_return_error", "-ign_eof");
         builder.command().addAll(List.of(arguments));
         Process process = builder.redirectErrorStream(true).start();

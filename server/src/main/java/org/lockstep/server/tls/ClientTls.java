@@ -25,7 +25,7 @@ public final class ClientTls implements TlsTerms {
 
     /** @throws ConfigException when the files do not give what a server needs */
     public ClientTls(ServerConfig config) throws ConfigException {
-        keys = new ServerTls(config.tls());
+        keys = new ServerTls(config.tls(), true);
         handshakesMax = config.tlsHandshakesMax();
         adopt(config);
     }

@@ -1,5 +1,6 @@
 package org.lockstep.server.tls;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.DelegatingSslContext;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
@@ -11,6 +12,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.internal.tcnative.SSL;
+import io.netty.util.ReferenceCountUtil;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -22,17 +24,25 @@ import org.lockstep.server.config.TlsConfig;
 
 /** Makes of a configuration what connections are made with. */
 final class Contexts {
+    /** The JDK looks at it whenever it makes a context. */
+    private static final String TICKETS_PROPERTY = "jdk.tls.server.enableSessionTicketExtension";
+
     private Contexts() {}
 
-    /** For those who connect to this server. */
-    static SslContext ofDialed(TlsConfig config) throws ConfigException {
+    /**
+     * For those who connect to this server.
+     *
+     * @param checksDates the caller finds out whether a certificate has run out; else nobody resumes who may have shown one
+     */
+    static SslContext ofDialed(TlsConfig config, boolean checksDates) throws ConfigException {
         ClientAuth clientAuth = switch (config.clientAuth()) {
             case NEED -> ClientAuth.REQUIRE;
             case WANT -> ClientAuth.OPTIONAL;
             case NONE -> ClientAuth.NONE;
         };
+        boolean resumes = !Revocation.checks(config) && (checksDates || clientAuth == ClientAuth.NONE);
         return config.supplier() != null ? supplied(config, false, clientAuth)
-                : build(config, KeyFiles.withKey(config.keyStore(), true).clientAuth(clientAuth));
+                : build(config, KeyFiles.withKey(config.keyStore(), true).clientAuth(clientAuth), resumes);
     }
 
     /**
@@ -43,7 +53,7 @@ final class Contexts {
     static SslContext ofDialing(TlsConfig config, boolean checksHosts) throws ConfigException {
         String check = checksHosts ? "HTTPS" : null;
         if (config.supplier() == null) {
-            return build(config, KeyFiles.withKey(config.keyStore(), false).endpointIdentificationAlgorithm(check));
+            return build(config, KeyFiles.withKey(config.keyStore(), false).endpointIdentificationAlgorithm(check), false);
         }
         return withEachEngine(supplied(config, true, ClientAuth.NONE), engine -> {
             SSLParameters parameters = engine.getSSLParameters();
@@ -52,18 +62,33 @@ final class Contexts {
         });
     }
 
-    private static SslContext build(TlsConfig config, SslContextBuilder builder) throws ConfigException {
+    private static SslContext build(TlsConfig config, SslContextBuilder builder, boolean resumes) throws ConfigException {
         boolean asks = Revocation.checks(config);
         try {
-            SslContext context = builder.trustManager(asks ? Revocation.trusted(config) : KeyFiles.trusted(config.trustStore()))
+            builder.trustManager(asks ? Revocation.trusted(config) : KeyFiles.trusted(config.trustStore()))
                     .sslProvider(isBoringSsl(config) ? SslProvider.OPENSSL : SslProvider.JDK)
                     .protocols(config.protocols())
-                    .ciphers(config.ciphers().isEmpty() ? null : config.ciphers())
-                    .build();
-            return asks ? withoutResumption(context) : withTickets(context);
+                    .ciphers(config.ciphers().isEmpty() ? null : config.ciphers());
+            return tried(resumes ? withTickets(builder.build()) : withoutResumption(buildWithoutTickets(builder)));
         } catch (SSLException | IllegalArgumentException e) {
             throw new ConfigException("no TLS with " + config.keyStore() + " and the keys beside it: " + e.getMessage()
                     + "; mend what it names", e);
+        }
+    }
+
+    /** The JDK finds fault with a cipher only when it is to make a connection. */
+    private static SslContext tried(SslContext context) {
+        ReferenceCountUtil.release(context.newEngine(ByteBufAllocator.DEFAULT));
+        return context;
+    }
+
+    /** The JDK takes a ticket long after the session's timeout; that holds only for the sessions which it keeps itself. */
+    private static synchronized SslContext buildWithoutTickets(SslContextBuilder builder) throws SSLException {
+        String before = System.setProperty(TICKETS_PROPERTY, "false");
+        try {
+            return builder.build();
+        } finally {
+            System.getProperties().compute(TICKETS_PROPERTY, (name, now) -> before);
         }
     }
 
@@ -75,7 +100,7 @@ final class Contexts {
         return context;
     }
 
-    /** Who resumes shows no certificate, so nobody would find out that it was revoked since. */
+    /** Who resumes shows no certificate, so nobody would find out that it was revoked since, or has run out. */
     private static SslContext withoutResumption(SslContext context) {
         if (!(context.sessionContext() instanceof OpenSslSessionContext sessions)) {
             context.sessionContext().setSessionTimeout(1); // seconds; the JDK takes 0 for ever
@@ -98,8 +123,9 @@ final class Contexts {
     private static SslContext supplied(TlsConfig config, boolean dials, ClientAuth clientAuth) throws ConfigException {
         try {
             Supplier<?> supplier = (Supplier<?>) Class.forName(config.supplier()).getConstructor().newInstance();
-            return new JdkSslContext((SSLContext) supplier.get(), dials, config.ciphers().isEmpty() ? null : config.ciphers(),
-                    IdentityCipherSuiteFilter.INSTANCE, null, clientAuth, config.protocols().toArray(String[]::new), false);
+            return tried(new JdkSslContext((SSLContext) supplier.get(), dials,
+                    config.ciphers().isEmpty() ? null : config.ciphers(), IdentityCipherSuiteFilter.INSTANCE, null, clientAuth,
+                    config.protocols().toArray(String[]::new), false));
         } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
             throw new ConfigException("context.supplier.class=" + config.supplier() + " gives no SSLContext ("
                     + (e.getCause() == null ? e : e.getCause())

@@ -50,7 +50,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     /** Takes the keys of {@code newConfig} for connections made from now on; when they are refused, nothing changes. */
     public synchronized void renew(PeerTlsConfig newConfig) throws ConfigException {
         FileStamps before = FileStamps.of(newConfig.keys());
-        SslContext newDialed = Contexts.ofDialed(newConfig.keys());
+        SslContext newDialed = Contexts.ofDialed(newConfig.keys(), false);
         dialing = Contexts.ofDialing(newConfig.keys(), newConfig.checksHosts());
         dialed = newDialed;
         config = newConfig;

@@ -29,6 +29,7 @@ public final class ServerTls {
         ((ThreadPoolExecutor) HELPERS).allowCoreThreadTimeOut(true);
     }
 
+    private final boolean checksDates;
     private volatile boolean asks;
     private volatile SslContext context;
     private TlsConfig config;
@@ -36,13 +37,19 @@ public final class ServerTls {
 
     /** @throws ConfigException when the files do not give what a server needs */
     public ServerTls(TlsConfig config) throws ConfigException {
+        this(config, false);
+    }
+
+    /** @param checksDates as for {@link Contexts#ofDialed} */
+    ServerTls(TlsConfig config, boolean checksDates) throws ConfigException {
+        this.checksDates = checksDates;
         renew(config);
     }
 
     /** Takes the keys of {@code newConfig} for whoever connects from now on; when they are refused, nothing changes. */
     public synchronized void renew(TlsConfig newConfig) throws ConfigException {
         FileStamps before = FileStamps.of(newConfig);
-        context = Contexts.ofDialed(newConfig);
+        context = Contexts.ofDialed(newConfig, checksDates);
         asks = Revocation.checks(newConfig);
         config = newConfig;
         read = before;

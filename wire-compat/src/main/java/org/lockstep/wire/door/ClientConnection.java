@@ -16,7 +16,6 @@ import java.security.cert.Certificate;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -101,6 +100,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean knowsReadOnly = true;
     private Object attachment;
     private List<Id> identities = List.of();
+    private Certificate[] certificates;
 
     ClientConnection(Reception reception, DoorOptions options, FrameScratch scratch, TimeSlices slices,
             UnfinishedInput unfinished) {
@@ -129,19 +129,15 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return context.pipeline().get(SslHandler.class) != null;
     }
 
-    /** What the client has shown under TLS, its own certificate first; null for none. */
+    /** What the client has shown in its first TLS handshake, its own certificate first; null for none. */
     public Certificate[] certificates() {
-        SslHandler tls = context.pipeline().get(SslHandler.class);
-        try {
-            return tls == null ? null : tls.engine().getSession().getPeerCertificates();
-        } catch (SSLPeerUnverifiedException e) {
-            return null;
-        }
+        return certificates == null ? null : certificates.clone();
     }
 
     /** To be called before the connection is part of its pipeline. */
-    void prove(List<Id> proven) {
+    void prove(List<Id> proven, Certificate[] shown) {
         identities = proven;
+        certificates = shown;
     }
 
     public ConnectionStats stats() {

@@ -9,10 +9,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.Certificate;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Id;
@@ -43,6 +45,8 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
     /** What has come while the client waits for a place, or to be identified. */
     private ByteBuf held;
     private boolean speaksTls;
+    /** Those that it is identified by; a later handshake may bring others, which do not count. */
+    private Certificate[] certificates;
 
     TlsEntrance(Common common) {
         this.common = common;
@@ -133,6 +137,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         }
         held = Unpooled.buffer(0);
         SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
+        certificates = certificatesOf(session);
         common.terms.identify(session, addressOf(ctx)).whenComplete((identities, failure) -> {
             Runnable next = failure == null ? () -> letIn(ctx, identities) : () -> refuse(ctx, failure);
             if (ctx.executor().inEventLoop()) {
@@ -141,6 +146,14 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
                 ctx.executor().execute(next);
             }
         });
+    }
+
+    private static Certificate[] certificatesOf(SSLSession session) {
+        try {
+            return session.getPeerCertificates();
+        } catch (SSLPeerUnverifiedException none) {
+            return null;
+        }
     }
 
     private void refuse(ChannelHandlerContext ctx, Throwable why) {
@@ -160,7 +173,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
             return; // nobody would hear of its end
         }
         ClientConnection connection = common.connections.get();
-        connection.prove(identities);
+        connection.prove(identities, certificates);
         ctx.channel().config().setAutoRead(true); // from here on the connection decides that
         ctx.pipeline().addLast(common.main, connection);
         ctx.fireChannelActive();
