@@ -10,6 +10,7 @@ import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.traffic.HotSpots;
 import org.lockstep.server.traffic.HotSpots.Spot;
 import org.lockstep.server.traffic.TrafficCounts;
+import org.lockstep.state.Identities;
 
 /** Where most requests go to and come from, as {@code /commands/top} has it; and the same of several servers together. */
 final class Busiest {
@@ -21,17 +22,27 @@ final class Busiest {
 
     private Busiest() {}
 
+    /** As whoever has signed in may see it, else as everybody may. */
+    static Map<String, Object> answer(Facts facts, Query query) {
+        SignedIn who = SignedIn.of(query, facts);
+        return here(facts, who == null ? Identities.NONE : who.withoutAddress());
+    }
+
     /** Null while there is no server to be asked. */
-    static Map<String, Object> here(Facts facts) {
+    static Map<String, Object> here(Facts facts, Identities reader) {
         TrafficCounts counts = facts.ask(ServerFacts::traffic);
         if (counts == null) {
             return null;
         }
         HotSpots hot = HotSpots.of(counts);
+        List<Spot> paths = facts.ask(server -> FindablePaths.of(hot.paths(), server, reader));
+        if (paths == null) {
+            return null;
+        }
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("seconds", rounded(counts.seconds()));
         data.put(RATE, rounded(hot.requestsPerSecond()));
-        List<List<Spot>> lists = List.of(hot.operations(), hot.paths(), hot.addresses(), hot.sessions());
+        List<List<Spot>> lists = List.of(hot.operations(), paths, hot.addresses(), hot.sessions());
         for (int i = 0; i < lists.size(); i++) {
             String name = LISTS.get(i).getValue();
             data.put(LISTS.get(i).getKey(),

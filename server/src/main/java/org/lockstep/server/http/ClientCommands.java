@@ -26,7 +26,7 @@ final class ClientCommands {
             command(SERVING, ClientCommands::dump, "dump"),
             command(SERVING, server -> watches(server, "session_id_to_watched_paths", false), "watches", "wchc"),
             command(SERVING, server -> watches(server, "path_to_session_ids", true), "watches_by_path", "wchp"),
-            new Command(List.of("top"), SERVING, (facts, query) -> Busiest.here(facts)),
+            new Command(List.of("top"), SERVING, Busiest::answer),
             command(SERVING, ClientCommands::watchSummary, "watch_summary", "wchs"));
 
     private ClientCommands() {}

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.server.admin.Facts;
+import org.lockstep.state.Identities;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -177,7 +178,7 @@ final class Members {
         if (figures != null) {
             figures.putAll(timeline.newest());
             figures.putAll(Disk.figures(facts));
-            figures.put("top", Busiest.here(facts));
+            figures.put("top", Busiest.here(facts, Identities.NONE));
         }
         return figures;
     }

@@ -1,0 +1,39 @@
+package org.lockstep.server.http;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.traffic.HotSpots.Spot;
+import org.lockstep.state.Identities;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
+
+/** Keeps out of the busiest paths the names that their reader could not find as a client. On the main event loop. */
+final class FindablePaths {
+    private FindablePaths() {}
+
+    /** What is below a node that {@code reader} may not list counts for that node. The busiest first. */
+    static List<Spot> of(List<Spot> paths, ServerFacts server, Identities reader) {
+        boolean served = server.isServing() && ZnodePages.refusal(server.config(), reader) == null;
+        Map<String, Double> rates = new TreeMap<>();
+        for (Spot spot : paths) {
+            rates.merge(served ? findable(spot.name(), server, reader) : "/", spot.requestsPerSecond(), Double::sum);
+        }
+        return rates.entrySet().stream().sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+                .map(entry -> new Spot(entry.getKey(), entry.getValue())).toList();
+    }
+
+    /** {@code exists} needs the same right as a listing, and costs nothing. A node that is gone may have been closed. */
+    private static String findable(String path, ServerFacts server, Identities reader) {
+        for (int slash = 0; slash >= 0; slash = path.indexOf('/', slash + 1)) {
+            String above = path.substring(0, Math.max(1, slash));
+            byte[] request = new JuteWriter().writeString(above).writeBoolean(false).toByteArray();
+            if (server.read(OpCode.EXISTS, reader, request, new JuteWriter()) != ErrorCode.OK) {
+                return above;
+            }
+        }
+        return path;
+    }
+}
