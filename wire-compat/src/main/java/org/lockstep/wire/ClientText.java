@@ -15,6 +15,11 @@ public final class ClientText {
             return null;
         }
         String start = text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
-        return UNFIT.matcher(start).replaceAll("?");
+        return inOneLine(start);
+    }
+
+    /** All of a text that may quote a client, such as the message of an exception. */
+    public static String inOneLine(String text) {
+        return UNFIT.matcher(text).replaceAll("?");
     }
 }

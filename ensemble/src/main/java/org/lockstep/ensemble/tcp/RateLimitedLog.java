@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 
 /**
@@ -13,6 +14,8 @@ import org.slf4j.Logger;
 final class RateLimitedLog {
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int KINDS_MAX = 256;
+    /** Lines quote strangers: their tokens, certificates and refusals. None may begin a line of his own. */
+    private static final Pattern UNFIT = Pattern.compile("[\\p{Cc}\\v]");
 
     private final Map<String, Entry> entries = new HashMap<>();
     private final Logger log;
@@ -43,7 +46,8 @@ final class RateLimitedLog {
             entry = new Entry();
             entries.put(kind, entry);
         }
-        log.warn("{}{}", line, entry.leftOut == 0 ? "" : " (and " + entry.leftOut + " more like this)");
+        log.warn("{}{}", UNFIT.matcher(line).replaceAll("?"),
+                entry.leftOut == 0 ? "" : " (and " + entry.leftOut + " more like this)");
         entry.saidAt = now;
         entry.leftOut = 0;
     }

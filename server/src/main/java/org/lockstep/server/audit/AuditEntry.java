@@ -61,7 +61,7 @@ final class AuditEntry {
     AuditEntry acl(List<Acl> entries) {
         StringBuilder all = new StringBuilder();
         for (Acl entry : entries) {
-            all.append(entry.id().scheme()).append(':').append(entry.id().id()).append(':');
+            all.append(entry.id().scheme()).append(':').append(withoutSecret(entry.id())).append(':');
             for (char permission : SHOWN_ORDER.toCharArray()) {
                 if ((entry.perms() >> PERMISSIONS.indexOf(permission) & 1) != 0) {
                     all.append(permission);
@@ -69,6 +69,13 @@ final class AuditEntry {
             }
         }
         return field("acl", ClientText.shown(all.toString()));
+    }
+
+    /** Behind the user comes a digest, or the password itself: many write {@code auth:user:password}. */
+    private static String withoutSecret(Id id) {
+        boolean mayHaveOne = id.id() != null && (DigestAuth.SCHEME.equals(id.scheme()) || "auth".equals(id.scheme()));
+        int colon = mayHaveOne ? id.id().indexOf(':') : -1;
+        return colon < 0 ? id.id() : id.id().substring(0, colon) + ":x";
     }
 
     AuditEntry result(boolean success) {

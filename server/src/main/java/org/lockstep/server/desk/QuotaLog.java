@@ -3,6 +3,7 @@ package org.lockstep.server.desk;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.lockstep.state.QuotaExcess;
+import org.lockstep.wire.ClientText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,7 @@ final class QuotaLog {
     void note(QuotaExcess excess, long sessionId, long nowMillis) {
         String line = line(excess, sessionId, nowMillis);
         if (line != null) {
-            LOG.warn(line);
+            LOG.warn(ClientText.inOneLine(line));
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.lockstep.wire.ClientText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -173,7 +174,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         try {
             return pages.apply(query);
         } catch (RuntimeException e) {
-            LOG.error("No answer to {} {}", query.method(), query.path(), e);
+            LOG.error("No answer to {} {}", query.method(), ClientText.shown(query.path()), e);
             return Answer.text(500, "the answer cannot be made; the server's log says why\n");
         }
     }

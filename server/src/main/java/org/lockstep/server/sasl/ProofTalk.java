@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.tcp.UnprovenException;
+import org.lockstep.wire.ClientText;
 
 /**
  * One end of the conversation in which a server proves to another one who it is, before anything else is said on their connection.
@@ -94,7 +95,7 @@ abstract class ProofTalk extends ChannelDuplexHandler {
                 outcome = () -> next.accept(result);
             } catch (Exception e) { // the mechanisms of the JDK meet strange tokens with more than they declare
                 Throwable cause = e.getCause() == null ? e : e.getCause();
-                outcome = () -> fail(ctx, "SASL with it failed: " + cause.getMessage());
+                outcome = () -> fail(ctx, "SASL with it failed: " + ClientText.shown(cause.getMessage()));
             }
             Runnable then = outcome;
             ctx.executor().execute(() -> {

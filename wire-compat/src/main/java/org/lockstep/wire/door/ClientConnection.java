@@ -16,6 +16,7 @@ import java.security.cert.Certificate;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -603,7 +604,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             StrictEventLoop.report(cause); // it is not this client's alone: what was under way may be half done
         }
         if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
-            DETAILS.debug("Connection of {} broke: {}", remoteAddress(), cause.toString());
+            DETAILS.debug("Connection of {} broke: {}", remoteAddress(), ClientText.shown(cause.toString()));
             countDrop();
             close();
         } else {

@@ -1,8 +1,10 @@
 package org.lockstep.wire.door;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.lockstep.wire.ClientText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -67,10 +69,15 @@ public final class ClientLog {
     private void write(Level level, String format, Object... arguments) {
         int leftOut = leftOutBefore(format, System.nanoTime());
         if (leftOut == 0) {
-            log.atLevel(level).log(format, arguments);
+            log.atLevel(level).log(format, inOneLine(arguments));
         } else if (leftOut > 0) {
-            log.atLevel(level).log(format + " (and " + leftOut + " more like this)", arguments);
+            log.atLevel(level).log(format + " (and " + leftOut + " more like this)", inOneLine(arguments));
         }
+    }
+
+    /** Libraries quote in their messages what they refuse, so no text is trusted. */
+    private static Object[] inOneLine(Object[] arguments) {
+        return Arrays.stream(arguments).map(each -> each instanceof String text ? ClientText.inOneLine(text) : each).toArray();
     }
 
     /** How many lines of this kind were left out since the last that was written; -1: so is this one. */

@@ -201,7 +201,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         if (cause instanceof Error) {
             StrictEventLoop.report(cause);
         }
-        DETAILS.debug("{} did not get in: {}", ctx.channel().remoteAddress(), cause.toString());
+        DETAILS.debug("{} did not get in: {}", ctx.channel().remoteAddress(), ClientText.shown(cause.toString()));
         ctx.close();
     }
 }
