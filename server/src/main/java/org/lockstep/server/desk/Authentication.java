@@ -136,7 +136,7 @@ final class Authentication {
     /** What to answer a client that has failed to prove a name by SASL. */
     int errorOfSasl() {
         AuthRules rules = options.get().rules();
-        if (!rules.requiredSchemes().isEmpty()) {
+        if (rules.requiredSchemes().contains(NameAuth.SASL)) {
             return ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH;
         }
         return rules.keepsWhoFailed() ? ErrorCode.OK : ErrorCode.AUTH_FAILED;
