@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,8 @@ final class Kdc implements AutoCloseable {
             }
             """.formatted(REALM, REALM, port));
         Files.writeString(directory.resolve("kdc.conf"), """
+            [logging]
+            kdc = STDERR
             [realms]
             %s = {
               database_name = %s/principal
@@ -62,6 +65,17 @@ final class Kdc implements AutoCloseable {
         run("kadmin.local", "-r", REALM, "addprinc", "-randkey", principal);
         run("kadmin.local", "-r", REALM, "ktadd", "-k", file.toString(), principal);
         return file;
+    }
+
+    /** Tickets of this principal, and for it, last no longer from now on. */
+    void limitTickets(String principal, Duration life) throws Exception {
+        run("kadmin.local", "-r", REALM, "modprinc", "-maxlife", life.toSeconds() + "s", principal);
+    }
+
+    /** How often this principal has logged in. */
+    long logins(String principal) throws IOException {
+        return Files.readAllLines(directory.resolve("kdc.log")).stream()
+                .filter(line -> line.contains("AS_REQ") && line.contains("ISSUE") && line.contains(principal + "@")).count();
     }
 
     /** The tools are where only root's path may lead. */

@@ -2,9 +2,11 @@ package org.lockstep.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,8 @@ import org.lockstep.compat.servers.ServerOptions;
 
 /** Servers that prove to each other by SASL who they are, by a password and by a real Kerberos. */
 class PeerSaslTest {
+    private static final Duration TICKET_LIFE = Duration.ofSeconds(4);
+
     @TempDir
     Path directory;
     private final List<ServerOptions> options = new ArrayList<>();
@@ -69,7 +73,7 @@ class PeerSaslTest {
     }
 
     @Test
-    void principalsOfKerberosAreTheServersOfTheirHosts() throws Exception {
+    void principalsOfKerberosAreTheServersOfTheirHostsAlsoWhenTheirTicketsHaveRunOut() throws Exception {
         try (Kdc kdc = new Kdc(directory.resolve("kdc"))) {
             String section = """
                 %s {
@@ -81,6 +85,7 @@ class PeerSaslTest {
             String check = section.formatted("QuorumServer", kdc.keyTab(server), server, Kdc.REALM);
             String jaas = check + section.formatted("QuorumLearner", kdc.keyTab("learner/127.0.0.1"), "learner/127.0.0.1", Kdc.REALM)
                     + section.formatted("Stranger", kdc.keyTab(stranger), stranger, Kdc.REALM);
+            kdc.limitTickets("learner/127.0.0.1", TICKET_LIFE);
             try (EnsembleProcesses ensemble = ensemble(2, jaas, "-Djava.security.krb5.conf=" + kdc.clientConfig)) {
                 for (ServerOptions each : options) {
                     each.set("quorum.auth.learnerRequireSasl", "true").set("quorum.auth.serverRequireSasl", "true");
@@ -97,7 +102,21 @@ class PeerSaslTest {
                 options.get(1).set("quorum.auth.learner.saslLoginContext", "QuorumLearner");
                 ensemble.start();
                 change.awaitView(0, "1,2");
+                linksAgainWithANewTicket(kdc, ensemble);
             }
         }
+    }
+
+    /** Server 2 comes back as a stranger, whose dials are refused: so the link is one that server 1 has proven itself on. */
+    private void linksAgainWithANewTicket(Kdc kdc, EnsembleProcesses ensemble) throws Exception {
+        ensemble.server(1).kill();
+        Thread.sleep(TICKET_LIFE.plusSeconds(1).toMillis());
+        long logins = kdc.logins("learner/127.0.0.1");
+        options.get(1).set("quorum.auth.learner.saslLoginContext", "Stranger");
+        Path log = ensemble.server(1).logFile();
+        int before = Files.readString(log).length();
+        ensemble.server(1).launch();
+        Await.until("a new link", () -> Files.readString(log).substring(before).contains("Connected with server 1"));
+        assertTrue(kdc.logins("learner/127.0.0.1") > logins);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import org.lockstep.compat.servers.ServerProcess;
 class SaslClientTest {
     private static final String DIGEST_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
     private static final String KERBEROS_MODULE = "com.sun.security.auth.module.Krb5LoginModule";
+    private static final Duration TICKET_LIFE = Duration.ofSeconds(3);
 
     @TempDir
     static Path directory;
@@ -139,6 +141,7 @@ class SaslClientTest {
                   %s required useKeyTab=true storeKey=true keyTab="%s" principal="zookeeper/localhost@%s";
                 };
                 """.formatted(KERBEROS_MODULE, kdc.keyTab("zookeeper/localhost"), Kdc.REALM);
+            kdc.limitTickets("zookeeper/localhost", TICKET_LIFE);
             try (ServerProcess kerberized = server("kerberos", jaas, List.of("-Djava.security.krb5.conf=" + kdc.clientConfig),
                     Map.of("kerberos.removeRealmFromPrincipal", "true", "superUser", "dave/admin"))) {
                 ZooKeeper carol = client(kerberized, "carol", KeeperState.SaslAuthenticated);
@@ -147,6 +150,17 @@ class SaslClientTest {
                 ZooKeeper nobody = client(kerberized, null, KeeperState.SyncConnected);
                 assertThrows(KeeperException.NoAuthException.class, () -> nobody.getData("/hers", false, null));
                 assertEquals(0, client(kerberized, "dave/admin", KeeperState.SaslAuthenticated).getData("/hers", false, null).length);
+
+                Thread.sleep(TICKET_LIFE.plusSeconds(1).toMillis()); // all tickets of the server and for it run out
+                assertEquals(only("carol"), carol.getACL("/hers", null));
+                assertEquals(only("carol"), client(kerberized, "carol", KeeperState.SaslAuthenticated).getACL("/hers", null));
+                closeClients();
+            }
+            try (ServerProcess hostless = server("hostless", jaas, List.of("-Djava.security.krb5.conf=" + kdc.clientConfig),
+                    Map.of("kerberos.removeHostFromPrincipal", "true"))) {
+                ZooKeeper dave = client(hostless, "dave/admin", KeeperState.SaslAuthenticated);
+                dave.create("/his", new byte[0], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+                assertEquals(only("dave@" + Kdc.REALM), dave.getACL("/his", null));
                 closeClients();
             }
         } finally {
