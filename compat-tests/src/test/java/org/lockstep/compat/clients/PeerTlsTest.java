@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,24 +47,31 @@ class PeerTlsTest {
                 .set("ssl.quorum.trustStore.location", keys.trustFile("pem").toString());
     }
 
-    /** As docs/tls.md has it: each server three times, one after the other, and clients notice nothing but lost connections. */
+    /** The three rounds of docs/tls.md and of docs/sasl.md in one: clients notice nothing but lost connections. */
     @Test
-    void anEnsembleGoesOverToTlsWhileItServes() throws Exception {
+    void anEnsembleGoesOverToTlsAndSaslWhileItServes() throws Exception {
+        Path jaas = Files.writeString(directory.resolve("jaas.conf"), """
+                QuorumServer { %1$s required user_server="well kept"; };
+                QuorumLearner { %1$s required username="server" password="well kept"; };
+                """.formatted("org.apache.zookeeper.server.auth.DigestLoginModule"));
         try (EnsembleProcesses ensemble = ensemble().start();
                 AcknowledgedWrites writes = new AcknowledgedWrites(ensemble.connectString())) {
             for (ServerOptions each : options) {
                 giveKey(each, keys.server());
+                each.jvmFlag("-Djava.security.auth.login.config=" + jaas);
             }
             RollingChange change = new RollingChange(ensemble, options);
-            change.set(writes, "portUnification", "true");
-            change.set(writes, "sslQuorum", "true");
-            change.set(writes, "portUnification", "false");
+            change.set(writes, Map.of("portUnification", "true", "quorum.auth.enableSasl", "true"));
+            change.set(writes, Map.of("sslQuorum", "true", "quorum.auth.learnerRequireSasl", "true"));
+            change.set(writes, Map.of("portUnification", "false", "quorum.auth.serverRequireSasl", "true"));
             assertTrue(writes.stop() > 0);
             ZooKeeper client = writes.client();
             assertEquals(List.of(), writes.missing(client), "acknowledged and not there");
             for (int i = 0; i < SIZE; i++) {
                 String log = Files.readString(ensemble.server(i).logFile());
-                assertTrue(log.contains("TLS between servers"), log);
+                for (String guard : List.of("TLS", "SASL")) { // behind a semicolon it would say who may come without
+                    assertTrue(log.lines().anyMatch(line -> line.matches(".*" + guard + " between servers, by [^;]*")), log);
+                }
                 assertFalse(log.contains("LEAK"), log);
             }
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,16 +46,24 @@ final class RollingChange {
 
     /** {@link #setOn} one server after the other. */
     void set(AcknowledgedWrites writes, String key, String value) throws Exception {
+        set(writes, Map.of(key, value));
+    }
+
+    void set(AcknowledgedWrites writes, Map<String, String> lines) throws Exception {
         for (int i = 0; i < options.size(); i++) {
-            setOn(i, writes, key, value);
+            setOn(i, writes, lines);
         }
     }
 
     /** Kills a server and starts it with that line; returns when all are together again and clients are served. */
     void setOn(int server, AcknowledgedWrites writes, String key, String value) throws Exception {
+        setOn(server, writes, Map.of(key, value));
+    }
+
+    private void setOn(int server, AcknowledgedWrites writes, Map<String, String> lines) throws Exception {
         String all = options.stream().map(each -> Integer.toString(each.serverId())).sorted().collect(Collectors.joining(","));
         ensemble.server(server).kill();
-        options.get(server).set(key, value);
+        lines.forEach(options.get(server)::set);
         ensemble.server(server).start();
         awaitView(server, all);
         writes.awaitMore();
