@@ -62,6 +62,17 @@ class OtherLanguagesTest {
         assertFalse(inC("ls /").contains("from-c"));
     }
 
+    /** Debian builds it without TLS; docs/HACKING.md says how to get one with. */
+    @Test
+    void theCClientOverTls() throws Exception {
+        String program = System.getProperty("c.client.tls");
+        assumeTrue(program != null, "no C client with TLS: -Dc.client.tls=FILE");
+        String key = server.keys.keyFile("c", server.keys.client("CN=c"), "pem").toString();
+        String files = String.join(",", server.keys.trustFile("pem").toString(), key, key, "no-password");
+        String said = run(program, "-h", "127.0.0.1:" + server.securePort, "-s", files, "-c", "create /over-tls");
+        assertTrue(said.contains("[/over-tls]: rc = 0"), said);
+    }
+
     private static String inC(String command) throws Exception {
         return run(C_CLIENT.toString(), "-h", server.process.connectString(), "-c", command);
     }

@@ -61,8 +61,8 @@ final class ZkCli implements AutoCloseable {
     }
 
     /** A session that takes commands until it is closed. */
-    static ZkCli session(String connectString) throws Exception {
-        ZkCli cli = start(connectString);
+    static ZkCli session(String connectString, String... options) throws Exception {
+        ZkCli cli = start(connectString, options);
         cli.awaitLine(CONNECTED);
         cli.run("sync /");
         return cli;
