@@ -20,6 +20,7 @@ import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.server.audit.AuditLog;
 import org.lockstep.server.config.ThrottleConfig;
+import org.lockstep.server.sasl.GuessedPasswords;
 import org.lockstep.state.DigestAuth;
 import org.lockstep.state.HeapShare;
 import org.lockstep.wire.door.DoorOptions;
@@ -67,6 +68,8 @@ public final class ClientTarget implements Target {
         ClientDesk desk = new ClientDesk(loop, order, options, LostWrites.decode(null), new MetricRegistry(),
                 new DeskClock(() -> 1_000_000_000L), 24 << 20, 6 << 20);
         desk.setAudit(AUDIT);
+        desk.offerSasl(() -> GuessedPasswords.begin(() -> failure = new AssertionError("a name is proven without its password")),
+                loop, loop);
         desk.setAdminWords(word -> word.equals("ruok") ? "imok" : null);
         desk.viewBegan(new EnsembleView(1, SELF, List.of(SELF)));
         channel.pipeline().addLast(Doors.connection(loop, new DoorOptions(ADDRESS, -1, FRAME_BYTES_MAX, false), watched(desk)));
