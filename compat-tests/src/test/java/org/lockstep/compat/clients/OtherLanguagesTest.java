@@ -62,19 +62,8 @@ class OtherLanguagesTest {
         assertFalse(inC("ls /").contains("from-c"));
     }
 
-    /** Debian builds it without TLS; docs/HACKING.md says how to get one with. */
-    @Test
-    void theCClientOverTls() throws Exception {
-        String program = System.getProperty("c.client.tls");
-        assumeTrue(program != null, "no C client with TLS: -Dc.client.tls=FILE");
-        String key = server.keys.keyFile("c", server.keys.client("CN=c"), "pem").toString();
-        String files = String.join(",", server.keys.trustFile("pem").toString(), key, key, "no-password");
-        String said = run(program, "-h", "127.0.0.1:" + server.securePort, "-s", files, "-c", "create /over-tls");
-        assertTrue(said.contains("[/over-tls]: rc = 0"), said);
-    }
-
     private static String inC(String command) throws Exception {
-        return run(C_CLIENT.toString(), "-h", server.process.connectString(), "-c", command);
+        return run(directory, C_CLIENT.toString(), "-h", server.process.connectString(), "-c", command);
     }
 
     private static String kazoo(String... arguments) throws Exception {
@@ -86,7 +75,7 @@ class OtherLanguagesTest {
         }
         List<String> command = new ArrayList<>(List.of(python.get(), script.toString()));
         command.addAll(List.of(arguments));
-        return run(command.toArray(String[]::new));
+        return run(directory, command.toArray(String[]::new));
     }
 
     /** The Python that has kazoo: the system's own may not be the first on the path. */
@@ -102,7 +91,7 @@ class OtherLanguagesTest {
         }).findFirst();
     }
 
-    private static String run(String... command) throws Exception {
+    static String run(Path directory, String... command) throws Exception {
         Path output = Files.createTempFile(directory, "client", ".txt");
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         boolean ended = process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
