@@ -97,7 +97,8 @@ final class AccessControl {
             return false;
         }
         if (scheme.isExact()) {
-            return identities.contains(wanted);
+            return identities.contains(wanted)
+                    || NameAuth.SASL.equals(wanted.scheme()) && identities.contains(NameAuth.ANY_SASL_USER);
         }
         List<Id> held = identities.ids();
         for (int i = 0; i < held.size(); i++) {

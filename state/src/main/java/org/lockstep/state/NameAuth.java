@@ -1,5 +1,7 @@
 package org.lockstep.state;
 
+import org.lockstep.wire.Id;
+
 /**
  * A scheme whose identities are names that the client's server has found out, and that ACLs have as they are: {@code x509}, the
  * subject of a certificate shown under TLS, and {@code sasl}, a user or Kerberos principal (ZooKeeper's
@@ -9,6 +11,8 @@ package org.lockstep.state;
 public final class NameAuth implements AuthScheme {
     public static final String X509 = "x509";
     public static final String SASL = "sasl";
+    /** As in ZooKeeper, every {@code sasl} entry means this one, too; entries of other schemes do not. */
+    static final Id ANY_SASL_USER = new Id(SASL, "super");
 
     private final String name;
 

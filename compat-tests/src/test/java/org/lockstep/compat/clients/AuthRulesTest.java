@@ -6,10 +6,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslClient;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.SaslClientCallbackHandler;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.AuthPacket;
+import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
+import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetSASLRequest;
+import org.apache.zookeeper.proto.SetSASLResponse;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +29,7 @@ import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
-/** {@code enforce.auth.*} and {@code allowSaslFailedClients} mean what they mean to Apache ZooKeeper. */
+/** {@code enforce.auth.*}, {@code allowSaslFailedClients} and the name {@code super} mean what they mean to Apache ZooKeeper. */
 class AuthRulesTest {
     private static final byte[] READ = RawClient.request(1, OpCode.exists, new ExistsRequest("/", false));
     private static final byte[] DIGEST = RawClient.request(-4, OpCode.auth, new AuthPacket(0, "digest", "bob:his".getBytes()));
@@ -49,10 +60,42 @@ class AuthRulesTest {
         }
     }
 
+    @Test
+    void theNameSuperStandsForEverySaslUserAndNobodyElse() throws Exception {
+        try (ServerProcess apache = new ApacheProcess(options(null, false)).start();
+                ServerProcess lockstep = new LockstepProcess(options(null, false)).start()) {
+            for (ServerProcess server : List.of(apache, lockstep)) {
+                try (RawClient client = new RawClient(server.host(), server.port())) {
+                    client.handshake(40_000);
+                    proveSuper(client);
+                    assertEquals(Code.OK, readNodeOf(new Id("sasl", "bob"), client), server.name());
+                    assertEquals(Code.NOAUTH, readNodeOf(new Id("digest", "bob:x"), client), server.name());
+                }
+            }
+        }
+    }
+
+    private static void proveSuper(RawClient client) throws IOException {
+        SaslClient sasl = Sasl.createSaslClient(new String[] {"DIGEST-MD5"}, "super", "zookeeper", "zk-sasl-md5", null,
+                new SaslClientCallbackHandler("its", "Client"));
+        for (byte[] token = {}; !sasl.isComplete(); ) {
+            client.send(1, OpCode.sasl, new GetSASLRequest(token));
+            token = sasl.evaluateChallenge(client.readReply(new SetSASLResponse()).getToken());
+        }
+    }
+
+    private static Code readNodeOf(Id owner, RawClient client) throws IOException {
+        String path = "/" + owner.getScheme();
+        client.send(2, OpCode.create, new CreateRequest(path, null, List.of(new ACL(Perms.ALL, owner)), 0));
+        assertEquals(0, client.readReply().getErr());
+        client.send(3, OpCode.getData, new GetDataRequest(path, false));
+        return Code.get(client.readReply().getErr());
+    }
+
     private ServerOptions options(String schemes, boolean mayFail) throws IOException {
         Path own = Files.createTempDirectory(directory, "server");
         Path jaas = Files.writeString(own.resolve("jaas.conf"),
-                "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_bob=\"bobs\"; };");
+                "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_super=\"its\"; };");
         ServerOptions options = new ServerOptions(own).heapMegabytes(192).jvmFlag("-XX:TieredStopAtLevel=1")
                 .jvmFlag("-Djava.security.auth.login.config=" + jaas).set("allowSaslFailedClients", Boolean.toString(mayFail))
                 .set("authProvider.1", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider");

@@ -59,6 +59,14 @@ final class RawClient implements AutoCloseable {
         return header;
     }
 
+    /** Reads the next reply, which must have such a body. */
+    <T extends Record> T readReply(T body) throws IOException {
+        BinaryInputArchive frame = readFrame();
+        new ReplyHeader().deserialize(frame, "reply");
+        body.deserialize(frame, "body");
+        return body;
+    }
+
     /** True when the server closes the connection, whatever it sends before. */
     boolean isClosedByServer() throws IOException {
         byte[] sink = new byte[8192];

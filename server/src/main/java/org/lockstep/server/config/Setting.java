@@ -256,7 +256,7 @@ public enum Setting {
     SASL_SUPER_USER(RIGHTS, "superUser", text("a name"), "–", AT_ONCE,
         "Who has proven this name by SASL may do everything. For more of them: `superUser.1`, `superUser.2`, …"),
     SASL_SUPER_PASSWORD(RIGHTS, "SASLAuthenticationProvider.superPassword", text("a password"), "–", RESTART,
-        "Password of the user `super` with DIGEST-MD5, who may do everything"),
+        "Password of the user `super` with DIGEST-MD5, who may do what any `sasl` entry of an ACL allows"),
     KERBEROS_REMOVE_HOST(RIGHTS, "kerberos.removeHostFromPrincipal", isTrue(), "false", RESTART,
         "Of the principal `name/host@REALM`, ACLs have no `/host`"),
     KERBEROS_REMOVE_REALM(RIGHTS, "kerberos.removeRealmFromPrincipal", isTrue(), "false", RESTART, "Nor `@REALM`"),

@@ -86,8 +86,7 @@ final class Authentication {
 
     /** By SASL {@code connection} has proven {@code name}. Returns the error code for the reply. */
     int saslProven(DeskConnection connection, String name) {
-        return add(connection, new Id(NameAuth.SASL, name),
-                name.equals(DigestAuth.SUPER.scheme()) || options.get().rules().superUsers().contains(name));
+        return add(connection, new Id(NameAuth.SASL, name), options.get().rules().superUsers().contains(name));
     }
 
     private int add(DeskConnection connection, Id proven, boolean isSuper) {
