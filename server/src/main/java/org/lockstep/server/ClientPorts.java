@@ -99,6 +99,13 @@ final class ClientPorts implements AutoCloseable {
         }
     }
 
+    /** Goes by the limits of {@code config}, with the keys that it has. */
+    void adopt(ServerConfig config) {
+        if (tls != null) {
+            tls.adopt(config);
+        }
+    }
+
     @Override
     public void close() {
         door.close();

@@ -460,7 +460,7 @@ public final class LockstepServer implements AutoCloseable {
             ports = keep(ClientPorts.open(config, loop, desk, broken));
         } else {
             ports = keep(ClientPorts.openUntilTakeover(config, loop, desk, broken));
-            keep(new TakeoverPorts(config, loop, desk, broken,
+            keep(new TakeoverPorts(() -> config, loop, desk, broken,
                     () -> onLoop(() -> state.migration().phase() == MigrationStatus.Phase.TAKEN_OVER), taken -> ports = taken));
         }
     }
@@ -473,6 +473,9 @@ public final class LockstepServer implements AutoCloseable {
      */
     public synchronized void reload(ServerConfig read) throws ConfigException {
         ConfigChange change = config.changeTo(read);
+        if (peerTls != null) {
+            PeerTls.check(change.config().peerTls());
+        }
         ports.renew(change.config());
         if (peerTls != null) {
             peerTls.renew(change.config().peerTls());
@@ -484,6 +487,10 @@ public final class LockstepServer implements AutoCloseable {
     /** Gives a setting that takes effect at once another number, until zoo.cfg is read again. */
     synchronized void change(Setting setting, int value) {
         adopt(config.changeTo(config.with(setting, value)));
+        ClientPorts open = ports;
+        if (open != null) {
+            open.adopt(config);
+        }
     }
 
     private void adopt(ConfigChange change) {

@@ -3,6 +3,7 @@ package org.lockstep.server;
 import io.netty.channel.EventLoop;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.Reception;
 import org.slf4j.Logger;
@@ -18,7 +19,7 @@ final class TakeoverPorts implements AutoCloseable {
     private static final int TRIES_PER_LINE = 1_000;
     private static final int END_MILLIS = 1_000;
 
-    private final ServerConfig config;
+    private final Supplier<ServerConfig> config;
     private final EventLoop loop;
     private final Reception desk;
     private final Thread.UncaughtExceptionHandler failed;
@@ -32,7 +33,7 @@ final class TakeoverPorts implements AutoCloseable {
      * @param hasTakenOver may be asked by any thread
      * @param opened is given the ports once they are open; they are closed with this
      */
-    TakeoverPorts(ServerConfig config, EventLoop loop, Reception desk, Thread.UncaughtExceptionHandler failed,
+    TakeoverPorts(Supplier<ServerConfig> config, EventLoop loop, Reception desk, Thread.UncaughtExceptionHandler failed,
             BooleanSupplier hasTakenOver,
             Consumer<ClientPorts> opened) {
         this.config = config;
@@ -43,7 +44,7 @@ final class TakeoverPorts implements AutoCloseable {
         waiting = new Thread(() -> await(hasTakenOver), "lockstep-takeover");
         waiting.setDaemon(true);
         LOG.info("Clients come to port {}, until this ensemble has taken over the running ZooKeeper; then to port {} as well",
-                config.clientPortUntilTakeover(), config.clientPort());
+                config.get().clientPortUntilTakeover(), config.get().clientPort());
         waiting.start();
     }
 
@@ -67,7 +68,7 @@ final class TakeoverPorts implements AutoCloseable {
             throw new InterruptedException();
         }
         try {
-            ports = ClientPorts.open(config, loop, desk, failed);
+            ports = ClientPorts.open(config.get(), loop, desk, failed);
             opened.accept(ports);
             LOG.info("Taken over: clients come to {}", ports.address());
             return true;

@@ -6,10 +6,14 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.RevocationServer;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +23,7 @@ import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 
 /** What the {@code ssl.quorum.} keys do between servers. */
 class PeerTlsOptionsTest {
@@ -44,6 +49,35 @@ class PeerTlsOptionsTest {
             }
             ensemble.launch();
             new RollingChange(ensemble, options).awaitView(0, "1,2");
+        }
+    }
+
+    @Test
+    void aReloadWhoseKeysForServersAreRefusedLeavesThoseForClients() throws Exception {
+        TlsKeys keys = new TlsKeys(directory.resolve("keys"));
+        Path forServers = keys.keyFile("peer", keys.server(), "pem");
+        X509Bundle first = keys.server();
+        Path forClients = keys.keyFile("door", first, "pem");
+        try (EnsembleProcesses ensemble = ensemble(2)) {
+            for (ServerOptions each : options) {
+                each.set("ssl.quorum.keyStore.location", forServers.toString()).set("client.certReload", "false")
+                        .set("ssl.quorum.trustStore.location", keys.trustFile("pem").toString()).set("ssl.clientAuth", "none")
+                        .set("client.portUnification", "true").set("ssl.keyStore.location", forClients.toString());
+            }
+            ensemble.launch();
+            RollingChange change = new RollingChange(ensemble, options);
+            change.awaitView(0, "1,2");
+            keys.keyFile("door", keys.server(), "pem");
+            Files.writeString(forServers, "no key");
+            ServerProcess server = ensemble.server(0);
+            new ProcessBuilder("sh", "-c", "kill -HUP " + server.pid()).start().waitFor();
+            change.awaitLine(0, "Configuration refused");
+
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {keys.authority().toTrustManager()}, null);
+            try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(server.host(), server.port())) {
+                assertEquals(first.getCertificate(), socket.getSession().getPeerCertificates()[0]);
+            }
         }
     }
 

@@ -60,6 +60,7 @@ class TlsSecondHandshakeTest {
         int port = FreePorts.next();
         try (TlsServer server = new TlsServer(directory, "pem", options -> options.set("admin.enableServer", "true")
                 .set("admin.serverPort", Integer.toString(port)).set("admin.forceHttps", "true")
+                .set("admin.serverAddress", ServerProcess.HOST)
                 .set("admin.needClientAuth", "true").set("ssl.quorum.sslProvider", provider)
                 .set("ssl.quorum.keyStore.location", directory.resolve("keys/server.pem").toString())
                 .set("ssl.quorum.trustStore.location", directory.resolve("keys/trust.pem").toString()))) {

@@ -36,7 +36,8 @@ public final class ClientTls implements TlsTerms {
         adopt(config);
     }
 
-    private void adopt(ServerConfig config) {
+    /** The same for all but the keys. */
+    public void adopt(ServerConfig config) {
         rules = config.certificateRules();
         arrivalsOfAddressMax = config.maxClientCnxns();
     }

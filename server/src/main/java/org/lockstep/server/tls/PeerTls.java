@@ -47,6 +47,11 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
                 : "; this server connects without it (sslQuorum), others may come either way");
     }
 
+    /** @throws ConfigException when {@link #renew} would refuse these keys */
+    public static void check(PeerTlsConfig config) throws ConfigException {
+        Contexts.ofDialed(config.keys(), false);
+    }
+
     /** Takes the keys of {@code newConfig} for connections made from now on; when they are refused, nothing changes. */
     public synchronized void renew(PeerTlsConfig newConfig) throws ConfigException {
         FileStamps before = FileStamps.of(newConfig.keys());
