@@ -69,7 +69,7 @@ final class Contexts {
                     .sslProvider(isBoringSsl(config) ? SslProvider.OPENSSL : SslProvider.JDK)
                     .protocols(config.protocols())
                     .ciphers(config.ciphers().isEmpty() ? null : config.ciphers());
-            return tried(resumes ? withTickets(builder.build()) : withoutResumption(buildWithoutTickets(builder)));
+            return tried(resumes ? builder.build() : withoutResumption(buildWithoutTickets(builder)));
         } catch (SSLException | IllegalArgumentException e) {
             throw new ConfigException("no TLS with " + config.keyStore() + " and the keys beside it: " + e.getMessage()
                     + "; mend what it names", e);
@@ -90,14 +90,6 @@ final class Contexts {
         } finally {
             System.getProperties().compute(TICKETS_PROPERTY, (name, now) -> before);
         }
-    }
-
-    /** The JDK gives them out unasked. */
-    private static SslContext withTickets(SslContext context) {
-        if (context.isServer() && context.sessionContext() instanceof OpenSslSessionContext sessions) {
-            sessions.setTicketKeys(); // none: BoringSSL draws them, and new ones in time
-        }
-        return context;
     }
 
     /** Who resumes shows no certificate, so nobody would find out that it was revoked since, or has run out. */
