@@ -8,20 +8,16 @@ import org.lockstep.replica.Pending;
 import org.lockstep.state.Turn;
 
 /**
- * Lets only so many handshakes into the order at a time, as nothing overtakes there. Of those that wait here, sessions that come
- * back go first: they have locks and ephemerals to lose. On the main event loop.
+ * Lets only so many handshakes for new sessions into the order at a time, as nothing overtakes there. So sessions that come back
+ * go first: they never wait here, where their expiry could overtake them, and they take no place. On the main event loop.
  */
 final class HandshakeLine implements Chores.Chore {
     static final int UNDER_WAY_MAX = 256;
-    /** After so many that came back a new one has its turn, so that those do not starve. */
-    private static final int RETURNING_IN_A_ROW_MAX = 3;
     private static final int STEPS_EACH = 4;
 
-    private final Map<DeskConnection, Runnable> returning = new LinkedHashMap<>();
-    private final Map<DeskConnection, Runnable> newcomers = new LinkedHashMap<>();
+    private final Map<DeskConnection, Runnable> line = new LinkedHashMap<>();
     private final Set<Pending> underWay = new HashSet<>();
     private final Chores chores;
-    private int returningInARow;
 
     HandshakeLine(Chores chores) {
         this.chores = chores;
@@ -29,10 +25,10 @@ final class HandshakeLine implements Chores.Chore {
 
     /** Runs {@code handshake} now, or when its turn has come. */
     void enter(DeskConnection connection, boolean returns, Runnable handshake) {
-        if (underWay.size() < UNDER_WAY_MAX && isEmpty()) {
+        if (returns || underWay.size() < UNDER_WAY_MAX && line.isEmpty()) {
             handshake.run();
         } else {
-            (returns ? returning : newcomers).put(connection, handshake);
+            line.put(connection, handshake);
         }
     }
 
@@ -41,7 +37,7 @@ final class HandshakeLine implements Chores.Chore {
         underWay.add(pending);
         return reply -> {
             underWay.remove(pending);
-            if (!isEmpty()) {
+            if (!line.isEmpty()) {
                 chores.add(this);
             }
             pending.onPlace(reply);
@@ -49,27 +45,19 @@ final class HandshakeLine implements Chores.Chore {
     }
 
     void gone(DeskConnection connection) {
-        returning.remove(connection);
-        newcomers.remove(connection);
+        line.remove(connection);
     }
 
     /** All clients are dropped; what they had under way may never be heard of again. */
     void drop() {
-        returning.clear();
-        newcomers.clear();
+        line.clear();
         underWay.clear();
-    }
-
-    private boolean isEmpty() {
-        return returning.isEmpty() && newcomers.isEmpty();
     }
 
     @Override
     public boolean goOn(Turn turn) {
-        while (underWay.size() < UNDER_WAY_MAX && !isEmpty()) {
-            boolean returns = newcomers.isEmpty() || !returning.isEmpty() && returningInARow < RETURNING_IN_A_ROW_MAX;
-            returningInARow = returns && !newcomers.isEmpty() ? returningInARow + 1 : 0;
-            serveFirst(returns ? returning : newcomers);
+        while (underWay.size() < UNDER_WAY_MAX && !line.isEmpty()) {
+            serveFirst();
             if (turn.isOver(STEPS_EACH)) {
                 return false;
             }
@@ -77,7 +65,7 @@ final class HandshakeLine implements Chores.Chore {
         return true;
     }
 
-    private static void serveFirst(Map<DeskConnection, Runnable> line) {
+    private void serveFirst() {
         DeskConnection first = line.keySet().iterator().next();
         Runnable handshake = line.remove(first);
         try {

@@ -104,7 +104,8 @@ final class Handshakes {
     }
 
     private void submit(Pending pending, int opcode, long sessionId, int attach, Identities identities) {
-        order.submit(line.counted(pending), opcode, sessionId, attach, 0, identities.encoded(), body.array(), 0, body.length());
+        order.submit(opcode == OpCode.ATTACH_SESSION ? pending : line.counted(pending), opcode, sessionId, attach, 0,
+                identities.encoded(), body.array(), 0, body.length());
     }
 
     // ---- new sessions

@@ -357,6 +357,7 @@ public final class Sessions implements SessionListener {
     private static boolean isKeptWaiting(LocalSession session) {
         return session.connection != null && (session.connection.isPutOff()
                 || session.connection.channel.isPaused(Pause.OUTSTANDING_LIMIT)
+                || session.connection.channel.isPaused(Pause.HELD_QUOTA)
                 || session.connection.channel.isPaused(Pause.WATCHES) || session.connection.channel.isPaused(Pause.RECONFIG));
     }
 

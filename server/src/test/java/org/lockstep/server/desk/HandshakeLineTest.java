@@ -22,7 +22,7 @@ class HandshakeLineTest {
     }
 
     @Test
-    void threeThatComeBackGoBeforeEachNewOne() throws Exception {
+    void whoComesBackIsOrderedAtOnce() throws Exception {
         try (DeskRig rig = new DeskRig(1)) {
             rig.beginView();
             DeskRig.Server server = rig.server(1);
@@ -41,7 +41,7 @@ class HandshakeLineTest {
             List<String> served = rig.on(() -> server.submitted.stream()
                     .filter(opcode -> opcode == OpCode.CREATE_SESSION || opcode == OpCode.ATTACH_SESSION)
                     .skip(7 + HandshakeLine.UNDER_WAY_MAX).map(opcode -> opcode == OpCode.CREATE_SESSION ? "n" : "R").toList());
-            assertEquals("RRRnRRRnRnn", String.join("", served));
+            assertEquals("RRRRRRRnnnn", String.join("", served));
         }
     }
 
