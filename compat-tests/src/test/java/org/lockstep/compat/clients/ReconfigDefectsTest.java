@@ -1,6 +1,7 @@
 package org.lockstep.compat.clients;
 
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,10 +18,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
+import org.apache.zookeeper.proto.ExistsRequest;
+import org.apache.zookeeper.proto.ReconfigRequest;
+import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -285,6 +291,24 @@ class ReconfigDefectsTest {
         Await.until("the change is ordered", () -> new String(other.getConfig(false, null)).contains("server.5"));
         assertTrue(zk.getChildren("/", false).contains("zookeeper"));
         assertInstanceOf(KeeperException.NewConfigNoQuorum.class, assertThrows(ExecutionException.class, change::get).getCause());
+    }
+
+    /** Very many watches are set in turns, and what was held with them must not come between. */
+    @Test
+    void answersKeepTheirOrderBehindAReconfig() throws Exception {
+        start(1, 1);
+        servers.get(1).awaitServing(SERVING_MAX);
+        List<String> paths = IntStream.range(0, 3_000).mapToObj(i -> "/absent/" + i).toList();
+        try (RawClient client = new RawClient("127.0.0.1", ports.get(1))) {
+            client.handshake(30_000);
+            client.send(1, OpCode.reconfig, new ReconfigRequest(line(2), null, null, -1));
+            client.send(2, OpCode.setWatches, new SetWatches(0, List.of(), paths, List.of()));
+            client.send(3, OpCode.exists, new ExistsRequest("/", false));
+            start(2, 1, 2);
+            for (int xid = 1; xid <= 3; xid++) {
+                assertEquals(xid, client.readReply().getXid());
+            }
+        }
     }
 
     /** 3 is all that would be left of the old voters, and is dead: nobody could hand over what there is. */

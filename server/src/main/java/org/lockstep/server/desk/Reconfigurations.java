@@ -129,23 +129,31 @@ final class Reconfigurations {
             answer.send(zxid, err, record);
             Deque<Runnable> behind = connection.behindReconfig;
             connection.behindReconfig = null;
-            while (connection.behindReconfig == null && !behind.isEmpty()) {
-                behind.poll().run();
+            behind.forEach(Runnable::run);
+            if (connection.behindReconfig == null) { // else the last of them is a reconfig, too
+                connection.channel.resumeReading(Pause.RECONFIG);
             }
-            if (connection.behindReconfig != null) {
-                connection.behindReconfig.addAll(behind); // one of them is a reconfig, too
-            }
-            connection.channel.resumeReading(Pause.RECONFIG);
             desk.onReadComplete(connection.channel);
         }
     }
 
-    /** {@code request} is what the client has sent next: it runs when the answer has left. Signs of life are read meanwhile. */
-    static void hold(DeskConnection connection, Runnable request) {
+    /**
+     * {@code request} is what the client has sent next: it runs when the answer has left. Signs of life are read meanwhile, but
+     * not behind one that may itself stop the reading: what is held cannot be stopped.
+     */
+    static void hold(DeskConnection connection, int opcode, Runnable request) {
         connection.behindReconfig.add(request);
-        if (connection.behindReconfig.size() >= HELD_MAX) {
+        if (connection.behindReconfig.size() >= HELD_MAX || !isPlain(opcode) || connection.identities.holdsPlugged()) {
             connection.channel.pauseReading(Pause.RECONFIG);
         }
+    }
+
+    private static boolean isPlain(int opcode) {
+        return switch (opcode) {
+            case OpCode.EXISTS, OpCode.GET_DATA, OpCode.GET_ACL, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2, OpCode.SYNC,
+                    OpCode.SET_DATA, OpCode.DELETE -> true;
+            default -> false;
+        };
     }
 
     /** All clients are dropped. One that has this server taken out of the ensemble, or given another role, is told first that this is done. */

@@ -138,7 +138,7 @@ final class Requests {
         }
         if (connection.behindReconfig != null && opcode != OpCode.PING) {
             byte[] record = Arrays.copyOfRange(frame, offset, offset + length);
-            Reconfigurations.hold(connection, () -> receive(connection, xid, opcode, record, 0, length));
+            Reconfigurations.hold(connection, opcode, () -> receive(connection, xid, opcode, record, 0, length));
             return;
         }
         long nowNanos = desk.clock().nanos();
