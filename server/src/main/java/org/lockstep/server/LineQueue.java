@@ -9,6 +9,7 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.lockstep.server.audit.AuditLog;
 
 /** Logback's queue before one appender. It never blocks; beyond what Logback does, it says how many lines it has dropped. */
 final class LineQueue extends AsyncAppender {
@@ -42,6 +43,10 @@ final class LineQueue extends AsyncAppender {
 
     @Override
     protected void append(ILoggingEvent event) {
+        if (AuditLog.LOGGER.equals(event.getLoggerName())) {
+            target.doAppend(event); // it has a thread and a longer queue of its own
+            return;
+        }
         preprocess(event); // what may fail does so before the line is counted
         if (unwritten.incrementAndGet() <= (event.getLevel() == Level.ERROR ? LINES_MAX + ERRORS_MAX : LINES_MAX)) {
             super.append(event);

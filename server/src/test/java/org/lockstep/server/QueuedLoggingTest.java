@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.lockstep.server.audit.AuditLog;
 
 class QueuedLoggingTest {
     private final CompletableFuture<Void> isRead = new CompletableFuture<>();
@@ -35,6 +36,21 @@ class QueuedLoggingTest {
         assertTrue(written.remove("7 lines were dropped: the console or the file did not keep up"));
         assertEquals("last words", written.remove(written.size() - 1));
         assertEquals(lines.subList(0, LineQueue.LINES_MAX), written);
+        root.getLoggerContext().stop();
+    }
+
+    @Test
+    void auditLinesWaitInTheirOwnQueueAndNotInThisOne() throws InterruptedException {
+        Logger root = loggerThatHangs();
+        QueuedLogging logging = new QueuedLogging(root);
+        Thread audit = new Thread(() -> root.getLoggerContext().getLogger(AuditLog.LOGGER).info("entry"));
+        audit.start();
+        audit.join(200);
+        boolean waited = audit.isAlive() && logging.awaitWritten();
+        isRead.complete(null);
+        audit.join();
+        assertTrue(waited);
+        assertEquals(List.of("entry"), written);
         root.getLoggerContext().stop();
     }
 
