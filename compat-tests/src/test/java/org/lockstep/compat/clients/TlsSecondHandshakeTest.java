@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -101,17 +102,20 @@ class TlsSecondHandshakeTest {
         try (TlsServer server = new TlsServer(directory, "pem", options -> options.set("authProviderPath", jars)
                 .set("authProvider.unit", UnitProvider.class.getName()).set("ssl.authProvider", "unit")
                 .jvmFlag("-Djdk.tls.rejectClientInitiatedRenegotiation=false")
+                .set("nio.sessionlessCnxnTimeout", "600000")
                 .set("ssl.sslProvider", "JDK").set("ssl.clientHostnameVerification", "true"))) {
             AtomicReference<X509Bundle> key = new AtomicReference<>(server.keys.server());
             try (SSLSocket socket = connect(server, key)) {
                 socket.startHandshake();
                 key.set(server.keys.client("CN=elsewhere,OU=sales"));
                 socket.getSession().invalidate();
+                CountDownLatch shaken = new CountDownLatch(1);
+                socket.addHandshakeCompletedListener(event -> shaken.countDown());
                 socket.startHandshake();
                 socket.setSoTimeout(100);
                 Await.until("the second handshake", () -> {
                     assertThrows(SocketTimeoutException.class, socket.getInputStream()::read); // reading drives it
-                    return socket.getHandshakeSession() == null;
+                    return shaken.getCount() == 0;
                 });
                 socket.setSoTimeout(ServerExtension.SESSION_TIMEOUT_MILLIS);
                 socket.getOutputStream().write(ByteBuffer.allocate(48).putInt(44).putInt(28, 16).array()); // asks for a session
