@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogFailedException;
@@ -39,6 +40,7 @@ import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateImport;
+import org.lockstep.log.znodes.StateScrub;
 import org.lockstep.metrics.Meters;
 import org.lockstep.rdma.transport.PollingSelect;
 import org.lockstep.replica.EnsembleView;
@@ -175,8 +177,12 @@ public final class LockstepServer implements AutoCloseable {
         return resource;
     }
 
-    /** @param exclusions what the core before has left to the next */
-    private void openUsable(int exclusions) throws StartException {
+    /**
+     * Whoever would start over meanwhile waits for the end of this.
+     *
+     * @param exclusions what the core before has left to the next
+     */
+    private synchronized void openUsable(int exclusions) throws StartException {
         try {
             open(exclusions);
         } catch (ServerResources.SetAsideException e) {
@@ -216,10 +222,8 @@ public final class LockstepServer implements AutoCloseable {
             resources.lookAtLastDeath(log);
             found = resources.fitted(log, applied);
             replica = new Replica(new NettyLoop(loop), state, log, store::write, applied, resources, lostWrites,
-                    ConfiguredOptions.replica(config, resources.options().slotBytesMax()), metrics, (what, cause) -> {
-                resources.noteDamage(cause);
-                failed(what, cause);
-            });
+                    ConfiguredOptions.replica(config, resources.options().slotBytesMax()), metrics,
+                    new StateMending(resources, () -> startOver(0), this::failed));
         } catch (RuntimeException | StartException e) {
             log.close();
             if (resources.noteDamage(e)) {
@@ -227,6 +231,8 @@ public final class LockstepServer implements AutoCloseable {
             }
             throw e;
         }
+        Consumer<Throwable> stateFailed = failing(replica, loop, "the state cannot be read");
+        store.onDamage(stateFailed::accept);
         begin(directory, store, found, lostWrites, resources);
         if (config.auditEnabled()) {
             AuditLog audit = keep(new AuditLog());
@@ -236,7 +242,13 @@ public final class LockstepServer implements AutoCloseable {
             });
         }
         openDoor();
+        keep(new StateScrub(store, resources::readerGrowthBytesMax, stateFailed));
         startMillis = System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime();
+    }
+
+    /** By a task of its own: who has come upon the cause may be in the middle of anything. */
+    private static Consumer<Throwable> failing(Replica replica, EventLoop loop, String what) {
+        return cause -> loop.execute(() -> replica.fail(what, cause));
     }
 
     boolean isDiskLow() {

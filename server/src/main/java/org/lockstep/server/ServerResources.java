@@ -221,8 +221,8 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
     }
 
     /**
-     * A member of an ensemble whose state turns out to be damaged stops, as it may have lied; the next start mends it. Returns
-     * whether that is so.
+     * A member of an ensemble whose state turns out to be damaged sets it aside when it opens its directory again. Returns whether
+     * that is so.
      */
     boolean noteDamage(Throwable cause) {
         boolean damage = cause instanceof DataDirectoryException e && e.isDamage() || cause instanceof StateDiffersException;
@@ -367,8 +367,12 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
 
     @Override
     public OutgoingState exportState(int chunkBytes, long growthBytesMax) {
-        // Another server's copy is not worth this one's disk.
-        return store.export(chunkBytes, Math.min(growthBytesMax, room.sizes().usableBytes() / 2));
+        return store.export(chunkBytes, Math.min(growthBytesMax, readerGrowthBytesMax()));
+    }
+
+    /** By how much the state's file may grow for one who reads all of it: no copy and no check is worth this server's disk. */
+    long readerGrowthBytesMax() {
+        return room.sizes().usableBytes() / 2;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.Checksum;
 
 /**
  * The pages of an LMDB file, read without LMDB. One buffer per level of a walk, so a page stays readable while those below it are
@@ -57,6 +58,15 @@ final class FilePages implements AutoCloseable {
             fill(list.clear(), offset);
         }
         return list.getLong((int) (offset - listFrom));
+    }
+
+    /** Adds {@code bytes} from {@code offset} of the file on to {@code sum}. */
+    void addTo(Checksum sum, long offset, long bytes) {
+        for (long done = 0; done < bytes; done += LIST_BYTES) {
+            listFrom = offset + done;
+            fill(list.clear().limit((int) Math.min(LIST_BYTES, bytes - done)), listFrom);
+            sum.update(list);
+        }
     }
 
     private void fill(ByteBuffer in, long offset) {

@@ -5,6 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32C;
 import org.lockstep.log.files.DataDirectoryException.Kind;
 import org.lockstep.log.files.MetaPages.Tree;
 
@@ -15,7 +18,7 @@ import org.lockstep.log.files.MetaPages.Tree;
  * <p>Checked are each page's number, type and bounds, each node's bounds, that nodes fill their page exactly, that keys ascend
  * and keep between those of the branch above, that the trees have the pages, depth and entries their descriptors name, and that
  * every page of the file belongs to exactly one tree or to the list of free pages. What values hold is left to their own
- * checksums. The file must be closed, and smaller than 2^31 pages.
+ * checksums, which {@link #checkWithValues} compares. A file of 2^31 pages or more is not looked at.
  */
 public final class TreeCheck {
     private static final int FLAG_BRANCH = 1;
@@ -31,6 +34,9 @@ public final class TreeCheck {
     private final MetaPages meta;
     private final FilePages pages;
     private final BitSet seen;
+    private final BooleanSupplier isWanted;
+    /** Null where values are not looked at. */
+    private final CRC32C crc;
 
     /** What a walk has counted of its tree so far, and how its keys compare. */
     private static final class Count {
@@ -50,21 +56,37 @@ public final class TreeCheck {
     /** A key where it lies; null stands for no bound. */
     private record Key(ByteBuffer in, int offset, int length) {}
 
-    private TreeCheck(Path file, MetaPages meta, FilePages pages) {
+    private TreeCheck(Path file, MetaPages meta, FilePages pages, CRC32C crc, BooleanSupplier isWanted) {
         this.file = file;
         this.meta = meta;
         this.pages = pages;
+        this.crc = crc;
+        this.isWanted = isWanted;
         this.seen = new BitSet((int) (meta.lastPage + 1));
     }
 
-    /** Checks {@code file}; damage is a {@link DataDirectoryException} that names the file and the page. */
+    /** Checks {@code file}, which is closed; damage is a {@link DataDirectoryException} that names the file and the page. */
     public static void check(Path file) {
-        MetaPages meta = MetaPages.read(file);
+        check(file, MetaPages.read(file), null, () -> true);
+    }
+
+    /**
+     * As {@link #check(Path)}, for a file in whose tables every value leads with a CRC32C over its key and what follows. It may be
+     * open and written, as long as a read transaction holds the commit that {@code meta} is of.
+     *
+     * @param isWanted asked before each page
+     * @throws CancellationException when that says no
+     */
+    public static void checkWithValues(Path file, MetaPages meta, BooleanSupplier isWanted) {
+        check(file, meta, new CRC32C(), isWanted);
+    }
+
+    private static void check(Path file, MetaPages meta, CRC32C crc, BooleanSupplier isWanted) {
         if (meta.lastPage >= Integer.MAX_VALUE) {
             return;
         }
         try (FilePages pages = new FilePages(file, meta.pageBytes)) {
-            new TreeCheck(file, meta, pages).run();
+            new TreeCheck(file, meta, pages, crc, isWanted).run();
         } catch (IOException | UncheckedIOException e) {
             throw new DataDirectoryException(Kind.UNUSABLE, "cannot read " + file + ": " + e.getMessage(), e);
         }
@@ -101,6 +123,9 @@ public final class TreeCheck {
 
     /** Checks the page {@code number} and all below; its keys lie in [low, high). */
     private void walk(long number, int level, int depth, Key low, Key high, Count count) {
+        if (!isWanted.getAsBoolean()) {
+            throw new CancellationException();
+        }
         claim(number);
         requireWritten(number);
         ByteBuffer in = pages.page(level, number);
@@ -212,21 +237,44 @@ public final class TreeCheck {
             tree(tree, level + 1, new Count(false, false));
         } else if (nodeFlags == NODE_BIG) {
             long first = in.getLong(data);
-            overflow(first, level + 1, size, count);
+            ByteBuffer firstPage = overflow(first, level + 1, size, count);
             if (count.free) {
                 freePages(number, first * meta.pageBytes + MetaPages.PAGE_HEADER_BYTES, size);
+            } else {
+                checkValue(first, key(in, node), firstPage, MetaPages.PAGE_HEADER_BYTES, size);
             }
         } else if (nodeFlags != 0 || count.main) {
             throw damaged(number, "has a node of a wrong kind");
         } else if (count.free) {
             freePages(number, number * meta.pageBytes + data, size);
+        } else {
+            checkValue(number, key(in, node), in, data, size);
         }
         if (count.free && Long.compareUnsigned(in.getLong(node + NODE_HEADER_BYTES), meta.txnId) > 0) {
             throw damaged(number, "has free pages of a commit to come");
         }
     }
 
-    private void overflow(long first, int level, long size, Count count) {
+    /** The value begins at {@code offset} of the page {@code number}, which is {@code in}, and may go on in the pages behind it. */
+    private void checkValue(long number, Key key, ByteBuffer in, int offset, long size) {
+        if (crc == null) {
+            return;
+        }
+        if (size < Integer.BYTES) {
+            throw damaged(number, "has an entry of " + size + " bytes");
+        }
+        int here = (int) Math.min(size, meta.pageBytes - offset);
+        crc.reset();
+        crc.update(key.in.slice(key.offset, key.length));
+        crc.update(in.slice(offset + Integer.BYTES, here - Integer.BYTES));
+        pages.addTo(crc, (number + 1) * meta.pageBytes, size - here);
+        if ((int) crc.getValue() != in.slice(offset, Integer.BYTES).getInt()) { // a slice is big-endian, as the values are
+            throw damaged(number, "has an entry whose checksum is wrong");
+        }
+    }
+
+    /** Returns the first of the pages. */
+    private ByteBuffer overflow(long first, int level, long size, Count count) {
         claim(first);
         requireWritten(first);
         ByteBuffer in = pages.page(level, first);
@@ -240,6 +288,7 @@ public final class TreeCheck {
             requireWritten(page);
         }
         count.overflows += span;
+        return in;
     }
 
     /** Claims the free pages listed in {@code size} bytes at {@code offset} of the file. */

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.lmdbjava.Dbi;
@@ -36,7 +38,7 @@ import org.lockstep.state.StateBase;
  * thread, at the same time. More readers take a {@link #snapshot}. {@link #close} comes after all of them have ended.
  */
 public final class LmdbState implements StateBase, AutoCloseable {
-    /** Up to this size every page and node is checked on opening; beyond, that would take longer than a start may. */
+    /** Up to this size every page and node is checked on opening; beyond, that would take longer than a start may ({@link #check}). */
     private static final long CHECKED_BYTES_MAX = 32 << 20;
     static final String NODES = "nodes";
     static final String SYSTEM = "system";
@@ -55,6 +57,11 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private volatile long usedBytes;
     private volatile long freeBytes;
     private boolean failed;
+    private final UncheckedMark unchecked;
+    private volatile boolean checked;
+    private volatile Consumer<DataDirectoryException> damageListener = damage -> { };
+    /** Held by the writer over a commit: who has it reads header pages that belong to the newest snapshot. */
+    private final Object commitLock = new Object();
 
     /** Guards every read transaction, so that the map is only moved while none is open. */
     private final Object readLock = new Object();
@@ -63,21 +70,24 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private Txn<ByteBuffer> readTxn;
     private boolean readTxnActive;
 
-    private LmdbState(LmdbEnv env, DataFiles directory, MetricRegistry registry) {
+    private LmdbState(LmdbEnv env, DataFiles directory, boolean checked, MetricRegistry registry) {
         this.env = env;
+        this.checked = checked;
+        this.unchecked = new UncheckedMark(directory);
         this.directory = directory;
         this.nodes = env.table(NODES);
         this.system = new EntryTable(env, SYSTEM);
         for (Table table : Table.values()) {
             tables.put(table, new EntryTable(env, tableName(table)));
         }
-        this.reader = new StateReader(env, nodes);
+        this.reader = new StateReader(env, nodes, this::isChecked);
         this.writer = new CheckpointWriter(env, nodes, tables);
         this.checkpointTime = Meters.timer(registry, "state.checkpoint");
         this.checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
         this.usedBytes = env.usedBytes();
         this.freeBytes = countFreeBytes();
         LogMetrics.gauge(registry, "state.used.bytes", () -> usedBytes);
+        LogMetrics.gauge(registry, "state.checked", () -> isChecked() ? 1L : 0L);
     }
 
     /** Bytes within the file that znodes have left free: it never gets shorter, and new ones go there first. As of the last checkpoint. */
@@ -129,19 +139,20 @@ public final class LmdbState implements StateBase, AutoCloseable {
     public static LmdbState open(DataFiles directory, StorageOptions options, MetricRegistry registry) {
         MetaPages.requirePresent(directory.stateFile());
         MetaPages meta = MetaPages.read(directory.stateFile());
-        boolean small = meta.usedBytes() <= CHECKED_BYTES_MAX;
-        if (small || meta.isShort()) {
-            TreeCheck.check(directory.stateFile());
+        UncheckedMark unchecked = new UncheckedMark(directory);
+        boolean checked = meta.usedBytes() <= CHECKED_BYTES_MAX || meta.isShort() || unchecked.isSuspect();
+        if (checked) {
+            TreeCheck.checkWithValues(directory.stateFile(), meta, () -> true);
+            unchecked.clear();
+        } else {
+            unchecked.add();
         }
         LmdbEnv env = LmdbEnv.open(directory.stateFile(), options.stateMapBytes());
         try {
-            LmdbState state = new LmdbState(env, directory, registry);
+            LmdbState state = new LmdbState(env, directory, checked, registry);
             byte[] disk = state.systemEntry(DISK);
             if (disk == null || !directory.diskId().equals(new String(disk, StandardCharsets.UTF_8))) {
                 throw DataDirectoryException.foreignFile(directory.stateFile());
-            }
-            if (small) {
-                state.verify();
             }
             directory.stateOpened();
             return state;
@@ -158,10 +169,55 @@ public final class LmdbState implements StateBase, AutoCloseable {
         return MetaPages.damaged(file, "reading it fails (" + e.getMessage() + ")");
     }
 
-    private void verify() {
-        try (Txn<ByteBuffer> txn = env.read()) {
-            reader.verify(txn);
+    /** Whether every page and node was found sound since the file was opened. Any thread. */
+    public boolean isChecked() {
+        return checked;
+    }
+
+    /**
+     * Checks every page and node of the last checkpoint while others read and write. Any thread.
+     *
+     * @param growthBytesMax as for {@link #snapshot}
+     * @param isWanted asked often
+     * @return false when it was broken off: it is not wanted any more, or the file has grown too much
+     * @throws DataDirectoryException when the file is damaged, or cannot be read
+     */
+    boolean check(long growthBytesMax, BooleanSupplier isWanted) {
+        MetaPages meta;
+        Snapshot held;
+        synchronized (commitLock) {
+            meta = MetaPages.read(env.file());
+            held = snapshot(growthBytesMax);
         }
+        try {
+            TreeCheck.checkWithValues(env.file(), meta, () -> !held.ended && isWanted.getAsBoolean());
+        } catch (CancellationException | DataDirectoryException e) {
+            if (e instanceof DataDirectoryException && !held.ended) { // else its pages may have been used again
+                throw e;
+            }
+            return false;
+        } finally {
+            held.close();
+        }
+        checked = true;
+        unchecked.clear();
+        return true;
+    }
+
+    /**
+     * {@code listener} hears, on the reader's thread, of damage that a read comes upon, before that throws it: who reads for one
+     * client takes what is thrown for that client's matter.
+     */
+    public void onDamage(Consumer<DataDirectoryException> listener) {
+        damageListener = listener;
+    }
+
+    private RuntimeException told(RuntimeException failure) {
+        RuntimeException e = failure instanceof LmdbException lmdb ? unreadable(env.file(), lmdb) : failure;
+        if (e instanceof DataDirectoryException damage) {
+            damageListener.accept(damage);
+        }
+        return e;
     }
 
     /** The mark of the last checkpoint; null when there has been none. */
@@ -180,8 +236,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
         synchronized (readLock) {
             try {
                 return reader.find(activeTxn(), path);
-            } catch (LmdbException e) {
-                throw unreadable(env.file(), e);
+            } catch (LmdbException | DataDirectoryException e) {
+                throw told(e);
             }
         }
     }
@@ -191,8 +247,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
         synchronized (readLock) {
             try {
                 reader.forEachChild(activeTxn(), path, visitor);
-            } catch (LmdbException e) {
-                throw unreadable(env.file(), e);
+            } catch (LmdbException | DataDirectoryException e) {
+                throw told(e);
             }
         }
     }
@@ -202,8 +258,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
         synchronized (readLock) {
             try {
                 return reader.someChildren(activeTxn(), path, from, visitor);
-            } catch (LmdbException e) {
-                throw unreadable(env.file(), e);
+            } catch (LmdbException | DataDirectoryException e) {
+                throw told(e);
             }
         }
     }
@@ -248,10 +304,12 @@ public final class LmdbState implements StateBase, AutoCloseable {
         }
         Timer.Context timer = checkpointTime.time();
         try {
-            env.commit(txn -> {
-                writer.write(txn, checkpoint);
-                system.put(txn, MARK, checkpoint.mark());
-            }, this::growMap);
+            synchronized (commitLock) {
+                env.commit(txn -> {
+                    writer.write(txn, checkpoint);
+                    system.put(txn, MARK, checkpoint.mark());
+                }, this::growMap);
+            }
             timer.stop();
         } catch (LmdbException e) {
             failed = true;
@@ -333,8 +391,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
     public final class Snapshot implements StateBase, AutoCloseable {
         private final Txn<ByteBuffer> txn;
         private final long usedBytesMax;
-        private final StateReader own = new StateReader(env, nodes);
-        private boolean ended;
+        private final StateReader own = new StateReader(env, nodes, LmdbState.this::isChecked);
+        private volatile boolean ended;
 
         private Snapshot(Txn<ByteBuffer> txn, long usedBytesMax) {
             this.txn = txn;
@@ -412,6 +470,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             }
             env.close();
         }
+        unchecked.clear();
         directory.stateClosed();
     }
 }

@@ -138,6 +138,16 @@ final class NodeKeys {
         return key.clear().put(bytes, 0, length).flip();
     }
 
+    /** How the key compares with {@code found} in LMDB's order. */
+    int compareTo(ByteBuffer found) {
+        for (int i = 0; i < Math.min(length, found.remaining()); i++) {
+            if (bytes[i] != found.get(i)) {
+                return Byte.compareUnsigned(bytes[i], found.get(i));
+            }
+        }
+        return length - found.remaining();
+    }
+
     /** The full name in UTF-8 when the key holds only its hash; else null. */
     byte[] longName() {
         return longName;

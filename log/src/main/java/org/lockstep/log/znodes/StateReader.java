@@ -1,25 +1,39 @@
 package org.lockstep.log.znodes;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
+import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.LmdbEnv;
+import org.lockstep.log.files.MetaPages;
 import org.lockstep.state.Node;
 
-/** Finds nodes and lists children within a read transaction that its caller holds. One thread at a time. */
+/**
+ * Finds nodes and lists children within a read transaction that its caller holds. One thread at a time.
+ *
+ * <p>A node that is found has a checksum; one that is not has none, and a flipped bit in a key hides nodes. So until the file is
+ * checked, a search is proven by the two entries between which it ends: a key that has misled it within a page is one of these, and
+ * one in a page above has led it to entries that do not lie on both sides of what was looked for.
+ */
 final class StateReader {
+    private final Path file;
+    private final BooleanSupplier isChecked;
     private final Dbi<ByteBuffer> nodes;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
 
-    StateReader(LmdbEnv env, Dbi<ByteBuffer> nodes) {
+    StateReader(LmdbEnv env, Dbi<ByteBuffer> nodes, BooleanSupplier isChecked) {
+        this.file = env.file();
+        this.isChecked = isChecked;
         this.nodes = nodes;
         this.records = new NodeRecords(env.file());
     }
@@ -27,16 +41,44 @@ final class StateReader {
     Node find(Txn<ByteBuffer> txn, String path) {
         keys.set(path);
         ByteBuffer value = nodes.get(txn, keys.buffer());
+        if (value == null && !isChecked.getAsBoolean()) {
+            try (Cursor<ByteBuffer> cursor = nodes.openCursor(txn)) {
+                if (seek(cursor) && keys.compareTo(cursor.key()) == 0) { // the first of the page behind the one it was led to
+                    throw outOfOrder();
+                }
+            }
+        }
         return value == null ? null : records.decode(keys, value);
     }
 
-    /** Checks the checksum of every node. */
-    void verify(Txn<ByteBuffer> txn) {
-        try (Cursor<ByteBuffer> cursor = nodes.openCursor(txn)) {
-            for (boolean more = cursor.first(); more; more = cursor.next()) {
-                records.verify(cursor.key(), cursor.val());
+    /** Goes to the first entry that is not before the current key; false when there is none. */
+    private boolean seek(Cursor<ByteBuffer> cursor) {
+        if (!isChecked.getAsBoolean()) {
+            boolean hasUpper = cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE);
+            boolean inOrder = !hasUpper || keys.compareTo(provenKey(cursor)) <= 0;
+            boolean hasLower = hasUpper ? cursor.prev() : cursor.last();
+            if (!inOrder || hasLower && keys.compareTo(provenKey(cursor)) <= 0) {
+                throw outOfOrder();
             }
         }
+        return cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE);
+    }
+
+    private DataDirectoryException outOfOrder() {
+        return MetaPages.damaged(file, "the keys of its nodes are out of order");
+    }
+
+    private boolean next(Cursor<ByteBuffer> cursor) {
+        boolean more = cursor.next();
+        if (more && !isChecked.getAsBoolean()) {
+            provenKey(cursor);
+        }
+        return more;
+    }
+
+    private ByteBuffer provenKey(Cursor<ByteBuffer> cursor) {
+        records.verify(cursor.key().duplicate(), cursor.val().duplicate());
+        return cursor.key();
     }
 
     /** See {@link LmdbState.Snapshot#children}. */
@@ -50,14 +92,14 @@ final class StateReader {
         Map<String, Node> found = new LinkedHashMap<>();
         int bytes = 0;
         try (Cursor<ByteBuffer> cursor = nodes.openCursor(txn)) {
-            boolean more = cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE) && (after == null || cursor.next());
+            boolean more = seek(cursor) && (after == null || next(cursor));
             while (more && bytes < bytesMax && NodeKeys.isBelow(parent, cursor.key())) {
                 ByteBuffer value = cursor.val();
                 String child = prefix
                         + (NodeKeys.isHashed(cursor.key()) ? records.longName(value) : NodeKeys.wholeName(cursor.key()));
                 found.put(child, records.decode(keys.set(child), value));
                 bytes += cursor.key().remaining() + value.remaining();
-                more = cursor.next();
+                more = next(cursor);
             }
         }
         return found;
@@ -79,14 +121,14 @@ final class StateReader {
         }
         try (Cursor<ByteBuffer> cursor = nodes.openCursor(txn)) {
             boolean wanted = true;
-            boolean more = cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE);
+            boolean more = seek(cursor);
             while (more && NodeKeys.isBelow(parent, cursor.key())) {
                 String name = NodeKeys.isHashed(cursor.key()) ? records.longName(cursor.val()) : NodeKeys.wholeName(cursor.key());
                 if (!wanted) {
                     return name;
                 }
                 wanted = visitor.test(name);
-                more = cursor.next();
+                more = next(cursor);
             }
         }
         return null;

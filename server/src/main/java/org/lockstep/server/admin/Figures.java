@@ -48,6 +48,8 @@ public final class Figures {
             Figure.metric("log.freelist.pages", Kind.GAUGE, "pages", "pages of the log's file that are free to be used again"),
             Figure.metric("log.tail.slots", Kind.GAUGE, "batches", "batches that are in the log's tail only"),
             Figure.metric("state.used.bytes", Kind.GAUGE, "bytes", "space that the znodes take"),
+            Figure.metric("state.checked", Kind.GAUGE, "", "1 once every page and znode of the state has been [checked](storage.md#checks) "
+                    + "since the start"),
             Figure.timer("state.checkpoint", "taking changes from memory to the state"),
             Figure.metric("state.checkpoint.nodes", Kind.DISTRIBUTION, "znodes", "znodes in one checkpoint"),
             Figure.metric("state.digests_compared", Kind.COUNTER, "digests",

@@ -2,23 +2,30 @@ package org.lockstep.server.ensemble;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.server.LockstepServer;
 import org.lockstep.server.serving.TestClient;
 import org.lockstep.wire.OpCode;
 
-/** Files of one member's data directory that are damaged while it is down: it sets them aside and rejoins, without help. */
+/** Files of one member's data directory that are damaged: it sets them aside and rejoins, without help. */
 class DamagedMemberTest {
     private static final int NODES = 300;
     private static final int PAGE_BYTES = 4096;
+    private static final int LARGE_BYTES = 120_000;
+    private static final long PATIENCE_NANOS = 120_000_000_000L;
 
     @TempDir
     Path dir;
@@ -98,6 +105,81 @@ class DamagedMemberTest {
             damageAndReturn(ensemble, 1, "log.mdb", false, 3 * NODES);
             Files.writeString(file(3, "FORMAT"), "");
             damageAndReturn(ensemble, 3, "FORMAT", false, 4 * NODES);
+        }
+    }
+
+    /** Too large to be checked at the start, and nobody asks for the node whose key has a flipped bit. */
+    @Test
+    void aLargeStateIsCheckedAndMendedWhileTheOthersServe() throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
+            ensemble.form();
+            write(ensemble, 1, "large", LARGE_BYTES);
+            write(ensemble, 1, "needle-");
+            ensemble.stop(3);
+            ensemble.start(3);
+            ensemble.awaitView(2, 1, 2, 3);
+            awaitUntil(ensemble, () -> isChecked(ensemble.server(3)));
+            assertEquals(0, setAside(3), "it is sound");
+
+            ensemble.stop(3);
+            flipWherever(file(3, "state.mdb"), "needle-123");
+            ensemble.start(3);
+            awaitUntil(ensemble, () -> setAside(3) == 1);
+            ensemble.awaitView(3, 1, 2, 3);
+            assertHas(ensemble, 3, "/needle-123");
+        }
+    }
+
+    /** The file is damaged under a server that has checked it, and only a client's read comes upon that. */
+    @Test
+    void damageThatAReadComesUponIsMended() throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
+            ensemble.form();
+            try (TestClient client = new TestClient(ensemble.clientPort(3))) {
+                assertEquals(0, client.create("/parent", "").err());
+                assertEquals(0, client.create("/parent/read", "what it holds").err());
+            }
+            ensemble.stop(3);
+            ensemble.start(3);
+            ensemble.awaitView(2, 1, 2, 3);
+            flipWherever(file(3, "state.mdb"), "what it holds");
+            try (TestClient client = new TestClient(ensemble.clientPort(3))) {
+                assertThrows(IOException.class, () -> client.call(OpCode.GET_DATA, TestClient.getBody("/parent/read", false)));
+            }
+            awaitUntil(ensemble, () -> setAside(3) == 1);
+            ensemble.awaitView(3, 1, 2, 3);
+            assertHas(ensemble, 3, "/parent/read");
+        }
+    }
+
+    private static boolean isChecked(LockstepServer server) {
+        return server.metrics().getGauges().get("state.checked").getValue().equals(1L);
+    }
+
+    private static void assertHas(EmbeddedEnsemble ensemble, int id, String path) throws IOException {
+        try (TestClient client = new TestClient(ensemble.clientPort(id))) {
+            assertEquals(0, client.call(OpCode.GET_DATA, TestClient.getBody(path, false)).err());
+        }
+        assertEquals(List.of(), ensemble.failures, "no process would have ended");
+    }
+
+    private static void awaitUntil(EmbeddedEnsemble ensemble, Callable<Boolean> condition) throws Exception {
+        long end = System.nanoTime() + PATIENCE_NANOS;
+        while (!condition.call()) {
+            assertTrue(ensemble.failures.isEmpty() && System.nanoTime() < end, "waited in vain; failures " + ensemble.failures);
+            Thread.sleep(10);
+        }
+    }
+
+    /** A bit of the last letter; pages that are free may have the text, too. */
+    private static void flipWherever(Path path, String text) throws IOException {
+        String all = new String(Files.readAllBytes(path), StandardCharsets.ISO_8859_1);
+        assertTrue(all.contains(text));
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            for (int at = all.indexOf(text); at >= 0; at = all.indexOf(text, at + 1)) {
+                file.seek(at + text.length() - 1);
+                file.write(text.charAt(text.length() - 1) ^ 0x40);
+            }
         }
     }
 

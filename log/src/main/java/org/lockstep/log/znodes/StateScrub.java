@@ -1,0 +1,74 @@
+package org.lockstep.log.znodes;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.lockstep.log.QuietThread;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks a state that was too large to be checked at the start: once, on a thread of its own, while clients are served. */
+public final class StateScrub implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StateScrub.class);
+    private static final long RETRY_SECONDS = 10;
+
+    private final Thread thread;
+    private boolean closed;
+
+    /**
+     * Begins, unless {@code state} is checked. To be closed before the state.
+     *
+     * @param growthBytesMax by how much the file may grow, since its pages are not used again meanwhile, before the check begins anew
+     * @param failed hears, on that thread, of damage, or that the file cannot be read
+     */
+    public StateScrub(LmdbState state, LongSupplier growthBytesMax, Consumer<Throwable> failed) {
+        thread = new Thread(() -> run(state, growthBytesMax), "lockstep-scrub");
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((dead, e) -> failed.accept(e));
+        if (!state.isChecked()) {
+            thread.start();
+        }
+    }
+
+    private void run(LmdbState state, LongSupplier growthBytesMax) {
+        QuietThread.lowerCaller();
+        long startNanos = System.nanoTime();
+        while (!state.check(growthBytesMax.getAsLong(), this::isOpen)) {
+            if (!pause()) {
+                return;
+            }
+        }
+        LOG.info("Every page and znode of the state was checked, in {} ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+    }
+
+    private synchronized boolean isOpen() {
+        return !closed;
+    }
+
+    /** False when it is not to go on. */
+    private synchronized boolean pause() {
+        try {
+            if (!closed) {
+                LOG.info("The state has grown too much while it was checked: that begins again in {} s", RETRY_SECONDS);
+                TimeUnit.SECONDS.timedWait(this, RETRY_SECONDS);
+            }
+            return !closed;
+        } catch (InterruptedException e) {
+            return false;
+        }
+    }
+
+    /** Breaks the check off, and waits for that. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            notifyAll();
+        }
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
