@@ -472,6 +472,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
                 last = now;
                 mustWait = burstNanos >= TimeSlices.SLICE_NANOS;
             }
+        } catch (RuntimeException e) {
+            closeAfterError(e); // the caller may be a task of the loop, where it would end the process
         } finally {
             parsing = false;
         }

@@ -2,6 +2,7 @@ package org.lockstep.wire.door;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
@@ -147,12 +149,13 @@ class ClientDoorTest {
         }
 
         void assertClosed() {
-            assertThrows(IOException.class, () -> {
+            IOException end = assertThrows(IOException.class, () -> {
                 while (in.read() >= 0) {
                     // whatever still comes
                 }
                 throw new EOFException();
             });
+            assertFalse(end instanceof SocketTimeoutException, "it is open still");
         }
 
         @Override
@@ -264,6 +267,17 @@ class ClientDoorTest {
             client.assertClosed();
             other.out.write(request(3, 1, new byte[] {9}));
             assertArrayEquals(new byte[] {9}, other.readReply(3));
+        }
+    }
+
+    @Test
+    void soItDoesWhenTheRequestHasStoodInLine() throws Exception {
+        try (Client client = new Client().shakeHands()) {
+            byte[] slow = request(1, SLOW, new byte[0]);
+            byte[] failing = request(2, 99, new byte[0]);
+            client.out.write(new JuteWriter().writeRaw(slow, 0, slow.length).writeRaw(failing, 0, failing.length).toByteArray());
+            client.assertClosed();
+            assertTrue(failures.isEmpty(), failures::toString);
         }
     }
 
