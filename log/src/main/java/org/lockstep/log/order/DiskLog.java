@@ -201,10 +201,10 @@ public final class DiskLog implements AutoCloseable {
     }
 
     /** Appends and flushes {@code batch}, which is in order. */
-    void append(SlotArea area, List<Slot> batch, SlotKind kind) {
+    void append(SlotArea area, List<Slot> batch, SlotKind kind, Pace pace) {
         requireSound(); // adding extends the chains, which a failed commit leaves ahead of the table
         SlotArea.Addition addition = area.add(batch, kind);
-        commit("append to", addition::run);
+        commit("append to", txn -> addition.run(txn, pace));
         appended(addition);
     }
 
@@ -213,7 +213,7 @@ public final class DiskLog implements AutoCloseable {
         requireSound();
         SlotArea.Addition addition = area.add(batch, SlotKind.COPIED);
         commit("append to", txn -> {
-            addition.run(txn);
+            addition.run(txn, Pace.FULL);
             records.putAll(txn, changes.bytes());
         });
         appended(addition);

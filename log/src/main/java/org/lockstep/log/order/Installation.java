@@ -46,7 +46,7 @@ final class Installation {
         SlotArea copy = disk.copy();
         SlotArea.Addition addition = order.add(secured, SlotKind.SECURED);
         commit(order, txn -> {
-            addition.run(txn);
+            addition.run(txn, Pace.FULL);
             shorten(txn, order);
             copy.clear(txn, Position.START);
         }, () -> {

@@ -180,13 +180,13 @@ final class SlotArea {
             end = highest.compareTo(last) > 0 ? highest : last;
         }
 
-        void run(Txn<ByteBuffer> txn) {
+        void run(Txn<ByteBuffer> txn, Pace pace) {
             risen = null;
             long pages = mayDelete ? pagesToDelete(txn) : 0;
-            table.put(txn, slots, kind, prevIndexes, last);
+            table.put(txn, slots, kind, prevIndexes, last, pace);
             if (pages >= DELETE_PAGES_MIN) {
                 Floor.Rising rising = new Floor.Rising(floor);
-                allGone = table.deleteFirst(txn, limit, pages * env.pageBytes(), rising);
+                allGone = table.deleteFirst(txn, limit, pages * env.pageBytes(), rising, pace);
                 risen = rising.floor();
                 records.put(txn, floorRecord, risen.encode());
             }
@@ -248,7 +248,7 @@ final class SlotArea {
     /** Deletes everything up to {@code from}, where the table begins then; {@link #dropped} makes it known. */
     void drop(Txn<ByteBuffer> txn, Position from) {
         Floor.Rising rising = new Floor.Rising(floor);
-        table.deleteFirst(txn, from, Long.MAX_VALUE, rising);
+        table.deleteFirst(txn, from, Long.MAX_VALUE, rising, Pace.FULL);
         Floor reached = rising.floor();
         risenTo = new Floor(from, reached.position().viewId() == from.viewId() ? reached.lastIndexes() : new long[0]);
         records.put(txn, floorRecord, risenTo.encode());

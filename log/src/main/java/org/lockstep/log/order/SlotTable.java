@@ -37,13 +37,14 @@ final class SlotTable {
      * Puts {@code slots} in order; {@code prevIndexes} are their places in the senders' chains. {@code last} is the last position
      * in the table: what sorts behind it is appended, which fills pages to the brim.
      */
-    void put(Txn<ByteBuffer> txn, List<Slot> slots, SlotKind kind, long[] prevIndexes, Position last) {
+    void put(Txn<ByteBuffer> txn, List<Slot> slots, SlotKind kind, long[] prevIndexes, Position last, Pace pace) {
         Position end = last;
         for (int i = 0; i < slots.size(); i++) {
             Slot slot = slots.get(i);
             boolean append = slot.position().compareTo(end) > 0;
             PutFlags flag = append ? PutFlags.MDB_APPEND : PutFlags.MDB_NOOVERWRITE;
             codec.encode(slot, kind, prevIndexes[i], (key, value) -> {
+                pace.step();
                 if (!table.put(txn, key, value, flag)) {
                     throw new LogFailedException(env.file() + " already holds a slot at " + slot.position());
                 }
@@ -60,7 +61,7 @@ final class SlotTable {
      *
      * @return true when nothing up to {@code limit} is left
      */
-    boolean deleteFirst(Txn<ByteBuffer> txn, Position limit, long bytesMax, Floor.Rising rising) {
+    boolean deleteFirst(Txn<ByteBuffer> txn, Position limit, long bytesMax, Floor.Rising rising, Pace pace) {
         long deleted = 0;
         long high = 0;
         long low = 0;
@@ -80,6 +81,7 @@ final class SlotTable {
                 }
                 deleted += SlotCodec.rowBytes(cursor.val().remaining());
                 cursor.delete();
+                pace.step();
                 high = nextHigh;
                 low = nextLow;
             }

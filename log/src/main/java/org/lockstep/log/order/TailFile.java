@@ -33,6 +33,7 @@ final class TailFile implements AutoCloseable {
     private static final int UNFLUSHED_MAX = (1 << COUNT_BITS) - 1;
     private static final int BUFFER_BYTES = 1 << 14;
     private static final int READ_BYTES = 1 << 20;
+    private static final byte[] ZEROS = new byte[(int) PAGE_BYTES];
 
     /** Receives what a file holds; returns false for a slot that is of no use any more. */
     interface Visitor {
@@ -134,7 +135,7 @@ final class TailFile implements AutoCloseable {
             highest = position.compareTo(highest) > 0 ? position : highest;
         }
         while (out.position() < length) {
-            out.put((byte) 0);
+            out.put(ZEROS, 0, Math.min(ZEROS.length, length - out.position()));
         }
         out.flip();
         out.putInt(0, checksum(out, 0, length));

@@ -24,6 +24,11 @@ public interface TailMedium {
                 return made;
             });
         }
+
+        @Override
+        public Pace newFoldPace() {
+            return Pace.givingWay();
+        }
     };
 
     /** Opens one of the tail's files to read and to write; makes it if it is missing. */
@@ -31,4 +36,9 @@ public interface TailMedium {
 
     /** The thread that moves slots to the main log in the background; the log shuts it down. */
     ExecutorService newFoldThread();
+
+    /** For one fold on that thread. */
+    default Pace newFoldPace() {
+        return Pace.FULL;
+    }
 }

@@ -53,7 +53,7 @@ final class UnfoldedSlots implements AutoCloseable {
         this.disk = disk;
         this.metrics = metrics;
         this.medium = medium;
-        this.folder = new TailFolder(this::foldAll, medium.newFoldThread());
+        this.folder = new TailFolder(() -> foldAll(medium.newFoldPace()), medium.newFoldThread());
     }
 
     /** By place; for any thread, changing while others look. */
@@ -136,7 +136,7 @@ final class UnfoldedSlots implements AutoCloseable {
         slots.put(slot.position(), slot);
         foundBytes += slot.payload().length;
         if (foundBytes >= FOUND_BYTES_MAX && disk.damage() == null) {
-            fold(slots.values(), SlotKind.SECURED); // the tail's files keep them until the rest is folded, too
+            fold(slots.values(), SlotKind.SECURED, Pace.FULL); // the tail's files keep them until the rest is folded, too
             foundBytes = 0;
         }
     }
@@ -190,21 +190,25 @@ final class UnfoldedSlots implements AutoCloseable {
     void foldStable(Position start, Position end) {
         synchronized (disk) {
             slots.headMap(start).clear();
-            fold(slots.subMap(start, false, end, true).values(), SlotKind.STABLE);
+            fold(slots.subMap(start, false, end, true).values(), SlotKind.STABLE, Pace.FULL);
         }
     }
 
     /** Puts everything into the main log. */
     void foldAll() {
+        foldAll(Pace.FULL);
+    }
+
+    private void foldAll(Pace pace) {
         synchronized (disk) {
             slots.headMap(new Position(disk.member().installedId(), -1, 0)).clear();
             long records = tail.appended(); // before the look at the slots: there are no fewer of them then
-            fold(slots.values(), SlotKind.SECURED);
+            fold(slots.values(), SlotKind.SECURED, pace);
             tail.letGo(records);
         }
     }
 
-    private void fold(Collection<Slot> chosen, SlotKind kind) {
+    private void fold(Collection<Slot> chosen, SlotKind kind, Pace pace) {
         List<Slot> batch;
         synchronized (wholeBatches) {
             batch = new ArrayList<>(chosen);
@@ -213,7 +217,7 @@ final class UnfoldedSlots implements AutoCloseable {
             return;
         }
         Timer.Context timer = metrics.fold.time();
-        disk.append(disk.order(), batch, kind);
+        disk.append(disk.order(), batch, kind, pace);
         timer.stop();
         for (Slot slot : batch) {
             slots.remove(slot.position());

@@ -63,8 +63,8 @@ class UnwrittenPagesTest {
             Position before = last;
             Position limit = Fixtures.at(1, gone);
             env.commit(txn -> {
-                table.put(txn, slots, SlotKind.SECURED, new long[slots.size()], before);
-                table.deleteFirst(txn, limit, Long.MAX_VALUE, new Floor.Rising(Floor.START));
+                table.put(txn, slots, SlotKind.SECURED, new long[slots.size()], before, Pace.FULL);
+                table.deleteFirst(txn, limit, Long.MAX_VALUE, new Floor.Rising(Floor.START), Pace.FULL);
             }, env::grow);
             last = slots.get(slots.size() - 1).position();
             TreeCheck.check(env.file());
