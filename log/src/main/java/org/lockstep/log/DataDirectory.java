@@ -214,9 +214,9 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         }
     }
 
-    /** Lets the next start as a member of an ensemble set the state aside, which turned out to be damaged. */
-    public void condemnState() {
-        SetAside.condemn(directory.resolve(CONDEMNED_MARK));
+    /** Lets the next start as a member of an ensemble set the state aside, which turned out to be damaged; false when it cannot. */
+    public boolean condemnState() {
+        return SetAside.condemn(directory.resolve(CONDEMNED_MARK));
     }
 
     /** Lets the next start as a member of an ensemble set the whole disk aside: its log is an older copy. */

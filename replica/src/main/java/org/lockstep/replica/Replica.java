@@ -61,6 +61,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private final FailStop fatal;
     private final ReplicaMetrics metrics;
     private final LogSide log;
+    private final FlushWatch flushWatch;
     private final Applier applier;
     private final OwnBatches own;
     private final Barriers barriers = new Barriers();
@@ -111,8 +112,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.membership = state.membership();
         this.applier = new Applier(state, applied, lostWrites, this::keepLostWrites, digests, own::applied, resources.deadlyRequests());
         registry.gauge("state.digests_compared", () -> digests::comparedCount);
-        this.log = new LogSide(loop, log, resources::openLog, options.policy().isLazy(), this,
-                new FlushWatch(options.fsyncWarningMillis(), registry), fatal);
+        this.flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
+        this.log = new LogSide(loop, log, resources::openLog, options.policy().isLazy(), this, flushWatch, fatal);
         this.freshReads = new FreshReads(loop::nanoTime, options.localReads(), now -> incarnation.core().mayRead(now),
                 own::readsComeBehind, this::orderMarker, state::hangsOnSessions);
         this.view = new CurrentView(state, applier, barriers, digests, lostWrites, this.log, freshReads, options.zxidsPerView());
@@ -225,6 +226,11 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     /** The place of the order at which the state stands. */
     public Position applied() {
         return applier.applied();
+    }
+
+    /** To be looked at from outside the event loop. */
+    public FlushWatch flushWatch() {
+        return flushWatch;
     }
 
     /** For those who keep a copy of the order outside the ensemble. */
@@ -610,6 +616,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         stopping = true;
         if (incarnation != null) {
             incarnation.end();
+            replay.end();
             dropClients();
         }
     }

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.replica.disk.FlushWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Watches how much room there is where the data lies. A full disk ends the server; so what adds to the data is refused before, while there
  * is room still for deletes, sessions and the log of both. It counts the directories too, so that nobody who asks for their
- * sizes waits for the disk.
+ * sizes waits for the disk, and looks for flushes that hang.
  */
 final class DiskRoom implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
@@ -36,6 +37,7 @@ final class DiskRoom implements AutoCloseable {
     private volatile long freeBytes;
     private volatile boolean low;
     private volatile DirectorySizes sizes;
+    private volatile FlushWatch flushes;
     private long countedNanos;
 
     /**
@@ -64,6 +66,10 @@ final class DiskRoom implements AutoCloseable {
         return sizes;
     }
 
+    void setFlushWatch(FlushWatch watch) {
+        flushes = watch;
+    }
+
     boolean isLow() {
         return low;
     }
@@ -77,6 +83,9 @@ final class DiskRoom implements AutoCloseable {
         try {
             while (true) {
                 Thread.sleep(freeBytes / FAR_FROM_FULL > reserveBytes.getAsLong() ? PAUSE_MILLIS : SHORT_PAUSE_MILLIS);
+                if (flushes != null) {
+                    flushes.look(System.nanoTime());
+                }
                 look();
                 if (System.nanoTime() - countedNanos >= TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
                     count();

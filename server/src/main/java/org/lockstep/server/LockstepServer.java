@@ -221,7 +221,7 @@ public final class LockstepServer implements AutoCloseable {
             resources.requireStart(log.recovered(), applied);
             resources.lookAtLastDeath(log);
             found = resources.fitted(log, applied);
-            replica = new Replica(new NettyLoop(loop), state, log, store::write, applied, resources, lostWrites,
+            replica = new Replica(new NettyLoop(loop, idling), state, log, store::write, applied, resources, lostWrites,
                     ConfiguredOptions.replica(config, resources.options().slotBytesMax()), metrics,
                     new StateMending(resources, () -> startOver(0), this::failed));
         } catch (RuntimeException | StartException e) {
@@ -232,6 +232,7 @@ public final class LockstepServer implements AutoCloseable {
             throw e;
         }
         Consumer<Throwable> stateFailed = failing(replica, loop, "the state cannot be read");
+        room.setFlushWatch(replica.flushWatch());
         store.onDamage(stateFailed::accept);
         begin(directory, store, found, lostWrites, resources);
         if (config.auditEnabled()) {
@@ -242,7 +243,7 @@ public final class LockstepServer implements AutoCloseable {
             });
         }
         openDoor();
-        keep(new StateScrub(store, resources::readerGrowthBytesMax, stateFailed));
+        keep(new StateScrub(store, resources::scrubGrowthBytesMax, stateFailed));
         startMillis = System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime();
     }
 

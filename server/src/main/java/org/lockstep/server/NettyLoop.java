@@ -1,17 +1,25 @@
 package org.lockstep.server;
 
 import io.netty.channel.EventLoop;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.lockstep.log.QuietThread;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.wire.door.SpinBeforeSleep;
 
-/** The event loop of the sockets, for the replica. */
-record NettyLoop(EventLoop loop) implements MainLoop {
+/**
+ * The event loop of the sockets, for the replica.
+ *
+ * @param idling what the loop does before it sleeps; workers that clients wait for do the same
+ */
+record NettyLoop(EventLoop loop, SpinBeforeSleep idling) implements MainLoop {
     @Override
     public void execute(Runnable task) {
         loop.execute(task);
@@ -57,7 +65,8 @@ record NettyLoop(EventLoop loop) implements MainLoop {
 
     @Override
     public ExecutorService newWorker(String threadName, boolean inBackground) {
-        return Executors.newSingleThreadExecutor(task -> {
+        BlockingQueue<Runnable> tasks = inBackground ? new LinkedBlockingQueue<>() : new WatchedQueue(idling);
+        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, tasks, task -> {
             Thread made = new Thread(() -> {
                 if (inBackground) {
                     QuietThread.lowerCaller();
@@ -67,5 +76,21 @@ record NettyLoop(EventLoop loop) implements MainLoop {
             made.setDaemon(true);
             return made;
         });
+    }
+
+    /** To wake the log thread takes a sixth of a lone client's write. */
+    private static final class WatchedQueue extends LinkedBlockingQueue<Runnable> {
+        private final SpinBeforeSleep idling;
+        private final BooleanSupplier hasTask = () -> !isEmpty();
+
+        WatchedQueue(SpinBeforeSleep idling) {
+            this.idling = idling;
+        }
+
+        @Override
+        public Runnable take() throws InterruptedException {
+            idling.lookOut(hasTask);
+            return super.take();
+        }
     }
 }

@@ -212,7 +212,7 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
         try {
             return LmdbState.open(directory, StorageOptions.DEFAULT, metrics);
         } catch (DataDirectoryException e) {
-            if (!e.isDamage() || alone) {
+            if (!e.isDamage() || !othersHaveState()) {
                 throw e;
             }
             directory.replaceState(StorageOptions.DEFAULT, e.getMessage());
@@ -226,11 +226,17 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
      */
     boolean noteDamage(Throwable cause) {
         boolean damage = cause instanceof DataDirectoryException e && e.isDamage() || cause instanceof StateDiffersException;
-        if (damage && !alone) {
-            directory.condemnState();
-            return true;
-        }
-        return false;
+        return damage && othersHaveState() && directory.condemnState();
+    }
+
+    /** Whether the file of the state has turned out to be damaged since it was opened. */
+    boolean isStateDamaged() {
+        return store.isDamaged();
+    }
+
+    /** The only voter copies from nobody: observers feed no one. */
+    private boolean othersHaveState() {
+        return !alone && (ensemble.size() == 1 || !options.voterIds().equals(List.of(ensemble.myId())));
     }
 
     /**
@@ -367,12 +373,13 @@ final class ServerResources implements ReplicaResources, AutoCloseable {
 
     @Override
     public OutgoingState exportState(int chunkBytes, long growthBytesMax) {
-        return store.export(chunkBytes, Math.min(growthBytesMax, readerGrowthBytesMax()));
+        // Another server's copy is not worth this one's disk.
+        return store.export(chunkBytes, Math.min(growthBytesMax, room.sizes().usableBytes() / 2));
     }
 
-    /** By how much the state's file may grow for one who reads all of it: no copy and no check is worth this server's disk. */
-    long readerGrowthBytesMax() {
-        return room.sizes().usableBytes() / 2;
+    /** By how much the state's file may grow while it is checked: no client is to be refused for that. */
+    long scrubGrowthBytesMax() {
+        return Math.max(0, room.sizes().usableBytes() - config.diskReserveBytes()) / 2;
     }
 
     @Override

@@ -27,7 +27,7 @@ final class StateMending implements FatalHandler {
 
     @Override
     public synchronized void onFatal(String what, Throwable cause) {
-        boolean ofFile = cause instanceof DataDirectoryException;
+        boolean ofFile = cause instanceof DataDirectoryException && resources.isStateDamaged();
         if (ofFile && mending) {
             LOG.debug("While starting over: {}", what, cause); // others stumble over the same damage
         } else if (!resources.noteDamage(cause) || !ofFile) {

@@ -2,8 +2,10 @@ package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,16 +15,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.bench.BenchClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
+import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 
 /**
- * Three servers, some of which have a disk that is slow, or hangs, while the file {@code slow} exists. The others go on, and
+ * Servers, some of which have a disk that is slow, or hangs, while the file {@code slow} exists. The others go on, and
  * no heap is filled by what waits for a disk.
  */
 class SlowDiskTest {
@@ -90,6 +95,42 @@ class SlowDiskTest {
             }
             Files.delete(slow());
             ensemble.awaitServing(BACK_MAX);
+        }
+    }
+
+    /** Nobody can stand in for it: it answers no write meanwhile, and says why. */
+    @Test
+    void aServerAloneSaysThatItsDiskHangs() throws Exception {
+        ServerOptions options = new ServerOptions(scratch).heapMegabytes(128).set("fsync.warningthresholdms", "100");
+        try (ServerProcess server = new LockstepProcess(options)) {
+            options.environment(new NativeShim.Options(Files.createDirectories(server.dataDir())).delayFlush(HANGS_MICROS, slow())
+                    .environment());
+            try (RawClient client = new RawClient(server.start().port(), SESSION_TIMEOUT_MILLIS)) {
+                call(client, OpCode.CREATE, create("/before", 0));
+                long logBytes = Files.size(server.logFile());
+                Files.createFile(slow());
+                CompletableFuture<Void> write = CompletableFuture.runAsync(() -> createOne(client, "/meanwhile"));
+                long end = System.nanoTime() + BACK_MAX.toNanos();
+                while (Files.readString(server.logFile()).indexOf("A flush of the log has not ended", (int) logBytes) < 0) {
+                    assertTrue(System.nanoTime() < end && !write.isDone(), server.logTail());
+                    Thread.sleep(20);
+                }
+                assertFalse(write.isDone());
+                Files.delete(slow());
+                write.join();
+            }
+            server.kill();
+            try (BenchClient client = new BenchClient(new InetSocketAddress(server.host(), server.start().port()), 10_000)) {
+                assertEquals(3, client.countChildren("/"));
+            }
+        }
+    }
+
+    private static void createOne(RawClient client, String path) {
+        try {
+            call(client, OpCode.CREATE, create(path, 0));
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -49,12 +49,14 @@ public final class SetAside {
         return folder;
     }
 
-    /** Makes a file by which the next start knows what to set aside. */
-    public static void condemn(Path mark) {
+    /** Makes a file by which the next start knows what to set aside; false when it cannot. */
+    public static boolean condemn(Path mark) {
         try {
             DurableFiles.write(mark, "this server sets it aside when it starts\n");
+            return true;
         } catch (IOException e) {
             LOG.warn("cannot make {}", mark, e);
+            return false;
         }
     }
 

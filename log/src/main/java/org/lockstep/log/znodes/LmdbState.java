@@ -14,8 +14,10 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.LmdbException;
+import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Txn;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.log.files.DataDirectoryException;
@@ -59,6 +61,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private boolean failed;
     private final UncheckedMark unchecked;
     private volatile boolean checked;
+    private volatile boolean damaged;
     private volatile Consumer<DataDirectoryException> damageListener = damage -> { };
     /** Held by the writer over a commit: who has it reads header pages that belong to the newest snapshot. */
     private final Object commitLock = new Object();
@@ -93,6 +96,10 @@ public final class LmdbState implements StateBase, AutoCloseable {
     /** Bytes within the file that znodes have left free: it never gets shorter, and new ones go there first. As of the last checkpoint. */
     public long freeBytes() {
         return freeBytes;
+    }
+
+    long liveBytes() {
+        return usedBytes - freeBytes;
     }
 
     private long countFreeBytes() {
@@ -193,7 +200,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             TreeCheck.checkWithValues(env.file(), meta, () -> !held.ended && isWanted.getAsBoolean());
         } catch (CancellationException | DataDirectoryException e) {
             if (e instanceof DataDirectoryException && !held.ended) { // else its pages may have been used again
-                throw e;
+                throw told(e);
             }
             return false;
         } finally {
@@ -205,16 +212,41 @@ public final class LmdbState implements StateBase, AutoCloseable {
     }
 
     /**
-     * {@code listener} hears, on the reader's thread, of damage that a read comes upon, before that throws it: who reads for one
-     * client takes what is thrown for that client's matter.
+     * {@code listener} hears, on the finder's thread, of damage that anybody comes upon, before it is thrown: who reads for one
+     * client, one copy or one backup takes what is thrown for the matter of that one.
      */
     public void onDamage(Consumer<DataDirectoryException> listener) {
         damageListener = listener;
     }
 
+    /** Whether anybody has come upon damage since the file was opened. Any thread. */
+    public boolean isDamaged() {
+        return damaged;
+    }
+
+    /** For every read but {@link #find}, which is too frequent for a lambda. */
+    private <T> T read(Supplier<T> reading) {
+        synchronized (readLock) {
+            try {
+                return reading.get();
+            } catch (LmdbException | DataDirectoryException e) {
+                throw told(e);
+            }
+        }
+    }
+
+    private void visit(Runnable reading) {
+        read(() -> {
+            reading.run();
+            return null;
+        });
+    }
+
     private RuntimeException told(RuntimeException failure) {
         RuntimeException e = failure instanceof LmdbException lmdb ? unreadable(env.file(), lmdb) : failure;
-        if (e instanceof DataDirectoryException damage) {
+        if (e instanceof DataDirectoryException damage && damage.isDamage()) {
+            damaged = true;
+            unchecked.suspect();
             damageListener.accept(damage);
         }
         return e;
@@ -222,7 +254,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
 
     /** The mark of the last checkpoint; null when there has been none. */
     public byte[] mark() {
-        return systemEntry(MARK);
+        return read(() -> systemEntry(MARK));
     }
 
     private byte[] systemEntry(byte[] key) {
@@ -244,31 +276,17 @@ public final class LmdbState implements StateBase, AutoCloseable {
 
     @Override
     public void forEachChild(String path, Consumer<String> visitor) {
-        synchronized (readLock) {
-            try {
-                reader.forEachChild(activeTxn(), path, visitor);
-            } catch (LmdbException | DataDirectoryException e) {
-                throw told(e);
-            }
-        }
+        visit(() -> reader.forEachChild(activeTxn(), path, visitor));
     }
 
     @Override
     public String someChildren(String path, String from, Predicate<String> visitor) {
-        synchronized (readLock) {
-            try {
-                return reader.someChildren(activeTxn(), path, from, visitor);
-            } catch (LmdbException | DataDirectoryException e) {
-                throw told(e);
-            }
-        }
+        return read(() -> reader.someChildren(activeTxn(), path, from, visitor));
     }
 
     @Override
     public void forEach(Table table, EntryVisitor visitor) {
-        synchronized (readLock) {
-            tables.get(table).forEach(activeTxn(), visitor);
-        }
+        visit(() -> tables.get(table).forEach(activeTxn(), visitor));
     }
 
     private Txn<ByteBuffer> activeTxn() {
@@ -311,6 +329,9 @@ public final class LmdbState implements StateBase, AutoCloseable {
                 }, this::growMap);
             }
             timer.stop();
+        } catch (LmdbNativeException.PageCorruptedException | LmdbNativeException.PageNotFoundException e) {
+            failed = true;
+            throw told(e);
         } catch (LmdbException e) {
             failed = true;
             throw env.failed("write a checkpoint to", e);
@@ -360,8 +381,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
             List<Dbi<ByteBuffer>> exported = new ArrayList<>(List.of(nodes));
             tables.values().forEach(table -> exported.add(table.dbi()));
             StateExport[] made = new StateExport[1];
-            made[0] = new StateExport(new StateExport.Source(readLock, txn, exported, env.file(), () -> exports.remove(made[0])),
-                    directory.diskId(), mark, chunkBytes, usedBytesMax(growthBytesMax));
+            made[0] = new StateExport(new StateExport.Source(readLock, txn, exported, env.file(), () -> exports.remove(made[0]),
+                    this::told), directory.diskId(), mark, chunkBytes, usedBytesMax(growthBytesMax));
             exports.add(made[0]);
             return made[0];
         }
@@ -401,24 +422,18 @@ public final class LmdbState implements StateBase, AutoCloseable {
 
         /** The mark of the checkpoint this shows; null before the first. */
         public byte[] mark() {
-            synchronized (readLock) {
-                return system.get(open(), MARK);
-            }
+            return read(() -> system.get(open(), MARK));
         }
 
         @Override
         public Node find(String path) {
-            synchronized (readLock) {
-                return own.find(open(), path);
-            }
+            return read(() -> own.find(open(), path));
         }
 
         /** {@inheritDoc} The state machine's reader waits meanwhile: {@link #children} is for nodes that may have very many. */
         @Override
         public void forEachChild(String path, Consumer<String> visitor) {
-            synchronized (readLock) {
-                own.forEachChild(open(), path, visitor);
-            }
+            visit(() -> own.forEachChild(open(), path, visitor));
         }
 
         /**
@@ -429,16 +444,12 @@ public final class LmdbState implements StateBase, AutoCloseable {
          * @return empty behind the last
          */
         public Map<String, Node> children(String path, String after, int bytesMax) {
-            synchronized (readLock) {
-                return own.children(open(), path, after, bytesMax);
-            }
+            return read(() -> own.children(open(), path, after, bytesMax));
         }
 
         @Override
         public void forEach(Table table, EntryVisitor visitor) {
-            synchronized (readLock) {
-                tables.get(table).forEach(open(), visitor);
-            }
+            visit(() -> tables.get(table).forEach(open(), visitor));
         }
 
         private Txn<ByteBuffer> open() {
@@ -470,7 +481,9 @@ public final class LmdbState implements StateBase, AutoCloseable {
             }
             env.close();
         }
-        unchecked.clear();
+        if (!damaged) {
+            unchecked.clear();
+        }
         directory.stateClosed();
     }
 }

@@ -3,11 +3,14 @@ package org.lockstep.log.znodes;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.GetOp;
+import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
+import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.MetaPages;
 import org.lockstep.state.OutgoingState;
 
@@ -28,6 +31,7 @@ public final class StateExport implements OutgoingState {
     private final Txn<ByteBuffer> txn;
     private final List<Dbi<ByteBuffer>> tables;
     private final Runnable onClose;
+    private final UnaryOperator<RuntimeException> onFailure;
     private final Path file;
     private final StateChunks.Header header;
     private final int chunkBytes;
@@ -40,8 +44,13 @@ public final class StateExport implements OutgoingState {
     private boolean ended;
     private boolean finished;
 
-    /** What an export reads from: the state's. */
-    record Source(Object readLock, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, Path file, Runnable onClose) {}
+    /**
+     * What an export reads from: the state's.
+     *
+     * @param onFailure is told what reading has thrown, and says what to throw
+     */
+    record Source(Object readLock, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, Path file, Runnable onClose,
+            UnaryOperator<RuntimeException> onFailure) {}
 
     StateExport(Source source, String diskId, byte[] mark, int chunkBytes, long usedBytesMax) {
         readLock = source.readLock();
@@ -49,6 +58,7 @@ public final class StateExport implements OutgoingState {
         tables = source.tables();
         file = source.file();
         onClose = source.onClose();
+        onFailure = source.onFailure();
         this.chunkBytes = chunkBytes;
         this.usedBytesMax = usedBytesMax;
         long count = 0;
@@ -86,9 +96,13 @@ public final class StateExport implements OutgoingState {
                 return null;
             }
             Chunk chunk = new Chunk();
-            while (table < tables.size() && chunk.read(tables.get(table))) {
-                table++;
-                lastKey = null;
+            try {
+                while (table < tables.size() && chunk.read(tables.get(table))) {
+                    table++;
+                    lastKey = null;
+                }
+            } catch (LmdbException | DataDirectoryException e) {
+                throw onFailure.apply(e);
             }
             if (chunk.isEmpty()) {
                 finished = true;

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 public final class StateScrub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateScrub.class);
     private static final long RETRY_SECONDS = 10;
+    private static final long RETRY_SECONDS_MAX = 3600;
 
     private final Thread thread;
     private boolean closed;
@@ -33,10 +34,13 @@ public final class StateScrub implements AutoCloseable {
     private void run(LmdbState state, LongSupplier growthBytesMax) {
         QuietThread.lowerCaller();
         long startNanos = System.nanoTime();
-        while (!state.check(growthBytesMax.getAsLong(), this::isOpen)) {
-            if (!pause()) {
+        long pauseSeconds = RETRY_SECONDS;
+        // The file never gets shorter. What one attempt has left free in it the next one has for nothing.
+        while (!state.check(Math.min(growthBytesMax.getAsLong(), state.liveBytes() / 2), this::isOpen)) {
+            if (!pause(pauseSeconds)) {
                 return;
             }
+            pauseSeconds = Math.min(2 * pauseSeconds, RETRY_SECONDS_MAX);
         }
         LOG.info("Every page and znode of the state was checked, in {} ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
     }
@@ -46,11 +50,11 @@ public final class StateScrub implements AutoCloseable {
     }
 
     /** False when it is not to go on. */
-    private synchronized boolean pause() {
+    private synchronized boolean pause(long seconds) {
         try {
             if (!closed) {
-                LOG.info("The state has grown too much while it was checked: that begins again in {} s", RETRY_SECONDS);
-                TimeUnit.SECONDS.timedWait(this, RETRY_SECONDS);
+                LOG.info("The state has grown too much while it was checked: that begins again in {} s", seconds);
+                TimeUnit.SECONDS.timedWait(this, seconds);
             }
             return !closed;
         } catch (InterruptedException e) {

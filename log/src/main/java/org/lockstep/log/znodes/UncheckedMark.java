@@ -31,8 +31,19 @@ final class UncheckedMark {
 
     /** This process counts as dead until {@link #clear}. */
     void add() {
+        add(1);
+    }
+
+    /** Damage was found: the next start is not to serve from that file first. */
+    void suspect() {
+        if (!isSuspect()) {
+            add(DEATHS_MAX);
+        }
+    }
+
+    private void add(int deaths) {
         try {
-            Files.write(file, new byte[] {'\n'}, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Files.write(file, new byte[deaths], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             LOG.warn("cannot write {}: {}", file, e.toString());
         }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,10 +172,35 @@ class LargeStateTest {
         });
     }
 
+    @Test
+    void whoeverComesUponDamageTellsOfItAndTheNextStartIsRefused() throws IOException {
+        flip(keys(false).get(0), 1);
+        List<Consumer<LmdbState>> readers = List.of(LargeStateTest::check, LargeStateTest::children,
+                state -> state.snapshot(Long.MAX_VALUE).children("/p", null, Integer.MAX_VALUE), state -> {
+                    StateExport export = state.export(1 << 16, Long.MAX_VALUE);
+                    while (export.next() != null) {
+                        continue;
+                    }
+                });
+        for (Consumer<LmdbState> reader : readers) {
+            Files.deleteIfExists(mark());
+            try (LmdbState state = open()) {
+                List<DataDirectoryException> told = new ArrayList<>();
+                state.onDamage(told::add);
+                assertEquals(List.of(assertThrows(DataDirectoryException.class, () -> reader.accept(state))), told);
+            }
+            assertTrue(assertThrows(DataDirectoryException.class, this::open).isDamage());
+        }
+    }
+
+    private Path mark() {
+        return directory.path().resolve("state.unchecked");
+    }
+
     /** A process that dies leaves the mark as it is while the state is open. */
     @Test
     void afterTwoDeathsBeforeTheCheckItComesFirst() throws IOException {
-        Path mark = directory.path().resolve("state.unchecked");
+        Path mark = mark();
         flip(keys(false).get(0), 1);
         for (int deaths = 0; deaths < 2; deaths++) {
             byte[] left;

@@ -11,16 +11,44 @@ public final class FlushWatch {
     /** Under ZooKeeper's name, as {@code mntr} shows it. */
     static final String EXCEEDED = "fsync.threshold.exceed.count";
     private static final Logger LOG = LoggerFactory.getLogger(FlushWatch.class);
+    private static final long NONE = Long.MIN_VALUE;
 
     private final long thresholdNanos;
     private final long thresholdMillis;
     private final Counter exceeded;
+    private volatile long flushBeganNanos = NONE;
+    private long toldOf = NONE;
 
     /** @param thresholdMillis {@code fsync.warningthresholdms}: what takes longer is counted and logged */
     public FlushWatch(long thresholdMillis, MetricRegistry registry) {
         this.thresholdMillis = thresholdMillis;
         this.thresholdNanos = TimeUnit.MILLISECONDS.toNanos(thresholdMillis);
         this.exceeded = registry.counter(EXCEEDED);
+    }
+
+    /** The caller is about to wait for the medium; one does at a time. */
+    void flushBegins(long nowNanos) {
+        flushBeganNanos = nowNanos;
+    }
+
+    void flushEnds(long nowNanos) {
+        long nanos = nowNanos - flushBeganNanos;
+        flushBeganNanos = NONE;
+        took(nanos);
+    }
+
+    /**
+     * Tells, once, of a flush that has taken too long and is not over: it may never be. For one thread that never waits for the
+     * medium itself, as the main event loop may.
+     */
+    public void look(long nowNanos) {
+        long began = flushBeganNanos;
+        if (began != NONE && began != toldOf && nowNanos - began > thresholdNanos) {
+            toldOf = began;
+            LOG.warn("A flush of the log has not ended after {} ms (fsync.warningthresholdms={}): the disk may hang, and nothing is"
+                    + " answered that needs it; check the disk and the kernel log", TimeUnit.NANOSECONDS.toMillis(nowNanos - began),
+                    thresholdMillis);
+        }
     }
 
     /** Notes a commit to the log that took {@code nanos}, its flush included. */

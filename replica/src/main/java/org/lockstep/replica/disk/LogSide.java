@@ -102,9 +102,12 @@ public final class LogSide implements LogThread.Listener {
         listener.onSecured(slots);
         boolean flushesHere = !lazy && here && thread.isIdle();
         if (flushesHere) {
+            watch.flushBegins(startNanos);
             log.sync();
+            watch.flushEnds(loop.nanoTime());
+        } else {
+            watch.took(loop.nanoTime() - startNanos);
         }
-        watch.took(loop.nanoTime() - startNanos);
         if (!lazy && !flushesHere) {
             thread.add(slots);
             return false;

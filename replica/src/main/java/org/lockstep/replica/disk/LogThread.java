@@ -150,13 +150,13 @@ final class LogThread {
 
     /** Does the effect at {@code first}, with the slots behind it if it is one; returns where to go on. */
     private int perform(int first) {
-        long startNanos = loop.nanoTime();
+        watch.flushBegins(loop.nanoTime());
         int next = first + 1;
         Effect effect = (Effect) working.get(first);
         if (effect instanceof Effect.Secure) {
             next = endOfSlots(first); // they are in the log already, and wait for the medium
             log.sync();
-            watch.took(loop.nanoTime() - startNanos);
+            watch.flushEnds(loop.nanoTime());
             listener.onDone(lastOfEachSender(first, next));
             return next;
         }
@@ -171,7 +171,7 @@ final class LogThread {
         } else {
             throw new IllegalArgumentException("not for the log: " + effect);
         }
-        watch.took(loop.nanoTime() - startNanos);
+        watch.flushEnds(loop.nanoTime());
         listener.onDone(List.of(effect));
         return next;
     }

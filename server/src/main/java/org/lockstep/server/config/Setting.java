@@ -80,9 +80,9 @@ public enum Setting {
             + " server of an ensemble the same"),
     LONE_CLIENT_SPIN(CLIENTS, "loneClientSpinMicros", number(0, 10_000), "100", RESTART,
         "While the only client that is at work waits for each reply, how long (µs) the servers look for its next request"
-            + " before they sleep. It saves that client two fifths of its latency under the lazy policies and a tenth under"
-            + " `durable`, and costs each server up to one processor, which it gives up to whoever wants it, until 10 ms after"
-            + " the last request. 0: sleep at once"),
+            + " before they sleep. It saves that client two fifths of its latency under the lazy policies and a fifth under"
+            + " `durable`, and costs each server up to one processor (a member under `durable` somewhat more), which it gives up to"
+            + " whoever wants it, until 10 ms after the last request. 0: sleep at once"),
     THROTTLE_TOKENS(CLIENTS, "connection_throttle_tokens", limit(), "0", RESTART,
         "Handshakes that may come at once. Who finds no token is closed. [operations.md](operations.md#throttles)"),
     THROTTLE_FILL_TIME(CLIENTS, "connection_throttle_fill_time", number(1, Integer.MAX_VALUE), "1", RESTART,
@@ -198,7 +198,8 @@ public enum Setting {
     MAX_UNSYNCED_BYTES(SAFETY, "maxUnsyncedBytes", bytes(1 << 12, 1L << 32), "32m", RESTART,
         "The same in bytes. Where the disk does not keep up, writes wait for it at four times as many, or at an eighth of the"
             + " heap"),
-    FSYNC_WARNING(SAFETY, "fsync.warningthresholdms", number(0, Integer.MAX_VALUE), "1000", RESTART, "A slower flush is logged"),
+    FSYNC_WARNING(SAFETY, "fsync.warningthresholdms", number(0, Integer.MAX_VALUE), "1000", RESTART,
+        "A slower flush is logged, also while it has not ended"),
 
     CHECKPOINT_MILLIS(MEMORY, "checkpointMillis", number(1, 3_600_000), "1000", RESTART,
         "How long changes stay in memory and log before they go to the state"),

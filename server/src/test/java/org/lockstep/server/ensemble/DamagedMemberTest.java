@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.LockstepServer;
+import org.lockstep.server.StartException;
 import org.lockstep.server.serving.TestClient;
 import org.lockstep.wire.OpCode;
 
@@ -149,6 +150,20 @@ class DamagedMemberTest {
             awaitUntil(ensemble, () -> setAside(3) == 1);
             ensemble.awaitView(3, 1, 2, 3);
             assertHas(ensemble, 3, "/parent/read");
+        }
+    }
+
+    /** An observer is nobody to copy from. */
+    @Test
+    void theOnlyVoterKeepsItsDamagedState() throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 2).withObserver(2)) {
+            ensemble.start(1);
+            ensemble.awaitView(1, 1);
+            write(ensemble, 1, "needle-");
+            ensemble.stop(1);
+            flipWherever(file(1, "state.mdb"), "needle-123");
+            assertTrue(assertThrows(StartException.class, () -> ensemble.start(1)).getMessage().contains("state.mdb is damaged"));
+            assertEquals(0, setAside(1));
         }
     }
 

@@ -12,13 +12,15 @@ import java.util.function.LongSupplier;
  *
  * <p>At most a given time is spent for each time the loop runs out of work, and only while its owner says that it pays.
  * Whoever else wants the processor gets it at each look: where there are fewer processors than threads that look, they take turns,
- * and none sleeps. Everything happens on the loop's thread.
+ * and none sleeps. Everything but {@link #lookOut} happens on the loop's thread.
  */
 public final class SpinBeforeSleep implements SelectStrategy {
     private final long spinNanos;
     private final LongSupplier nanoTime;
     private BooleanSupplier worthwhile = () -> false;
     private BooleanSupplier hasTasks = () -> false;
+    /** What {@link #worthwhile} has said last. */
+    private volatile boolean looksOut;
 
     /** @param spinNanos how long to look, at most; 0 is not at all */
     public SpinBeforeSleep(long spinNanos) {
@@ -41,12 +43,28 @@ public final class SpinBeforeSleep implements SelectStrategy {
         hasTasks = tasks;
     }
 
+    /**
+     * For a thread that the loop hands work to, before it sleeps: while the loop looks out, so does the caller, for as long.
+     *
+     * @param hasCome asked at each look; ends it
+     */
+    public void lookOut(BooleanSupplier hasCome) {
+        long end = nanoTime.getAsLong() + spinNanos;
+        while (looksOut && !hasCome.getAsBoolean() && nanoTime.getAsLong() - end < 0) {
+            Thread.yield();
+        }
+    }
+
     @Override
     public int calculateStrategy(IntSupplier selectNow, boolean hasTasksNow) throws Exception {
         if (hasTasksNow) {
             return selectNow.get();
         }
-        if (spinNanos == 0 || !worthwhile.getAsBoolean()) {
+        boolean pays = spinNanos > 0 && worthwhile.getAsBoolean();
+        if (pays != looksOut) {
+            looksOut = pays;
+        }
+        if (!pays) {
             return SELECT;
         }
         long end = nanoTime.getAsLong() + spinNanos;

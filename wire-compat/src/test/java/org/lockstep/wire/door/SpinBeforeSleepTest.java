@@ -51,6 +51,20 @@ class SpinBeforeSleepTest {
     }
 
     @Test
+    void aWorkerLooksOutWhileTheLoopDoes() throws Exception {
+        idling.setWorthwhile(() -> true, () -> true);
+        idling.calculateStrategy(() -> 0, false);
+        idling.lookOut(() -> looks.incrementAndGet() == 3);
+        assertEquals(3, looks.getAndSet(0), "until work comes");
+        idling.lookOut(() -> looks.incrementAndGet() < 0);
+        assertEquals(10, looks.getAndSet(0), "or its time is over");
+        idling.setWorthwhile(() -> false, () -> true);
+        idling.calculateStrategy(() -> 0, false);
+        idling.lookOut(() -> looks.incrementAndGet() < 0);
+        assertEquals(0, looks.get());
+    }
+
+    @Test
     void givesUpAfterItsTime() throws Exception {
         idling.setWorthwhile(() -> true, () -> false);
         assertEquals(SelectStrategy.SELECT, idling.calculateStrategy(() -> looks.incrementAndGet() * 0, false));
