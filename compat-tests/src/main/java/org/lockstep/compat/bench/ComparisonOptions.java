@@ -105,7 +105,7 @@ record ComparisonOptions(
             }
         }
         if (sides.size() != 2 || text.split(",", -1).length != 2) {
-            throw new UsageException("--sides " + text + ": not BASELINE,CANDIDATE out of apache, lockstep and before");
+            throw new UsageException("--sides " + text + ": not BASELINE,CANDIDATE out of apache, lockstep, local and before");
         }
         return sides;
     }

@@ -36,6 +36,18 @@ enum Side {
             return new LockstepProcess(options);
         }
     },
+    /** With reads that wait for no write of another server: shows what it costs that they do. */
+    LOCAL("Lockstep, reads=local", EnsembleProcesses.Kind.LOCKSTEP) {
+        @Override
+        void configure(ServerOptions options, String policy) {
+            LOCKSTEP.configure(options.set("reads", "local"), policy);
+        }
+
+        @Override
+        ServerProcess process(ServerOptions options) {
+            return LOCKSTEP.process(options);
+        }
+    },
     /** Another build of Lockstep, for those who have changed it. */
     BEFORE("Lockstep before", EnsembleProcesses.Kind.LOCKSTEP) {
         @Override
