@@ -56,11 +56,11 @@
 
     <!-- What lmdbjava needs of the JDK; the start script and the jar manifest carry the same. -->
     <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
-    <!-- Many tests wait, for servers to find each other say: two test classes at a time. -->
-    <test.forks>2</test.forks>
+    <!-- Many tests wait, for servers to find each other say: three test classes at a time. -->
+    <test.forks>3</test.forks>
     <!-- 2 GiB is enough for the largest suite. Clients in tests block; newer JDKs let those of CompletableFuture wait for each other
-         on two processors. -->
-    <test.jvmArgs>${jvm.opens} -Xmx2g -Djava.util.concurrent.ForkJoinPool.common.parallelism=32 -Dio.netty.leakDetection.level=paranoid</test.jvmArgs>
+         on two processors. The plainest collector leaves most of them to the tests. -->
+    <test.jvmArgs>${jvm.opens} -Xmx2g -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=32 -Dio.netty.leakDetection.level=paranoid</test.jvmArgs>
   </properties>
 
   <dependencyManagement>

@@ -9,11 +9,11 @@
 
   <properties>
     <!-- Most of these tests wait for processes to start, to fail, to come back. -->
-    <test.forks>3</test.forks>
+    <test.forks>5</test.forks>
     <!-- The longest are among the last by name: begun last, they would keep one fork busy while the others rest. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <!-- Hundreds of servers start for a moment each: what they compile well they never use. -->
-    <servers.arguments>-Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=-XX:TieredStopAtLevel=1</servers.arguments>
+    <servers.arguments>-Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=-XX:TieredStopAtLevel=1,-XX:CompileThresholdScaling=4</servers.arguments>
   </properties>
 
   <dependencies>
@@ -43,7 +43,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvmArgs} ${servers.arguments}</argLine>
+          <argLine>${test.jvmArgs} -XX:TieredStopAtLevel=1 ${servers.arguments}</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -1,7 +1,9 @@
 package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +13,9 @@ import org.lockstep.compat.bench.BenchClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
+import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 
 /**
  * A lazy policy, and all machines have lost their power: two servers of three are back. One has a state so old that the log of the
@@ -41,7 +45,7 @@ class TwoOfThreePowerLossTest {
                 options -> set(options.jvmFlag("-Dlockstep.bootId=" + bootId)))) {
             ensemble.start();
             write(ensemble.addresses().get(0));
-            Thread.sleep(1000);
+            awaitFlushed(ensemble.server(0));
             ensemble.killAll();
             bootId = "after";
         }
@@ -52,10 +56,28 @@ class TwoOfThreePowerLossTest {
             for (int i = 0; i < 2; i++) {
                 ensemble.server(i).awaitServing(PATIENCE);
                 try (BenchClient client = new BenchClient(ensemble.addresses().get(i), 10_000)) {
-                    assertEquals(NODES + 1, client.countChildren("/"), "flushed a second before the power went");
+                    assertEquals(NODES + 1, client.countChildren("/"), "flushed before the power went");
                 }
             }
         }
+    }
+
+    /** Waits until the last write is in the state, whose checkpoints never get ahead of what the log has flushed. */
+    private static void awaitFlushed(ServerProcess server) throws Exception {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        long checkpoints = checkpointsOf(server);
+        // One may have been under way. Sessions that come and go give the next ones something to write.
+        while (checkpointsOf(server) < checkpoints + 2) {
+            assertTrue(System.nanoTime() < end, "no checkpoint: " + server.logTail());
+            new BenchClient(new InetSocketAddress(server.host(), server.port()), 10_000).close();
+            Thread.sleep(50);
+        }
+    }
+
+    private static long checkpointsOf(ServerProcess server) throws IOException {
+        return FourLetterWord.ask(server.host(), server.port(), "mntr", 30_000).lines()
+                .filter(line -> line.startsWith("zk_cnt_state_checkpoint_us\t")).mapToLong(line -> Long.parseLong(line.split("\t")[1]))
+                .findFirst().orElseThrow();
     }
 
     private static void write(InetSocketAddress server) throws Exception {

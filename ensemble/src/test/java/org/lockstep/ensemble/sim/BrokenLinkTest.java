@@ -3,8 +3,9 @@ package org.lockstep.ensemble.sim;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.fsync.FsyncPolicy;
@@ -26,13 +27,8 @@ class BrokenLinkTest {
     @ParameterizedTest
     @EnumSource(LinkTrouble.class)
     void everyServerGoesOnServing(LinkTrouble trouble) {
-        List<String> wrong = new ArrayList<>();
-        for (int seed = 1; seed <= SEEDS; seed++) {
-            String found = run(seed, trouble, null);
-            if (found != null) {
-                wrong.add("seed " + seed + ": " + found);
-            }
-        }
+        List<String> wrong = IntStream.rangeClosed(1, SEEDS).parallel().boxed()
+                .flatMap(seed -> Stream.ofNullable(run(seed, trouble, null)).map(found -> "seed " + seed + ": " + found)).toList();
         assertTrue(wrong.isEmpty(), trouble + "\n" + String.join("\n", wrong));
     }
 

@@ -1,5 +1,7 @@
 package org.lockstep.replica.sim;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
@@ -9,6 +11,12 @@ import java.util.function.BooleanSupplier;
  */
 final class Fiber {
     private static final ThreadLocal<Fiber> CURRENT = new ThreadLocal<>();
+    /** Each flush of the real log is a fiber: to make a thread takes longer than what it does. */
+    private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "fiber");
+        thread.setDaemon(true);
+        return thread;
+    });
 
     private final Semaphore mine = new Semaphore(0);
     private final Semaphore worlds = new Semaphore(0);
@@ -28,9 +36,7 @@ final class Fiber {
     }
 
     void start() {
-        Thread thread = new Thread(this::run, "fiber");
-        thread.setDaemon(true);
-        thread.start();
+        THREADS.execute(this::run);
         worlds.acquireUninterruptibly();
         rethrow();
     }

@@ -61,13 +61,14 @@ final class LogFiles implements TailMedium {
             log = null;
         }
         if (directory == null) {
-            directory = openDirectory();
+            directory = openDirectory(path, boots);
         }
         log = LmdbLog.openMember(directory, policy, SIZES, new MetricRegistry(), this);
         return log;
     }
 
-    private DataDirectory openDirectory() {
+    /** One at a time: seeds run side by side, and the property is the JVM's. */
+    private static synchronized DataDirectory openDirectory(Path path, int boots) {
         System.setProperty(BOOT_ID_PROPERTY, "boot-" + boots);
         try {
             return DataDirectory.openMember(path, path, SIZES);

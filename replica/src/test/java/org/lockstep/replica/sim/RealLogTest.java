@@ -3,6 +3,7 @@ package org.lockstep.replica.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,17 +16,18 @@ class RealLogTest {
 
     @Test
     void theRealLogIsAsItsModel() {
-        long answered = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            try {
-                Simulation.Result result = run(seed);
-                assertEquals(result, run(seed), "seed " + seed + " does not run the same twice");
-                answered += result.answered();
-            } catch (RuntimeException | StackOverflowError e) {
-                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
-            }
-        }
+        long answered = LongStream.rangeClosed(1, SEEDS).parallel().map(RealLogTest::runTwice).sum();
         assertTrue(answered > 100 * SEEDS, "a simulator in which nothing happens finds nothing: " + answered);
+    }
+
+    private static long runTwice(long seed) {
+        try {
+            Simulation.Result result = run(seed);
+            assertEquals(result, run(seed), "seed " + seed + " does not run the same twice");
+            return result.answered();
+        } catch (RuntimeException | StackOverflowError e) {
+            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+        }
     }
 
     private static Simulation.Result run(long seed) {

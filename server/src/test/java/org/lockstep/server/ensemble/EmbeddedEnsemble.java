@@ -17,7 +17,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Servers of one ensemble in this process, over loopback and real disks; each can be stopped and started again. */
 final class EmbeddedEnsemble implements AutoCloseable {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
 
     /** What any server has reported as fatal. */
     final List<String> failures = new CopyOnWriteArrayList<>();

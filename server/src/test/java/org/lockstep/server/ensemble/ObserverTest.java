@@ -27,7 +27,7 @@ import org.lockstep.wire.OpCode;
 /** Three voters and an observer, server 4, on loopback and real disks. */
 class ObserverTest {
     private static final int OBSERVER = 4;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
 
     @TempDir
     Path dir;
