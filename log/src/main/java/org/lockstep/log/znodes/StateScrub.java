@@ -10,6 +10,8 @@ import org.slf4j.LoggerFactory;
 /** Checks a state that was too large to be checked at the start: once, on a thread of its own, while clients are served. */
 public final class StateScrub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateScrub.class);
+    /** The clients that come back have the processors first. */
+    private static final long FIRST_PAUSE_SECONDS = 1;
     private static final long RETRY_SECONDS = 10;
     private static final long RETRY_SECONDS_MAX = 3600;
 
@@ -32,11 +34,17 @@ public final class StateScrub implements AutoCloseable {
     }
 
     private void run(LmdbState state, LongSupplier growthBytesMax) {
+        if (!pause(FIRST_PAUSE_SECONDS)) {
+            return;
+        }
         QuietThread.lowerCaller();
         long startNanos = System.nanoTime();
         long pauseSeconds = RETRY_SECONDS;
         // The file never gets shorter. What one attempt has left free in it the next one has for nothing.
         while (!state.check(Math.min(growthBytesMax.getAsLong(), state.liveBytes() / 2), this::isOpen)) {
+            if (isOpen()) {
+                LOG.info("The state has grown too much while it was checked: that begins again in {} s", pauseSeconds);
+            }
             if (!pause(pauseSeconds)) {
                 return;
             }
@@ -53,7 +61,6 @@ public final class StateScrub implements AutoCloseable {
     private synchronized boolean pause(long seconds) {
         try {
             if (!closed) {
-                LOG.info("The state has grown too much while it was checked: that begins again in {} s", seconds);
                 TimeUnit.SECONDS.timedWait(this, seconds);
             }
             return !closed;
