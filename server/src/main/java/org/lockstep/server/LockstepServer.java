@@ -213,8 +213,7 @@ public final class LockstepServer implements AutoCloseable {
             store = keep(resources.openState());
             room = keep(new DiskRoom(directory, () -> config.diskReserveBytes(), store::freeBytes, metrics));
             resources.setState(store, room);
-            state = new StateMachine(store, new StateOptions(config.skipAcl(), config.extendedTypesEnabled(),
-                    config.enforceQuota(), config.reconfigEnabled(), config.digestAuthEnabled(), config.cacheBytes()));
+            state = newStateMachine(store);
             resources.takeMembership(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
             showMembership();
             Position applied = Positions.ofMark(state.mark());
@@ -245,6 +244,16 @@ public final class LockstepServer implements AutoCloseable {
         openDoor();
         keep(new StateScrub(store, resources::scrubGrowthBytesMax, stateFailed));
         startMillis = System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime();
+    }
+
+    private StateMachine newStateMachine(LmdbState store) {
+        try {
+            return new StateMachine(store, new StateOptions(config.skipAcl(), config.extendedTypesEnabled(),
+                    config.enforceQuota(), config.reconfigEnabled(), config.digestAuthEnabled(), config.cacheBytes()));
+        } catch (RuntimeException e) {
+            store.check(); // tables that do not fit together may have lost entries to a damaged page, which can be mended
+            throw e;
+        }
     }
 
     /** By a task of its own: who has come upon the cause may be in the middle of anything. */

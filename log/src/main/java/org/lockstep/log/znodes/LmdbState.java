@@ -83,7 +83,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         for (Table table : Table.values()) {
             tables.put(table, new EntryTable(env, tableName(table)));
         }
-        this.reader = new StateReader(env, nodes, this::isChecked);
+        this.reader = new StateReader(env, nodes);
         this.writer = new CheckpointWriter(env, nodes, tables);
         this.checkpointTime = Meters.timer(registry, "state.checkpoint");
         this.checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
@@ -179,6 +179,17 @@ public final class LmdbState implements StateBase, AutoCloseable {
     /** Whether every page and node was found sound since the file was opened. Any thread. */
     public boolean isChecked() {
         return checked;
+    }
+
+    /**
+     * Checks the file now, unless that was done. Nobody writes meanwhile.
+     *
+     * @throws DataDirectoryException when it is damaged, or cannot be read
+     */
+    public void check() {
+        if (!checked) {
+            check(Long.MAX_VALUE, () -> true);
+        }
     }
 
     /**
@@ -412,7 +423,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     public final class Snapshot implements StateBase, AutoCloseable {
         private final Txn<ByteBuffer> txn;
         private final long usedBytesMax;
-        private final StateReader own = new StateReader(env, nodes, LmdbState.this::isChecked);
+        private final StateReader own = new StateReader(env, nodes);
         private volatile boolean ended;
 
         private Snapshot(Txn<ByteBuffer> txn, long usedBytesMax) {
@@ -464,6 +475,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             synchronized (readLock) {
                 if (!ended) {
                     ended = true;
+                    own.close();
                     txn.close();
                     snapshots.remove(this);
                 }
@@ -475,6 +487,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     public void close() {
         synchronized (readLock) {
             endReaders();
+            reader.close();
             if (readTxn != null) {
                 readTxn.close();
                 readTxn = null;

@@ -74,7 +74,7 @@ final class NodeRecords {
         }
     }
 
-    /** Checks the checksum of a value under the key it was found with; both buffers are used up. */
+    /** Checks the checksum of a value under the key it was found with. Both buffers stand at 0, before and after. */
     void verify(ByteBuffer key, ByteBuffer value) {
         if (value.remaining() < CRC_BYTES || value.remaining() > VALUE_BYTES_MAX) {
             throw damaged("a node has " + value.remaining() + " bytes");
@@ -83,6 +83,8 @@ final class NodeRecords {
         crc.reset();
         crc.update(key);
         crc.update(value);
+        key.rewind();
+        value.rewind();
         if ((int) crc.getValue() != expected) {
             throw damaged("the checksum of a node is wrong");
         }

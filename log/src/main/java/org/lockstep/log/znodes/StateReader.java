@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.lmdbjava.Cursor;
@@ -20,48 +19,60 @@ import org.lockstep.state.Node;
 /**
  * Finds nodes and lists children within a read transaction that its caller holds. One thread at a time.
  *
- * <p>A node that is found has a checksum; one that is not has none, and a flipped bit in a key hides nodes. So until the file is
- * checked, a search is proven by the two entries between which it ends: a key that has misled it within a page is one of these, and
- * one in a page above has led it to entries that do not lie on both sides of what was looked for.
+ * <p>A node that is found has a checksum; one that is not has none, and a flipped bit in a key hides nodes, which could then be
+ * created a second time. So a search is proven by the two entries between which it ends: a key that has misled it within a page is
+ * one of these, and one in a page above has led it to entries that do not lie on both sides of what was looked for.
  */
-final class StateReader {
+final class StateReader implements AutoCloseable {
+    /** A listing does not read larger values for the sake of their keys: it would take as long as all the children's data. */
+    private static final int LISTED_VALUE_BYTES_MAX = 4096;
+
     private final Path file;
-    private final BooleanSupplier isChecked;
     private final Dbi<ByteBuffer> nodes;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
+    /** Kept, since every create looks for a node that is not there. Null until then. */
+    private Cursor<ByteBuffer> probe;
 
-    StateReader(LmdbEnv env, Dbi<ByteBuffer> nodes, BooleanSupplier isChecked) {
+    StateReader(LmdbEnv env, Dbi<ByteBuffer> nodes) {
         this.file = env.file();
-        this.isChecked = isChecked;
         this.nodes = nodes;
         this.records = new NodeRecords(env.file());
     }
 
     Node find(Txn<ByteBuffer> txn, String path) {
         keys.set(path);
-        ByteBuffer value = nodes.get(txn, keys.buffer());
-        if (value == null && !isChecked.getAsBoolean()) {
-            try (Cursor<ByteBuffer> cursor = nodes.openCursor(txn)) {
-                if (seek(cursor) && keys.compareTo(cursor.key()) == 0) { // the first of the page behind the one it was led to
-                    throw outOfOrder();
-                }
-            }
+        if (probe == null) {
+            probe = nodes.openCursor(txn);
+        } else {
+            probe.renew(txn);
         }
-        return value == null ? null : records.decode(keys, value);
+        boolean hasUpper = probe.get(keys.buffer(), GetOp.MDB_SET_RANGE);
+        if (!hasUpper || keys.compareTo(probe.key()) != 0) {
+            proveSearch(probe, hasUpper);
+            return null;
+        }
+        // A cursor that was led to the page before the right one goes on and finds it; a checkpoint would not.
+        ByteBuffer value = nodes.get(txn, keys.buffer());
+        if (value == null) {
+            throw outOfOrder();
+        }
+        return records.decode(keys, value);
     }
 
     /** Goes to the first entry that is not before the current key; false when there is none. */
     private boolean seek(Cursor<ByteBuffer> cursor) {
-        if (!isChecked.getAsBoolean()) {
-            boolean hasUpper = cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE);
-            boolean inOrder = !hasUpper || keys.compareTo(provenKey(cursor)) <= 0;
-            boolean hasLower = hasUpper ? cursor.prev() : cursor.last();
-            if (!inOrder || hasLower && keys.compareTo(provenKey(cursor)) <= 0) {
-                throw outOfOrder();
-            }
-        }
+        proveSearch(cursor, cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE));
         return cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE);
+    }
+
+    /** The cursor has looked for the current key, and stands at an entry if {@code hasUpper}; afterwards anywhere. */
+    private void proveSearch(Cursor<ByteBuffer> cursor, boolean hasUpper) {
+        boolean inOrder = !hasUpper || keys.compareTo(provenKey(cursor)) <= 0;
+        boolean hasLower = hasUpper ? cursor.prev() : cursor.last();
+        if (!inOrder || hasLower && keys.compareTo(provenKey(cursor)) <= 0) {
+            throw outOfOrder();
+        }
     }
 
     private DataDirectoryException outOfOrder() {
@@ -70,15 +81,24 @@ final class StateReader {
 
     private boolean next(Cursor<ByteBuffer> cursor) {
         boolean more = cursor.next();
-        if (more && !isChecked.getAsBoolean()) {
+        if (more && cursor.val().remaining() <= LISTED_VALUE_BYTES_MAX) {
             provenKey(cursor);
         }
         return more;
     }
 
     private ByteBuffer provenKey(Cursor<ByteBuffer> cursor) {
-        records.verify(cursor.key().duplicate(), cursor.val().duplicate());
+        records.verify(cursor.key(), cursor.val());
         return cursor.key();
+    }
+
+    /** Before the environment is closed. */
+    @Override
+    public void close() {
+        if (probe != null) {
+            probe.close();
+            probe = null;
+        }
     }
 
     /** See {@link LmdbState.Snapshot#children}. */

@@ -31,7 +31,7 @@ import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures.MapCheckpoint;
 import org.lockstep.log.files.DataDirectoryException;
 
-/** A state that is too large to be checked when it is opened: nothing wrong is read before it is, and the check finds what there is. */
+/** A state that is too large to be checked when it is opened: no flipped key hides a node, and the check finds what there is. */
 class LargeStateTest {
     private static final int LARGE_NODES = 33;
     private static final String STEM = "child-";
@@ -99,7 +99,7 @@ class LargeStateTest {
         List<List<Integer>> keys = List.of(keys(false), keys(true));
         int[] told = new int[2];
         try (LmdbState state = open()) {
-            assertFalse(state.isChecked());
+            assertTrue(check(state), "damage may come at any time");
             assertNull(state.find("/p/" + STEM));
             for (int i = 0; i < FLIPS; i++) {
                 int kind = i % 2;
