@@ -121,6 +121,11 @@ public final class FreshReads {
 
     /** What a local request that comes now must wait for; {@link #NOTHING}, or something for {@link #hold}. */
     public long awaitedBy(int opcode, byte[] record, int offset, int length) {
+        return awaitedBy(opcode, record, offset, length, false);
+    }
+
+    /** @param wasLeased whether {@link #isLeased} has said yes since the request came: what anybody was told before that is here */
+    public long awaitedBy(int opcode, byte[] record, int offset, int length, boolean wasLeased) {
         if (!(shared || outside) || !RequestType.of(opcode).readsNodes()) {
             return NOTHING;
         }
@@ -132,8 +137,12 @@ public final class FreshReads {
             paths.ofRead(opcode, record, offset, length, ofRead);
             awaitSessionEnds(opcode, record, offset, length);
         }
-        // The clock is asked for each read: a process that was stopped must not go by the time before.
-        return writes.isApplied(writes.viewId(), awaited) && lease.test(clock.getAsLong()) ? NOTHING : awaited;
+        return writes.isApplied(writes.viewId(), awaited) && (wasLeased || isLeased()) ? NOTHING : awaited;
+    }
+
+    /** Whether reads need a lease, and there is one now. The clock is asked: a process that was stopped must not go by the time before. */
+    public boolean isLeased() {
+        return shared && lease.test(clock.getAsLong());
     }
 
     /** The state can say whether they matter to a read only if nothing else is about to change what that looks at. */

@@ -26,13 +26,18 @@ final class BytesCache<T> {
     static int hash(byte[] bytes, int offset, int length) {
         int hash = length;
         int i = offset;
-        for (; i + 4 <= offset + length; i += 4) { // the same sum, with products that do not wait for each other
-            hash = 31 * 31 * 31 * 31 * hash + 31 * 31 * 31 * bytes[i] + 31 * 31 * bytes[i + 1] + 31 * bytes[i + 2] + bytes[i + 3];
+        for (; i + 4 <= offset + length; i += 4) {
+            hash = goOnWithFour(hash, bytes, i);
         }
         for (; i < offset + length; i++) {
             hash = 31 * hash + bytes[i];
         }
         return hash ^ (hash >>> 15);
+    }
+
+    /** As four times {@code 31 * hash + byte}, with products that do not wait for each other. */
+    static int goOnWithFour(int hash, byte[] bytes, int at) {
+        return 31 * 31 * 31 * 31 * hash + 31 * 31 * 31 * bytes[at] + 31 * 31 * bytes[at + 1] + 31 * bytes[at + 2] + bytes[at + 3];
     }
 
     /** The value kept for the range, or null. {@code hash} is {@link #hash} of it. */

@@ -216,7 +216,11 @@ public final class TouchedPaths {
 
     private static int goOn(int before, byte[] bytes, int from, int to) {
         int hash = before;
-        for (int i = from; i < to; i++) {
+        int i = from;
+        for (; i + 4 <= to && (bytes[i] | bytes[i + 1] | bytes[i + 2] | bytes[i + 3]) >= 0; i += 4) {
+            hash = BytesCache.goOnWithFour(hash, bytes, i);
+        }
+        for (; i < to; i++) {
             hash = bytes[i] < 0 ? hash : 31 * hash + bytes[i];
         }
         return hash;

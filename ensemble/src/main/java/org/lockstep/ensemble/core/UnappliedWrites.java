@@ -13,13 +13,15 @@ import java.util.List;
  * anybody of nobody can have seen anything, so nothing waits for this member's own disk. When the view ends that does not hold any
  * more: a member reports all that it has secured, and the others may apply it before this one does.
  *
- * <p>What a slot touches is looked up when the next read comes, and never when none does. For each of some thousand cells,
- * into which paths are hashed, the last slot is kept that touches it: two paths in one cell cost a needless wait, no more. A
- * large slot could fill them all, and hold every read while it is applied: its paths have several cells each, in a wider table.
- * The driver calls, on one thread.
+ * <p>What a slot touches is looked up when the next read comes, and never when none does. For each of a thousand cells,
+ * into which paths are hashed, the last slot is kept that touches it, and with which hash: only two that are under way in one
+ * cell cost the readers of a third a needless wait. A large slot could fill them all, and hold every read while it is
+ * applied: its paths have several cells each, in a wider table. The driver calls, on one thread.
  */
 public final class UnappliedWrites {
-    private static final int CELLS = 1 << 12;
+    /** Few, so that a read finds its cell in the processor's cache. */
+    private static final int CELL_BITS = 10;
+    private static final int CELLS = 1 << CELL_BITS;
     private static final int LARGE_SLOT_BYTES = 32 << 10;
     private static final int WIDE_CELL_BITS = 17;
     private static final int WIDE_CELLS_PER_PATH = 3;
@@ -35,6 +37,9 @@ public final class UnappliedWrites {
     private final ArrayDeque<Slot> unread = new ArrayDeque<>();
     private final long[] told = new long[Order.RANKS_MAX];
     private final long[] lastTouching = new long[CELLS];
+    private final int[] lastHash = new int[CELLS];
+    /** As {@link #lastTouching}, without what has touched the cell since it has its {@link #lastHash}. */
+    private final long[] lastWithOtherHash = new long[CELLS];
     /** Null until a large slot of this view is looked at. */
     private long[] lastLargeTouching;
     private long lastLarge;
@@ -57,6 +62,7 @@ public final class UnappliedWrites {
         unread.clear();
         Arrays.fill(told, -1);
         Arrays.fill(lastTouching, Order.NONE);
+        Arrays.fill(lastWithOtherHash, Order.NONE);
         lastLargeTouching = null;
         lastLarge = Order.NONE;
         lastTouchingAll = Order.NONE;
@@ -143,7 +149,9 @@ public final class UnappliedWrites {
         for (int i = 0; i < WIDE_CELLS_PER_PATH && large > applied; i++) {
             large = Math.min(large, lastLargeTouching[wideCell(hash, i)]);
         }
-        return Math.max(large, Math.max(lastTouching[cell(hash)], lastTouchingAll));
+        int cell = cell(hash);
+        long small = lastTouching[cell] > applied && lastHash[cell] != hash ? lastWithOtherHash[cell] : lastTouching[cell];
+        return Math.max(large, Math.max(small, lastTouchingAll));
     }
 
     /** The place to wait for before everything may be read. */
@@ -169,6 +177,10 @@ public final class UnappliedWrites {
             return;
         }
         int cell = cell(hash);
+        if (lastHash[cell] != hash) {
+            lastHash[cell] = hash;
+            lastWithOtherHash[cell] = lastTouching[cell];
+        }
         lastTouching[cell] = Math.max(lastTouching[cell], reading);
     }
 
@@ -202,7 +214,7 @@ public final class UnappliedWrites {
 
     private static int cell(int hash) {
         int mixed = hash * 0x9E3779B9;
-        return mixed >>> Integer.SIZE - 12;
+        return mixed >>> Integer.SIZE - CELL_BITS;
     }
 
     private static int wideCell(int hash, int number) {

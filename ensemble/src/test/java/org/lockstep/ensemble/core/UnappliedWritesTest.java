@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UnappliedWritesTest {
@@ -66,6 +69,33 @@ class UnappliedWritesTest {
         writes.applied(at(1, 0, 0));
         assertTrue(writes.isEmpty());
         assertFalse(waits(7));
+    }
+
+    /** So many hashes that they share cells, in slots that come out of their order. */
+    @Test
+    void noWriteIsMissedInACellThatIsShared() {
+        Random random = new Random(1);
+        int[][] hashes = new int[40][];
+        Arrays.setAll(hashes, slot -> random.ints(50, 0, 3000).map(number -> number * number).toArray());
+        UnappliedWrites[] many = new UnappliedWrites[1];
+        many[0] = new UnappliedWrites(payload -> Arrays.stream(hashes[payload[0]]).forEach(many[0]::touch));
+        for (int i = 0; i < hashes.length; i++) {
+            int slot = i ^ 1;
+            many[0].received(List.of(new Effect.Secure(new Slot(at(1, slot / 2, slot % 2), new byte[] {(byte) slot}))));
+        }
+        many[0].toldAll();
+        for (int slot = 0; slot < hashes.length; slot++) {
+            for (int hash : hashes[slot]) {
+                assertTrue(many[0].lastTouching(hash) >= Order.of(slot / 2, slot % 2), "slot " + slot);
+            }
+        }
+    }
+
+    @Test
+    void oneWriteHoldsNoReadOfAnotherPath() {
+        receive(at(1, 0, 0), 7);
+        tell(at(1, 0, 0));
+        assertEquals(List.of(7), IntStream.range(0, 100_000).filter(this::waits).boxed().toList());
     }
 
     @Test

@@ -32,6 +32,8 @@ final class DeskConnection implements Watcher {
     boolean hasSparePlace;
     /** Ordered requests on their way, and reads queued behind them. */
     int waitingCount;
+    /** The {@link ClientConnection#arrivalCount} at which this server was last seen to have its lease. */
+    long leasedArrival = -1;
     /** Queued reads that may take long. */
     int waitingBroadCount;
     /** The bytes of their records. */

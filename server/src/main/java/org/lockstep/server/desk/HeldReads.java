@@ -31,7 +31,7 @@ final class HeldReads {
 
     /** Whether this local request has to wait; it will be answered then. */
     boolean hold(DeskConnection connection, int xid, int opcode, byte[] frame, int offset, int length, long receivedNanos) {
-        long awaited = fresh.awaitedBy(opcode, frame, offset, length);
+        long awaited = fresh.awaitedBy(opcode, frame, offset, length, wasLeased(connection));
         if (awaited == FreshReads.NOTHING || connection.session.isReadOnly()) {
             return false;
         }
@@ -44,6 +44,15 @@ final class HeldReads {
         // Half of the session's timeout: its client finds another server in the other half.
         fresh.hold(awaited, new Held(connection, answer), connection.session.timeoutMillis / 2);
         return true;
+    }
+
+    /** One look at the clock does for all requests that had come before it. */
+    private boolean wasLeased(DeskConnection connection) {
+        long arrival = connection.channel.arrivalCount();
+        if (connection.leasedArrival != arrival && fresh.isLeased()) {
+            connection.leasedArrival = arrival;
+        }
+        return connection.leasedArrival == arrival;
     }
 
     private record Held(DeskConnection connection, Runnable answer) implements FreshReads.Held {

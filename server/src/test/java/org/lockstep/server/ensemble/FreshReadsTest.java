@@ -1,8 +1,10 @@
 package org.lockstep.server.ensemble;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -98,6 +100,27 @@ class FreshReadsTest {
                 }
             }
             assertTrue(ensemble.failures.isEmpty(), ensemble.failures.toString());
+        }
+    }
+
+    /** The lease that a connection's last read was answered under says nothing about its next. */
+    @Test
+    void aServerThatStoodStillAnswersNoReadFromThePast() throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 3).with("minSessionTimeout", "600000")
+                .with("maxSessionTimeout", "600000")) {
+            ensemble.form();
+            try (TestClient writer = new TestClient(ensemble.clientPort(1)); TestClient reader = new TestClient(ensemble.clientPort(3))) {
+                writer.create("/n", "old");
+                assertEquals("old", data(reader, "/n"));
+                assertEquals("old", data(reader, "/n"));
+                ensemble.server(3).onLoop(() -> {
+                    assertEquals(ErrorCode.OK, writer.call(OpCode.SET_DATA, TestClient.setBody("/n", "new")).err());
+                    reader.gather(OpCode.GET_DATA, TestClient.getBody("/n", false));
+                    reader.flush();
+                    return null;
+                });
+                assertThrows(IOException.class, reader::read, "it is out of the view, and drops its clients");
+            }
         }
     }
 

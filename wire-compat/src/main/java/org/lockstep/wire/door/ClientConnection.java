@@ -88,6 +88,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private ByteBuf output;
     private int pauses;
     private boolean parsing;
+    private long arrivalCount;
     /** How long the requests of this burst have taken; a burst is all that is read from the socket in one go. */
     private long burstNanos;
     /** Whether the last request was {@linkplain OpCode#isQuick quick}, and its answer short. */
@@ -361,6 +362,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     // ---- input
 
+    /** How often bytes have come. While it stays the same, every request that is handed over had come before. */
+    public long arrivalCount() {
+        return arrivalCount;
+    }
+
     public void pauseReading(Pause reason) {
         pauses |= 1 << reason.ordinal();
         context.channel().config().setAutoRead(false);
@@ -402,6 +408,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             arrived.release();
             return;
         }
+        arrivalCount++;
         input = input == null ? arrived : append(ctx, input, arrived);
         parse();
     }
