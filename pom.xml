@@ -59,8 +59,8 @@
     <!-- Many tests wait, for servers to find each other say: three test classes at a time. -->
     <test.forks>3</test.forks>
     <!-- 2 GiB is enough for the largest suite. Clients in tests block; newer JDKs let those of CompletableFuture wait for each other
-         on two processors. The plainest collector leaves most of them to the tests. -->
-    <test.jvmArgs>${jvm.opens} -Xmx2g -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=32 -Dio.netty.leakDetection.level=paranoid</test.jvmArgs>
+         on two processors. -->
+    <test.jvmArgs>${jvm.opens} -Xmx2g -Djava.util.concurrent.ForkJoinPool.common.parallelism=32 -Dio.netty.leakDetection.level=paranoid</test.jvmArgs>
   </properties>
 
   <dependencyManagement>

@@ -43,7 +43,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvmArgs} -XX:TieredStopAtLevel=1 ${servers.arguments}</argLine>
+          <argLine>${test.jvmArgs} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${servers.arguments}</argLine>
         </configuration>
       </plugin>
       <plugin>

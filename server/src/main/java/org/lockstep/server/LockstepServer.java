@@ -36,6 +36,7 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.tcp.PeerSecurity;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.log.QuietThread;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.znodes.LmdbState;
@@ -242,7 +243,7 @@ public final class LockstepServer implements AutoCloseable {
             });
         }
         openDoor();
-        keep(new StateScrub(store, resources::scrubGrowthBytesMax, stateFailed));
+        keep(new StateScrub(store, resources::scrubGrowthBytesMax, QuietThread::lowerCaller, stateFailed));
         startMillis = System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime();
     }
 

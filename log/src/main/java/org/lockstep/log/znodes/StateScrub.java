@@ -3,7 +3,6 @@ package org.lockstep.log.znodes;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.lockstep.log.QuietThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,10 +21,11 @@ public final class StateScrub implements AutoCloseable {
      * Begins, unless {@code state} is checked. To be closed before the state.
      *
      * @param growthBytesMax by how much the file may grow, since its pages are not used again meanwhile, before the check begins anew
+     * @param standBack lowers the priority of the thread that runs it
      * @param failed hears, on that thread, of damage, or that the file cannot be read
      */
-    public StateScrub(LmdbState state, LongSupplier growthBytesMax, Consumer<Throwable> failed) {
-        thread = new Thread(() -> run(state, growthBytesMax), "lockstep-scrub");
+    public StateScrub(LmdbState state, LongSupplier growthBytesMax, Runnable standBack, Consumer<Throwable> failed) {
+        thread = new Thread(() -> run(state, growthBytesMax, standBack), "lockstep-scrub");
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((dead, e) -> failed.accept(e));
         if (!state.isChecked()) {
@@ -33,11 +33,11 @@ public final class StateScrub implements AutoCloseable {
         }
     }
 
-    private void run(LmdbState state, LongSupplier growthBytesMax) {
+    private void run(LmdbState state, LongSupplier growthBytesMax, Runnable standBack) {
         if (!pause(FIRST_PAUSE_SECONDS)) {
             return;
         }
-        QuietThread.lowerCaller();
+        standBack.run();
         long startNanos = System.nanoTime();
         long pauseSeconds = RETRY_SECONDS;
         // The file never gets shorter. What one attempt has left free in it the next one has for nothing.

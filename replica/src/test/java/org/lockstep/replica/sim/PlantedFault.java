@@ -14,7 +14,7 @@ enum PlantedFault {
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true"),
     STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", ""),
     STATE_AHEAD_OF_ITS_LOG("disk/Checkpointer", "flushed.compareTo(currentPosition) >= 0", "true"),
-    READS_WAIT_FOR_NOTHING("FreshReads", "lease.test(clock.getAsLong()) ? NOTHING : awaited", "true ? NOTHING : NOTHING"),
+    READS_WAIT_FOR_NOTHING("FreshReads", "(wasLeased || isLeased()) ? NOTHING : awaited", "true ? NOTHING : NOTHING"),
     READS_BEHIND_ANY_OWN_WRITE("OwnBatches", "Order.of(last.sentAs.index(), last.sentAs.rank()) >= order", "true"),
     REPLAY_ENDS_EARLY("Replay", "            if (part.slots().isEmpty()) {\n                finish();",
             "            if (true) {\n finish();"),
