@@ -577,16 +577,16 @@ public final class LockstepServer implements AutoCloseable {
         return metrics;
     }
 
-    /** The view that this server is a live member of; 0 without one. */
-    public long viewId() {
+    /** The view that this server is a live member of; 0 without one. Waits while the server starts over. */
+    public synchronized long viewId() {
         return onLoop(() -> {
             ViewRecord view = replica.view();
             return view == null ? 0L : view.viewId();
         });
     }
 
-    /** The servers of that view by their ids, in rank order; empty without one. */
-    public List<Integer> memberIds() {
+    /** The servers of that view by their ids, in rank order; empty without one. Waits as {@link #viewId}. */
+    public synchronized List<Integer> memberIds() {
         return onLoop(() -> {
             ViewRecord view = replica.view();
             return view == null ? List.<Integer>of() : view.members().stream().map(MemberId::serverId).toList();
