@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Hears of each row that a commit of the main log writes or deletes. A fold computes for milliseconds, and Linux lets it finish its
- * time slice while threads that clients wait for stand behind it on the same processor: that was a quarter of the 99th percentile.
+ * time slice while threads that clients wait for stand behind it on the same processor: that was a sixth of the 99th percentile.
  */
 public interface Pace {
     /** For a commit that somebody waits for. */
