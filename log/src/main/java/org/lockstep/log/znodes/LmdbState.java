@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.lmdbjava.Dbi;
+import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Txn;
@@ -254,7 +255,9 @@ public final class LmdbState implements StateBase, AutoCloseable {
     }
 
     private RuntimeException told(RuntimeException failure) {
-        RuntimeException e = failure instanceof LmdbException lmdb ? unreadable(env.file(), lmdb) : failure;
+        // What the binding throws by itself, that the file is closed say, tells nothing about the file.
+        boolean ofFile = failure instanceof LmdbNativeException && !(failure instanceof Env.ReadersFullException);
+        RuntimeException e = ofFile ? unreadable(env.file(), (LmdbException) failure) : failure;
         if (e instanceof DataDirectoryException damage && damage.isDamage()) {
             damaged = true;
             unchecked.suspect();
@@ -491,6 +494,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             if (readTxn != null) {
                 readTxn.close();
                 readTxn = null;
+                readTxnActive = false;
             }
             env.close();
         }

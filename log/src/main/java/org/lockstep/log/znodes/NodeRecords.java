@@ -90,6 +90,14 @@ final class NodeRecords {
         }
     }
 
+    /** Stands for this key together with this value, of which only the stored checksum is read. The buffers as for {@link #verify}. */
+    long fingerprint(ByteBuffer key, ByteBuffer value) {
+        crc.reset();
+        crc.update(key);
+        key.rewind();
+        return crc.getValue() << Integer.SIZE | Integer.toUnsignedLong(value.getInt(0));
+    }
+
     /** The full name in the value under a hashed key. */
     String longName(ByteBuffer value) {
         int length = value.remaining() < CRC_BYTES + Integer.BYTES ? -1 : value.getInt(CRC_BYTES);

@@ -3,8 +3,10 @@ package org.lockstep.log.znodes;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.lmdbjava.Cursor;
@@ -24,13 +26,19 @@ import org.lockstep.state.Node;
  * one of these, and one in a page above has led it to entries that do not lie on both sides of what was looked for.
  */
 final class StateReader implements AutoCloseable {
-    /** A listing does not read larger values for the sake of their keys: it would take as long as all the children's data. */
-    private static final int LISTED_VALUE_BYTES_MAX = 4096;
+    /**
+     * Larger values are not read again and again for the sake of their keys: a listing would take as long as all the children's data,
+     * and each create between two of them as long as both.
+     */
+    private static final int SMALL_VALUE_BYTES_MAX = 4096;
+    private static final int LARGE_PROVEN_MAX = 16_384;
 
     private final Path file;
     private final Dbi<ByteBuffer> nodes;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
+    /** By {@link NodeRecords#fingerprint}. */
+    private final Set<Long> largeProven = new HashSet<>();
     /** Kept, since every create looks for a node that is not there. Null until then. */
     private Cursor<ByteBuffer> probe;
 
@@ -81,15 +89,25 @@ final class StateReader implements AutoCloseable {
 
     private boolean next(Cursor<ByteBuffer> cursor) {
         boolean more = cursor.next();
-        if (more && cursor.val().remaining() <= LISTED_VALUE_BYTES_MAX) {
+        if (more && cursor.val().remaining() <= SMALL_VALUE_BYTES_MAX) {
             provenKey(cursor);
         }
         return more;
     }
 
     private ByteBuffer provenKey(Cursor<ByteBuffer> cursor) {
-        records.verify(cursor.key(), cursor.val());
-        return cursor.key();
+        ByteBuffer key = cursor.key();
+        ByteBuffer value = cursor.val();
+        if (value.remaining() <= SMALL_VALUE_BYTES_MAX) {
+            records.verify(key, value);
+        } else if (!largeProven.contains(records.fingerprint(key, value))) {
+            records.verify(key, value);
+            if (largeProven.size() == LARGE_PROVEN_MAX) {
+                largeProven.clear();
+            }
+            largeProven.add(records.fingerprint(key, value));
+        }
+        return key;
     }
 
     /** Before the environment is closed. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.lockstep.log.Fixtures.SMALL;
 import static org.lockstep.log.Fixtures.node;
 import static org.lockstep.log.Fixtures.openDirectory;
@@ -114,6 +115,35 @@ class LargeStateTest {
             }
         }
         assertTrue(told[0] >= FLIPS / 2 && told[1] > 0, told[0] + " in leaves, " + told[1] + " above them");
+    }
+
+    /** Else one multi of 20,000 creates between two nodes of a megabyte has every server read 40 GB. */
+    @Test
+    void aLargeNeighbourIsReadOnceAndItsKeyEachTime() throws IOException {
+        try (LmdbState state = open()) {
+            state.write(new MapCheckpoint("m").node("/q/neighbour", node(1, utf8("y".repeat(1 << 20)))));
+            String all = new String(Files.readAllBytes(directory.stateFile()), StandardCharsets.ISO_8859_1);
+            assertNull(state.find("/q/a"));
+            flip(all.indexOf("y".repeat(100)), 1);
+            assertNull(state.find("/q/b"));
+            assertNull(state.find("/q/z"));
+            flip(all.indexOf("y".repeat(100)), 1);
+            flip(all.indexOf("neighbour"), 1);
+            assertTrue(assertThrows(DataDirectoryException.class, () -> state.find("/q/neighbour")).isDamage());
+        }
+    }
+
+    /** A timer that came too late made a member set its sound state aside. */
+    @Test
+    void aReadAfterTheCloseIsNoDamage() {
+        LmdbState state = open();
+        state.onDamage(damage -> fail(damage));
+        assertNull(state.find("/nobody"));
+        state.write(new MapCheckpoint("m"));
+        state.close();
+        assertThrows(RuntimeException.class, () -> state.find("/nobody"));
+        assertFalse(state.isDamaged());
+        assertFalse(Files.exists(mark()));
     }
 
     private static List<String> children(LmdbState state) {
