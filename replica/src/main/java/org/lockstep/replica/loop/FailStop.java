@@ -9,6 +9,7 @@ public final class FailStop implements FatalHandler {
     private final FatalHandler end;
     private final Runnable abandon;
     private volatile boolean failed;
+    private boolean abandoned;
 
     /** @param abandon ends all that goes on; runs on the main event loop, before anything else does there */
     public FailStop(MainLoop loop, FatalHandler end, Runnable abandon) {
@@ -26,10 +27,17 @@ public final class FailStop implements FatalHandler {
         boolean first = !failed;
         failed = true;
         end.onFatal(what, cause);
-        if (first && loop.isCaller()) {
-            abandon.run();
+        if (loop.isCaller()) {
+            abandonOnce(); // also when another thread was first: it may not have got so far
         } else if (first && !loop.isEnding()) {
-            loop.execute(abandon);
+            loop.execute(this::abandonOnce);
+        }
+    }
+
+    private void abandonOnce() {
+        if (!abandoned) {
+            abandoned = true;
+            abandon.run();
         }
     }
 
