@@ -86,7 +86,7 @@ import org.slf4j.LoggerFactory;
  * A running server: opens the data directory, replays the log's end, begins a view, and opens the door.
  *
  * <p>May be embedded: {@link #start} returns when clients are served, {@link #close} when everything is on the medium. In a
- * process of its own it is run by {@link Main}.
+ * process of its own it is run by {@link Main}. Who asks for its view or about its state while it starts over waits for that.
  */
 public final class LockstepServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LockstepServer.class);
@@ -577,7 +577,7 @@ public final class LockstepServer implements AutoCloseable {
         return metrics;
     }
 
-    /** The view that this server is a live member of; 0 without one. Waits while the server starts over. */
+    /** The view that this server is a live member of; 0 without one. */
     public synchronized long viewId() {
         return onLoop(() -> {
             ViewRecord view = replica.view();
@@ -585,7 +585,7 @@ public final class LockstepServer implements AutoCloseable {
         });
     }
 
-    /** The servers of that view by their ids, in rank order; empty without one. Waits as {@link #viewId}. */
+    /** The servers of that view by their ids, in rank order; empty without one. */
     public synchronized List<Integer> memberIds() {
         return onLoop(() -> {
             ViewRecord view = replica.view();
@@ -594,16 +594,16 @@ public final class LockstepServer implements AutoCloseable {
     }
 
     /** A digest of all that was applied: equal on servers that have applied the same. */
-    public long digest() {
+    public synchronized long digest() {
         return onLoop(state::digest);
     }
 
-    public long lastZxid() {
+    public synchronized long lastZxid() {
         return onLoop(state::lastZxid);
     }
 
     /** Who may do what with {@code /}; empty when that may not be asked by everybody. */
-    List<Acl> aclOfRoot() {
+    synchronized List<Acl> aclOfRoot() {
         return onLoop(() -> {
             JuteWriter answer = new JuteWriter();
             byte[] root = new JuteWriter().writeString("/").toByteArray();
@@ -612,7 +612,7 @@ public final class LockstepServer implements AutoCloseable {
         });
     }
 
-    public long nodeCount() {
+    public synchronized long nodeCount() {
         return onLoop(state::nodeCount);
     }
 

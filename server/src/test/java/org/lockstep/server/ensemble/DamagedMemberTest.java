@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -181,12 +182,23 @@ class DamagedMemberTest {
             ensemble.start(3);
             ensemble.awaitView(2, 1, 2, 3);
             flipWherever(file(3, "state.mdb"), "what it holds");
+            CompletableFuture<Void> asking = CompletableFuture.runAsync(() -> askUntilStartedOver(ensemble.server(3)));
             try (TestClient client = new TestClient(ensemble.clientPort(3))) {
                 assertThrows(IOException.class, () -> client.call(OpCode.GET_DATA, TestClient.getBody("/parent/read", false)));
             }
             awaitUntil(ensemble, () -> setAside(3) == 1);
             ensemble.awaitView(3, 1, 2, 3);
             assertHas(ensemble, 3, "/parent/read");
+            asking.join();
+        }
+    }
+
+    /** As the banner does, and whoever embeds a server: between two event loops there is none to take the question. */
+    private static void askUntilStartedOver(LockstepServer server) {
+        while (server.startOverCount() == 0) {
+            server.lastZxid();
+            server.nodeCount();
+            server.memberIds();
         }
     }
 
