@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.apache.jute.BinaryOutputArchive;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -92,11 +93,13 @@ class JutePropertyTest {
         byte[] bytes = ByteBuffer.allocate(64).putInt(length).array();
         for (String shape : List.of("s", "B", "S", "A")) {
             // 61 bytes follow in no case; as a count it is absurd only for elements of four bytes and more, which all are.
-            JuteReader in = new JuteReader(bytes);
+            Executable read = () -> Shape.read(new JuteReader(bytes), shape);
+            assertThrows(MalformedRecordException.class, read, shape); // loads classes, if no other test has
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long before = threads.getCurrentThreadAllocatedBytes();
-            assertThrows(MalformedRecordException.class, () -> Shape.read(in, shape), shape);
-            assertTrue(threads.getCurrentThreadAllocatedBytes() - before < 64 << 10);
+            assertThrows(MalformedRecordException.class, read, shape);
+            long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+            assertTrue(allocated < 64 << 10, shape + " took " + allocated + " bytes");
         }
         assertThrows(MalformedRecordException.class, () -> new JuteReader(bytes).skipBuffer());
     }
