@@ -252,6 +252,12 @@ public final class Peers {
         }
     }
 
+    /** How often this process could not be admitted in time, up to a bound. */
+    public int joinFailures(MemberId joiner) {
+        Peer peer = of(joiner.serverId());
+        return peer != null && joiner.equals(peer.member) ? peer.joinFailures : 0;
+    }
+
     /** This process slept: nobody's silence meanwhile means anything. */
     public void forgive(long gap) {
         for (Peer peer : peers) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
@@ -110,9 +111,22 @@ final class Coordinator {
         }
         if (phase == Phase.GATHER) {
             choose();
-        } else if (phase == Phase.STAGE && context.now - stageSince > context.options.failureTimeoutNanos()) {
+        } else if (phase == Phase.STAGE && joinersAreLate()) {
             dropUnready();
         }
+    }
+
+    /**
+     * Who was too late before gets more time, or a joiner that always needs a little more, for the handshakes of its stream say, would
+     * never get in. The last timeout of the attempt is kept for going on without it.
+     */
+    private boolean joinersAreLate() {
+        int failures = 0;
+        for (MemberId joiner : joiners) {
+            failures = Math.max(failures, ready.contains(joiner.serverId()) ? 0 : context.peers.joinFailures(joiner));
+        }
+        long timeoutNanos = context.options.failureTimeoutNanos();
+        return context.now - stageSince > timeoutNanos && context.now - since > Math.min(1 + failures, ROUND_TIMEOUTS - 1) * timeoutNanos;
     }
 
     void onPromise(MemberId from, Message.Promise promise) {
@@ -196,6 +210,9 @@ final class Coordinator {
                 }
             } else if (member.serverId() != context.self.serverId()) {
                 context.peers.joinFailed(member, context.now);
+                context.out.note("goes on without server " + member.serverId() + ", which has not got the base of view " + viewId()
+                        + " within " + TimeUnit.NANOSECONDS.toMillis(context.now - stageSince)
+                        + " ms; it is tried again later. If that stays so, raise failureTimeout");
             }
         }
         ViewRecord fewer = choice.without(value, members, List.copyOf(votes.values()));

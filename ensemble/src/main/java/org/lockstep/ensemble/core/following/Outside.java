@@ -27,6 +27,7 @@ public final class Outside {
     private final Forwards forwards;
     private final DiskProbe probe;
     private final BackOff afterFailures;
+    private final LongWait wait;
     private final Consumer<Slot> deliver = this::deliver;
     private long statusAt = Long.MIN_VALUE / 2;
     private long aloneSince;
@@ -44,6 +45,7 @@ public final class Outside {
         forwards = new Forwards(context);
         probe = new DiskProbe(context);
         afterFailures = new BackOff(context.options, null);
+        wait = new LongWait(context);
         aloneSince = context.now;
         attemptAt = context.now;
     }
@@ -114,6 +116,11 @@ public final class Outside {
         if (observer || serves || links.keepOut() && probe.answers()) {
             serveIfNear(decided);
         }
+        if (serves) {
+            wait.end();
+        } else {
+            wait.goOn(this::awaited);
+        }
         if (observer) {
             return Wish.NOTHING;
         }
@@ -122,6 +129,18 @@ public final class Outside {
             return Wish.NOTHING;
         }
         return mayCoordinate(decidedViewId, status.blank()) ? Wish.COORDINATE : Wish.NOTHING;
+    }
+
+    private String awaited() {
+        if (follower.feederId() == Peers.NOBODY) {
+            return "it hears no server that has one, and of the other voters " + context.electorate.voterIds().stream()
+                    .filter(serverId -> serverId != context.self.serverId() && context.peers.hears(serverId, context.now)).toList();
+        }
+        if (observer || !follower.isNear()) {
+            return "it catches up with server " + follower.feederId() + ", and stands at " + follower.applied();
+        }
+        return probe.answers() ? "it has caught up, and asks to be admitted; the logs of the members tell of their attempts"
+                : "its disk takes longer for a flush than failureTimeout allows";
     }
 
     /** Tells the others where this process stands, if it is time to; returns whether it was. */
