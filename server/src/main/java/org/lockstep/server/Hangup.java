@@ -30,7 +30,10 @@ final class Hangup {
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             Object proxy = Proxy.newProxyInstance(handler.getClassLoader(), new Class<?>[] {handler}, toTask);
             Object hangup = signal.getConstructor(String.class).newInstance("HUP");
-            signal.getMethod("handle", signal, handler).invoke(null, hangup, proxy);
+            Object before = signal.getMethod("handle", signal, handler).invoke(null, hangup, proxy);
+            if (before == handler.getField("SIG_IGN").get(null)) { // the JVM leaves it so
+                LOG.warn("SIGHUP is ignored, as under nohup: a changed configuration needs a restart. zkServer.sh start does without");
+            }
         } catch (ReflectiveOperationException | IllegalArgumentException e) {
             LOG.warn("SIGHUP cannot be handled here ({}): a changed configuration needs a restart", e.toString());
         }

@@ -65,6 +65,11 @@ public final class ServerOptions {
         return set("failureTimeout", "6000").set("slowTimeout", "30000");
     }
 
+    /** For a server on loopback that is sent SIGHUP: it would not hear that when whoever has started the tests ignores it. */
+    public ServerOptions heedingHangup() {
+        return commandPrefix(List.of("env", "--default-signal=HUP"));
+    }
+
     public ServerOptions tickTimeMillis(int value) {
         return set("tickTime", Integer.toString(value));
     }

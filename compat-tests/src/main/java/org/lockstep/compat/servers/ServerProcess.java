@@ -22,9 +22,11 @@ import java.util.stream.Stream;
 public abstract class ServerProcess implements AutoCloseable {
     /** Where servers take clients unless they are told otherwise. */
     public static final String HOST = "127.0.0.1";
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(180);
-    /** A busy machine may take that long to write the class archive at the end. */
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(180);
+    /**
+     * How long a start, an election or a stop is waited for before it counts as stuck. A JVM that gets a tenth of a processor takes
+     * more than half a minute for any of them; only a test that fails waits to the end.
+     */
+    public static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final int PROBE_TIMEOUT_MILLIS = 2000;
     private static final int PROBE_PAUSE_MILLIS = 20;
     private static final int LOG_TAIL_CHARS = 4000;
@@ -111,7 +113,7 @@ public abstract class ServerProcess implements AutoCloseable {
 
     /** Starts the process and returns when it serves clients. */
     public final ServerProcess start() throws IOException {
-        return start(START_TIMEOUT);
+        return start(PATIENCE);
     }
 
     /**
@@ -212,7 +214,7 @@ public abstract class ServerProcess implements AutoCloseable {
         }
         current.destroy();
         try {
-            return awaitExit(STOP_TIMEOUT);
+            return awaitExit(PATIENCE);
         } finally {
             destroy();
         }
@@ -245,7 +247,7 @@ public abstract class ServerProcess implements AutoCloseable {
         }
         process.destroyForcibly();
         try {
-            process.waitFor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -2,11 +2,11 @@ package org.lockstep.compat.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,6 @@ import org.lockstep.wire.door.FreePorts;
 /** The admin servers of two ensembles of two, one of each kind; and what probes are told when a member is lost. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AdminOfEnsembleTest {
-    private static final Duration ELECTION_MAX = Duration.ofSeconds(60);
     private static final Map<Kind, EnsembleProcesses> ENSEMBLES = new HashMap<>();
     private static final Map<Kind, List<Integer>> PORTS = new HashMap<>();
     private static final Map<Kind, List<Integer>> JMX_PORTS = new HashMap<>();
@@ -57,8 +56,8 @@ class AdminOfEnsembleTest {
             ENSEMBLES.get(kind).launch();
         }
         for (Kind kind : Kind.values()) {
-            ENSEMBLES.get(kind).awaitServing(ELECTION_MAX);
-            LEADERS.put(kind, ENSEMBLES.get(kind).leader(ELECTION_MAX));
+            ENSEMBLES.get(kind).awaitServing(PATIENCE);
+            LEADERS.put(kind, ENSEMBLES.get(kind).leader(PATIENCE));
             for (int i = 0; i < 2; i++) {
                 AdminHttp.awaitListening(ENSEMBLES.get(kind).server(i), PORTS.get(kind).get(i));
             }

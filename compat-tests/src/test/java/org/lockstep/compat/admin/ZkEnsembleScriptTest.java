@@ -3,6 +3,7 @@ package org.lockstep.compat.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,8 +28,6 @@ import org.lockstep.wire.door.FreePorts;
 
 /** bin/zkEnsemble.sh: what it writes, what it says, its exit codes. */
 class ZkEnsembleScriptTest {
-    private static final Duration VIEW_CHANGE_MAX = Duration.ofSeconds(30);
-
     @TempDir
     Path directory;
     private ScriptRunner runner;
@@ -161,7 +159,7 @@ class ZkEnsembleScriptTest {
 
     /** The status when it exits with this code and the first server's row shows this view: that takes a moment. */
     private Run awaitStatus(int code, String view) throws Exception {
-        long deadline = System.nanoTime() + VIEW_CHANGE_MAX.toNanos();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
         Run status = script("status");
         while (status.code() != code || !rows(status).get(0).matches(".*" + view + ".*")) {
             assertTrue(System.nanoTime() < deadline, status.toString());

@@ -3,13 +3,13 @@ package org.lockstep.compat.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,9 +23,6 @@ import org.lockstep.wire.door.FreePorts;
 
 /** bin/zkServer.sh: commands, messages and exit codes, with the classes that this test was built with. */
 class ZkServerScriptTest {
-    /** A process does not hear SIGHUP when whoever has started these tests ignores it. */
-    private static final List<String> HEEDING = List.of("env", "--default-signal=HUP");
-
     @TempDir
     Path directory;
     private Path config;
@@ -84,7 +81,7 @@ class ZkServerScriptTest {
     @Test
     void whoIsToldToReloadWhileItStartsDoesSoAfterwards() throws Exception {
         Path own = Files.createDirectory(directory.resolve("early"));
-        try (ServerProcess server = new LockstepProcess(new ServerOptions(own).commandPrefix(HEEDING))) {
+        try (ServerProcess server = new LockstepProcess(new ServerOptions(own).heedingHangup())) {
             server.launch();
             while (!Files.exists(server.logFile()) || Files.size(server.logFile()) == 0) {
                 assertTrue(server.isAlive(), server::logTail);
@@ -93,7 +90,7 @@ class ZkServerScriptTest {
             for (int i = 0; i < 3; i++) {
                 assertEquals(0, new ProcessBuilder("kill", "-HUP", String.valueOf(server.pid())).start().waitFor());
             }
-            server.awaitServing(Duration.ofSeconds(60));
+            server.awaitServing(PATIENCE);
             while (!Files.readString(server.logFile()).contains("Configuration read again: nothing has changed")) {
                 assertTrue(server.isAlive(), server::logTail);
                 Thread.sleep(10);
@@ -101,11 +98,19 @@ class ZkServerScriptTest {
         }
     }
 
+    @Test
+    void whoCannotHearSighupSaysSo() throws Exception {
+        ServerOptions options = new ServerOptions(Files.createDirectory(directory.resolve("deaf"))).commandPrefix(List.of("nohup"));
+        try (ServerProcess server = new LockstepProcess(options).start()) {
+            assertTrue(server.logTail().contains("SIGHUP is ignored"), server::logTail);
+        }
+    }
+
     /** As systemd and containers do, which need no pid file and have the log themselves. */
     @Test
     void otherCommandsKnowAServerThatStartHasNotStarted() throws Exception {
         ServerOptions options = new ServerOptions(Files.createDirectories(directory.resolve("other"))).heapMegabytes(128)
-                .commandPrefix(HEEDING);
+                .heedingHangup();
         Path cfg = directory.resolve("other/zoo.cfg");
         try (ServerProcess server = new LockstepProcess(options).start()) {
             Files.write(cfg, List.of("maxClientCnxns=7"), StandardOpenOption.APPEND);

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -304,7 +304,7 @@ class AuthProviderTest {
     private static void assertRefused(ServerOptions options, String... words) throws IOException {
         try (ServerProcess refused = new LockstepProcess(options)) {
             refused.launch();
-            assertEquals(2, refused.awaitExit(Duration.ofSeconds(60)));
+            assertEquals(2, refused.awaitExit(PATIENCE));
             String log = Files.readString(refused.logFile());
             for (String word : words) {
                 assertTrue(log.contains(word), word + " is not in " + log);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
@@ -15,18 +16,20 @@ import org.apache.zookeeper.data.Stat;
 final class Bystander implements AutoCloseable {
     /** A healthy server answers in milliseconds, and on a machine that is starved in seconds; one whose only loop is stuck does not. */
     private static final long LATENCY_MILLIS_MAX = 20_000;
+    /** The client gives its server up after two thirds of it, which must not come first. */
+    private static final int SESSION_TIMEOUT_MILLIS = 40_000;
 
     private final ZooKeeper zk;
     private final String path;
     private final Thread worker = new Thread(this::work, "bystander");
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final AtomicLong slowestNanos = new AtomicLong();
     private volatile boolean stopped;
     private volatile int rounds;
-    private volatile long slowestNanos;
 
     /** Starts to work at once, below a node of its own. */
     Bystander(ServerExtension server) throws Exception {
-        zk = server.client();
+        zk = server.client("", SESSION_TIMEOUT_MILLIS);
         path = server.newRoot("bystander") + "/n";
         worker.setDaemon(true);
         worker.start();
@@ -37,8 +40,14 @@ final class Bystander implements AutoCloseable {
         int before = rounds;
         Await.until("two rounds of the bystander", () -> rounds >= before + 2 || failure.get() != null);
         assertNull(failure.get(), () -> "the bystander failed: " + failure.get());
-        long slowestMillis = TimeUnit.NANOSECONDS.toMillis(slowestNanos);
+        long slowestMillis = TimeUnit.NANOSECONDS.toMillis(slowestNanos.get());
         assertTrue(slowestMillis < LATENCY_MILLIS_MAX, "an operation took " + slowestMillis + " ms");
+    }
+
+    /** The longest that one operation has taken since this was last asked, the one that is under way included. */
+    long takeSlowestNanos() throws Exception {
+        assertServed();
+        return slowestNanos.getAndSet(0);
     }
 
     @Override
@@ -68,6 +77,6 @@ final class Bystander implements AutoCloseable {
     private void timed(Concurrently.Action operation) throws Exception {
         long startNanos = System.nanoTime();
         operation.run();
-        slowestNanos = Math.max(slowestNanos, System.nanoTime() - startNanos);
+        slowestNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
     }
 }

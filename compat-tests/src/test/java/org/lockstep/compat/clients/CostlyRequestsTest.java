@@ -9,9 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.jute.Record;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -32,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Requests whose cost is out of proportion to their size: their sender gets an error at once, the server goes on, and its other
- * clients notice nothing.
+ * Requests whose cost is out of proportion to their size: their sender gets an error, the server goes on, and so do its other
+ * clients. How long each of them waits, {@link CostlyRequestsByHand} measures.
  */
 class CostlyRequestsTest {
     private static final int AUTH_XID = -4;
@@ -41,7 +39,6 @@ class CostlyRequestsTest {
     private static final int EVENT_XID = -1;
     private static final int LARGE_BYTES = 900_000;
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
-    private static final long PROMPT_MILLIS = 100;
 
     /** It goes through gigabytes of names: the optimising compiler pays. */
     @RegisterExtension
@@ -105,9 +102,9 @@ class CostlyRequestsTest {
         for (int perms = 0; perms < 60_000; perms++) {
             acl.add(new ACL(perms, new Id("auth", "")));
         }
-        assertPromptly(Code.INVALIDACL, client, OpCode.create, new CreateRequest("/many", new byte[0], acl, 0));
-        assertPromptly(Code.INVALIDACL, client, OpCode.create, new CreateRequest("/17", new byte[5_000], acl.subList(0, 17), 0));
-        assertPromptly(Code.INVALIDACL, client, OpCode.create, new CreateRequest("/16", new byte[0], acl.subList(0, 16), 0));
+        assertRefused(client, new CreateRequest("/many", new byte[0], acl, 0));
+        assertRefused(client, new CreateRequest("/17", new byte[5_000], acl.subList(0, 17), 0));
+        assertRefused(client, new CreateRequest("/16", new byte[0], acl.subList(0, 16), 0));
         client.send(7, OpCode.create, new CreateRequest("/16", new byte[10_000], acl.subList(0, 16), 0));
         assertEquals(0, client.readReply().getErr(), "960 entries of a large request");
     }
@@ -122,7 +119,7 @@ class CostlyRequestsTest {
             }
             acl.add(new ACL(Perms.READ, new Id("digest", user + ":x")));
         }
-        assertPromptly(Code.INVALIDACL, session(), OpCode.create, new CreateRequest("/collide", new byte[0], acl, 0));
+        assertRefused(session(), new CreateRequest("/collide", new byte[0], acl, 0));
     }
 
     /** What a request that fails brings along is forgotten: together these lists are larger than the server's memory. */
@@ -263,19 +260,9 @@ class CostlyRequestsTest {
         }
     }
 
-    /** The request is answered so; and soon, though on a busy machine perhaps not each time. */
-    private static void assertPromptly(Code expected, RawClient client, int opCode, Record request) throws IOException {
-        long quickestNanos = Long.MAX_VALUE;
-        for (int xid = 1; xid <= 20 && quickestNanos > TimeUnit.MILLISECONDS.toNanos(PROMPT_MILLIS); xid++) {
-            byte[] bytes = RawClient.request(xid, opCode, request);
-            long startNanos = System.nanoTime();
-            client.write(bytes);
-            ReplyHeader reply = client.readReply();
-            quickestNanos = Math.min(quickestNanos, System.nanoTime() - startNanos);
-            assertEquals(xid, reply.getXid());
-            assertEquals(expected.intValue(), reply.getErr());
-        }
-        assertTrue(quickestNanos <= TimeUnit.MILLISECONDS.toNanos(PROMPT_MILLIS), quickestNanos + " ns");
+    private static void assertRefused(RawClient client, CreateRequest request) throws IOException {
+        client.send(1, OpCode.create, request);
+        assertEquals(Code.INVALIDACL.intValue(), client.readReply().getErr());
     }
 
     private static ReplyHeader authenticate(RawClient client, String userAndPassword) throws IOException {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +37,6 @@ class CuratorEnsembleTest {
     private static final int SESSION_TIMEOUT_MILLIS = 15_000;
     private static final int CALM_MILLIS = 1500;
     private static final int DOWN_MILLIS = 1000;
-    private static final Duration BACK_MAX = Duration.ofSeconds(30);
 
     private static final AtomicInteger KILLS = new AtomicInteger();
     private static EnsembleProcesses ensemble;
@@ -67,7 +65,7 @@ class CuratorEnsembleTest {
             ensemble.server(victim).kill();
             KILLS.incrementAndGet();
             Thread.sleep(DOWN_MILLIS);
-            ensemble.server(victim).start(BACK_MAX);
+            ensemble.server(victim).start();
         }
         Thread.sleep(CALM_MILLIS);
         work.calm();

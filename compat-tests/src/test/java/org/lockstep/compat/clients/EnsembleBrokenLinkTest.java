@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +45,6 @@ class EnsembleBrokenLinkTest {
     private static final int VIEWS_MAX = 8;
     private static final int FLAP_SECONDS = 2;
     private static final int WORD_TIMEOUT_MILLIS = 5000;
-    private static final Duration BACK_MAX = Duration.ofSeconds(90);
     private static final Pattern VIEW = Pattern.compile("(?m)^View: (\\d+) \\(members ([\\d,]+)");
 
     @TempDir
@@ -130,7 +129,7 @@ class EnsembleBrokenLinkTest {
             Await.until("a write at " + writer.path(), () -> writer.count() > before);
             assertEquals(0, writer.lostSessions(), "sessions lost at " + writer.path());
         }
-        Await.until("a view of all", BACK_MAX, () -> members(ensemble, 2) == 3);
+        Await.until("a view of all", PATIENCE, () -> members(ensemble, 2) == 3);
         for (PinnedWriter writer : writers) {
             long before = writer.count();
             Await.until("a write at " + writer.path(), () -> writer.count() > before);

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -27,7 +27,6 @@ import org.lockstep.wire.door.FreePorts;
 /** The configuration files of an Apache ZooKeeper ensemble, as it leaves them behind, are those of a Lockstep ensemble. */
 class EnsembleConfigFilesTest {
     private static final int SERVERS = 3;
-    private static final Duration SERVING_MAX = Duration.ofSeconds(60);
     private static final int TIMEOUT_MILLIS = 10_000;
 
     @TempDir
@@ -92,7 +91,7 @@ class EnsembleConfigFilesTest {
             }
             int leaders = 0;
             for (ServerProcess server : servers) {
-                server.awaitServing(SERVING_MAX);
+                server.awaitServing(PATIENCE);
                 String mode = FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_server_state");
                 assertTrue(List.of("leader", "follower").contains(mode), mode);
                 leaders += mode.equals("leader") ? 1 : 0;

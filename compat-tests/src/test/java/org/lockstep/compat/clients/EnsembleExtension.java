@@ -1,12 +1,12 @@
 package org.lockstep.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -44,7 +44,6 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     static final int TICK_MILLIS = 500;
     private static final int SESSION_TIMEOUT_MILLIS = 8_000;
     private static final int WORD_TIMEOUT_MILLIS = 5_000;
-    private static final Duration SERVING_MAX = Duration.ofSeconds(60);
     private static final Pattern VIEW = Pattern.compile("View: (\\d+) \\(members ([0-9,]+);");
 
     private final int observers;
@@ -75,7 +74,7 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     @Override
     public void beforeEach(ExtensionContext context) throws Exception {
         ensemble.launch();
-        ensemble.awaitServing(SERVING_MAX);
+        ensemble.awaitServing(PATIENCE);
         awaitViewOfAll();
     }
 
@@ -116,7 +115,7 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     /** Starts those servers again that do not run, and waits until all serve. */
     void restartAll() throws IOException {
         ensemble.launch();
-        ensemble.awaitServing(SERVING_MAX);
+        ensemble.awaitServing(PATIENCE);
     }
 
     String word(int server, String word) throws IOException {

@@ -60,7 +60,7 @@ class PeerTlsOptionsTest {
         Path forClients = keys.keyFile("door", first, "pem");
         try (EnsembleProcesses ensemble = ensemble(2)) {
             for (ServerOptions each : options) {
-                each.set("ssl.quorum.keyStore.location", forServers.toString()).set("client.certReload", "false")
+                each.heedingHangup().set("ssl.quorum.keyStore.location", forServers.toString()).set("client.certReload", "false")
                         .set("ssl.quorum.trustStore.location", keys.trustFile("pem").toString()).set("ssl.clientAuth", "none")
                         .set("client.portUnification", "true").set("ssl.keyStore.location", forClients.toString());
             }

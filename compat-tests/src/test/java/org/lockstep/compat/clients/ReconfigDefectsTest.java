@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +38,6 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Reconfigs that once left a server or the whole ensemble unable to serve. Each test fails for a defect of its own. */
 class ReconfigDefectsTest {
-    private static final Duration SERVING_MAX = Duration.ofSeconds(60);
-
     @TempDir
     Path directory;
     private final Map<Integer, String> lines = new TreeMap<>();
@@ -87,7 +85,7 @@ class ReconfigDefectsTest {
             start(id, 1, 2, 3);
         }
         for (int id = 1; id <= 3; id++) {
-            servers.get(id).awaitServing(SERVING_MAX);
+            servers.get(id).awaitServing(PATIENCE);
         }
     }
 
@@ -121,7 +119,7 @@ class ReconfigDefectsTest {
     @Test
     void aListThatCannotBeReadAgainIsRefused() throws Exception {
         start(1, 1);
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
         ZooKeeperAdmin zk = connect(1);
         assertThrows(KeeperException.BadArgumentsException.class, () -> zk.reconfigure(null, null,
                 line(1) + ",server.9=127.0.0.1\\u002cx:1:2:observer;127.0.0.1:5", -1, null));
@@ -152,11 +150,11 @@ class ReconfigDefectsTest {
         start(4, 1, 2, 3, 4);
         awaitUp(4);
         zk.reconfigure(line(4), "1", null, -1, null);
-        servers.get(4).awaitServing(SERVING_MAX);
+        servers.get(4).awaitServing(PATIENCE);
         servers.get(1).kill();
         servers.get(2).kill();
         start(3, 2, 3, 4);
-        servers.get(3).awaitServing(SERVING_MAX);
+        servers.get(3).awaitServing(PATIENCE);
     }
 
     @Test
@@ -164,13 +162,13 @@ class ReconfigDefectsTest {
         startThree();
         ZooKeeperAdmin zk = connect(2);
         zk.reconfigure(observer(1), null, null, -1, null);
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
         zk.create("/more", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         Thread.sleep(2500); // until its state is on its disk
         zk.reconfigure(line(1), null, null, -1, null);
         Thread.sleep(2500);
         assertTrue(servers.get(1).isAlive(), servers.get(1)::logTail);
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
     }
 
     /** The state on its disk is older than the reconfig, which the log has; zoo.cfg lists this server alone. */
@@ -179,12 +177,12 @@ class ReconfigDefectsTest {
         settings.add("checkpointMillis=600000");
         start(1, 1);
         start(2, 1, 2);
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
         awaitUp(2);
         connect(1).reconfigure(line(2), null, null, -1, null);
         servers.get(1).kill();
         start(1, 1);
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
     }
 
     /** What a server is told of its own ports holds, or it is refused: others dial them from now on. */
@@ -197,7 +195,7 @@ class ReconfigDefectsTest {
         connect(1).reconfigure(line(2) + "," + line(3), null, null, -1, null);
         servers.get(1).kill();
         start(1, 1, 2, 3);
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
     }
 
     /** 192.0.2.0/24 is set aside for documentation: no machine has it. */
@@ -211,7 +209,7 @@ class ReconfigDefectsTest {
         start(3, 1, 2, 3);
         awaitUp(3);
         connect(1).reconfigure(line(3), null, null, -1, null);
-        servers.get(3).awaitServing(SERVING_MAX);
+        servers.get(3).awaitServing(PATIENCE);
     }
 
     /** Whoever has asked for it is gone: without the one in charge no other change would ever be taken. */
@@ -247,7 +245,7 @@ class ReconfigDefectsTest {
         for (int id = 1; id <= 3; id++) {
             start(id, 1, 2, 3);
         }
-        servers.get(2).awaitServing(SERVING_MAX);
+        servers.get(2).awaitServing(PATIENCE);
         ZooKeeperAdmin later = connect(2);
         Await.until("the change is taken back", () -> !new String(later.getConfig(false, null)).contains("server.5"));
     }
@@ -271,7 +269,7 @@ class ReconfigDefectsTest {
             for (int id = 1; id <= 3; id++) {
                 start(id, 1, 2, 3);
             }
-            servers.get(3).awaitServing(SERVING_MAX);
+            servers.get(3).awaitServing(PATIENCE);
         } finally {
             for (ServerSocket stranger : strangers) {
                 stranger.close();
@@ -297,7 +295,7 @@ class ReconfigDefectsTest {
     @Test
     void answersKeepTheirOrderBehindAReconfig() throws Exception {
         start(1, 1);
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
         List<String> paths = IntStream.range(0, 3_000).mapToObj(i -> "/absent/" + i).toList();
         try (RawClient client = new RawClient("127.0.0.1", ports.get(1))) {
             client.handshake(30_000);
@@ -346,6 +344,6 @@ class ReconfigDefectsTest {
         servers.get(2).thaw();
         servers.get(3).thaw();
         start(1, 1, 2, 3);
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
     }
 }

@@ -5,10 +5,10 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,6 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Servers come and go while the ensemble serves, by the reconfig of ZooKeeper's own client. */
 class ReconfigTest {
-    private static final Duration SERVING_MAX = Duration.ofSeconds(120);
     private static final int TIMEOUT_MILLIS = 30_000;
 
     @TempDir
@@ -105,7 +104,7 @@ class ReconfigTest {
 
     @Test
     void oneServerBecomesThreeAndGivesWayToOthers() throws Exception {
-        start(1, 1).awaitServing(SERVING_MAX);
+        start(1, 1).awaitServing(PATIENCE);
         try (Admin first = connect(1)) {
             ZooKeeperAdmin zk = first.zk();
             zk.create("/kept", "here".getBytes(UTF_8), OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
@@ -117,11 +116,11 @@ class ReconfigTest {
             byte[] two = zk.reconfigure(line(2), null, null, -1, stat);
             assertEquals(text(1, 2) + "version=" + Long.toHexString(stat.getMzxid()), new String(two, UTF_8));
             Await.open("the event of the change", changed);
-            servers.get(2).awaitServing(SERVING_MAX);
+            servers.get(2).awaitServing(PATIENCE);
 
             start(3, 1, 2, 3);
             zk.reconfigure(line(3), null, null, stat.getMzxid(), stat);
-            servers.get(3).awaitServing(SERVING_MAX);
+            servers.get(3).awaitServing(PATIENCE);
             try (Admin last = connect(3)) {
                 ZooKeeperAdmin third = last.zk();
                 assertEquals("here", new String(third.getData("/kept", false, null), UTF_8), "the session has lived through it all");
@@ -137,7 +136,7 @@ class ReconfigTest {
         }
         start(2, 1, 2); // as it was configured once
         start(3, 1, 2, 3);
-        servers.get(2).awaitServing(SERVING_MAX);
+        servers.get(2).awaitServing(PATIENCE);
         try (Admin second = connect(2)) {
             ZooKeeperAdmin zk = second.zk();
             assertTrue(new String(zk.getConfig(false, null), UTF_8).startsWith(text(2, 3)));
@@ -150,7 +149,7 @@ class ReconfigTest {
         for (int id = 1; id <= 3; id++) {
             start(id, 1, 2, 3);
         }
-        servers.get(1).awaitServing(SERVING_MAX);
+        servers.get(1).awaitServing(PATIENCE);
         IntStream.rangeClosed(1, 6).forEach(this::line);
         String all = ports.values().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         try (AcknowledgedWrites writes = new AcknowledgedWrites(all)) {
@@ -172,14 +171,14 @@ class ReconfigTest {
     /** Nobody may be left with an ensemble that waits for servers which never come. */
     @Test
     void whoAsksForServersThatAreNotThereKeepsTheOldOnes() throws Exception {
-        start(1, 1).awaitServing(SERVING_MAX);
+        start(1, 1).awaitServing(PATIENCE);
         try (Admin admin = connect(1)) {
             ZooKeeperAdmin zk = admin.zk();
             assertThrows(KeeperException.NewConfigNoQuorum.class, () -> zk.reconfigure(line(2) + "," + line(3), null, null, -1, null));
             assertTrue(new String(zk.getConfig(false, null), UTF_8).startsWith(text(1) + "version="));
             zk.create("/goes-on", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             zk.reconfigure(line(2).replace("participant", "observer"), null, null, -1, null); // they need not be there
-            start(2, 1, 2).awaitServing(SERVING_MAX);
+            start(2, 1, 2).awaitServing(PATIENCE);
             zk.reconfigure(line(2), null, null, -1, null);
             assertTrue(new String(zk.getConfig(false, null), UTF_8).startsWith(text(1, 2) + "version="));
         }
@@ -202,7 +201,7 @@ class ReconfigTest {
             start(id, 1, 2, 3);
         }
         for (ServerProcess server : servers.values()) {
-            server.awaitServing(SERVING_MAX);
+            server.awaitServing(PATIENCE);
         }
         List<String> answers = new ArrayList<>();
         try (Admin admin = connect(1)) {

@@ -25,8 +25,10 @@ class UnreadEventsTest {
     private static final int PER_MULTI = 500;
     private static final int RECURSIVE = 1;
 
+    /** Leaks are looked for in a sample of the buffers: a stack trace for each event takes longer than all the rest. */
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension(options -> options.jvmFlag("-XX:MaxDirectMemorySize=64m"));
+    static final ServerExtension SERVER = new ServerExtension(options -> options.jvmFlag("-XX:MaxDirectMemorySize=64m")
+            .jvmFlag("-Dio.netty.leakDetection.level=simple"));
 
     /** 11 MB of events for each watcher, and 130 for all. */
     @Test

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +43,6 @@ class RejoinTest {
     private static final int BEFORE_MILLIS = 5000;
     /** Between the death of the server and its start: the others go on without it by then. */
     private static final int SETTLE_MILLIS = 3000;
-    private static final Duration BACK_MAX = Duration.ofSeconds(120);
     private static final int LOAD_SECONDS_MAX = 600;
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final double NANOS_PER_MILLI = 1e6;
@@ -126,7 +124,7 @@ class RejoinTest {
         Thread.sleep(SETTLE_MILLIS);
         take(writers);
         long begin = System.nanoTime();
-        wiped.start(BACK_MAX);
+        wiped.start();
         long tookMillis = (System.nanoTime() - begin) / 1_000_000;
         double meanwhile = take(writers);
         String figures = String.format(Locale.ROOT, "serves again after %d ms; p99 of writers %.1f ms before, %.1f ms meanwhile",

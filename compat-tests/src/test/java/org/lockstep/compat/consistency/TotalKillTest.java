@@ -3,6 +3,7 @@ package org.lockstep.compat.consistency;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,8 +26,6 @@ class TotalKillTest {
     private static final Kind KIND = Kind.fromSystemProperty();
     private static final int KILLS = Integer.getInteger("consistency.kills", 2);
     private static final long SEED = Long.getLong("consistency.seed", 1);
-    /** How quickly they serve again is measured by the benchmark: here it only ends a test in which nothing moves any more. */
-    private static final Duration SERVING_MAX = Duration.ofSeconds(120);
     private static final int LOAD_MILLIS = 2000;
     private static final int SESSION_TIMEOUT_MILLIS = 8000;
 
@@ -72,7 +71,7 @@ class TotalKillTest {
                     ensemble.killAll();
                     Duration serving = restart(ensemble, run.history());
                     System.out.println(policy + ", kill " + kill + ": writes after " + serving.toMillis() + " ms");
-                    ensemble.awaitServing(SERVING_MAX);
+                    ensemble.awaitServing(PATIENCE);
                     run.awaitProgress();
                 }
                 run.stop();
@@ -89,7 +88,7 @@ class TotalKillTest {
             Operation write;
             do {
                 String value = "serving" + System.nanoTime();
-                assertTrue(System.nanoTime() - begin < SERVING_MAX.toNanos(), ensemble::logTails);
+                assertTrue(System.nanoTime() - begin < PATIENCE.toNanos(), ensemble::logTails);
                 write = history.ask(client, ConsistencyRun.OBSERVER, Part.create(RegisterWorker.LOG + "/" + value, value));
             } while (write.status() != Status.OK);
             Duration serving = Duration.ofNanos(System.nanoTime() - begin);

@@ -1,9 +1,10 @@
 package org.lockstep.compat.crash;
 
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,6 @@ import org.lockstep.fsync.FsyncPolicy;
 final class CrashedRecording {
     private static final int NO_END = 1_000_000;
     private static final int CLIENTS = 2 * Recording.CLIENTS;
-    private static final Duration DEATH_MAX = Duration.ofSeconds(60);
 
     private final Path scratch;
     private final FsyncPolicy policy;
@@ -128,7 +128,7 @@ final class CrashedRecording {
         if (workload.run(NO_END) != CLIENTS) {
             throw new IOException("the server did not die; end of its log:\n" + server.logTail());
         }
-        server.awaitExit(DEATH_MAX);
+        server.awaitExit(PATIENCE);
     }
 
     private void finish(LockstepProcess server, Workload workload, int count) throws IOException {

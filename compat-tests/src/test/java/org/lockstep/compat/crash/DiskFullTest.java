@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
@@ -72,7 +72,7 @@ class DiskFullTest {
                     throw new IllegalStateException(e);
                 }
             });
-            assertNotEquals(0, server.awaitExit(Duration.ofSeconds(60)), server::logTail);
+            assertNotEquals(0, server.awaitExit(PATIENCE), server::logTail);
             assertEquals(CLIENTS, load.get());
             FlushFailureTest.oneLineTellsWhy(server);
             run("mount", "-o", "remount,size=600m", mount.toString());

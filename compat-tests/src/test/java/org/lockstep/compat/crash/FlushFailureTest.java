@@ -3,11 +3,11 @@ package org.lockstep.compat.crash;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,6 @@ import org.lockstep.fsync.FsyncPolicy;
 class FlushFailureTest {
     private static final int CLIENTS = 4;
     private static final int NO_END = 1_000_000;
-    private static final Duration STOP_MAX = Duration.ofSeconds(60);
 
     @TempDir Path scratch;
     private Path data;
@@ -96,7 +95,7 @@ class FlushFailureTest {
         });
         Thread.sleep(300);
         Files.createFile(arm);
-        assertNotEquals(0, server.awaitExit(STOP_MAX), server::logTail);
+        assertNotEquals(0, server.awaitExit(PATIENCE), server::logTail);
         assertEquals(CLIENTS, load.get());
         oneLineTellsWhy(server);
     }

@@ -2,6 +2,7 @@ package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,6 @@ class KillNineTest {
     private static final int CLIENTS = 6;
     private static final int REPLIES_MIN = 20;
     private static final int NO_END = 1_000_000;
-    private static final Duration RESTART_MAX = Duration.ofSeconds(60);
 
     @TempDir Path scratch;
 
@@ -81,7 +81,6 @@ class KillNineTest {
                 long begin = System.nanoTime();
                 server.start();
                 lastRestart = Duration.ofNanos(System.nanoTime() - begin);
-                assertTrue(lastRestart.compareTo(RESTART_MAX) < 0, "restart took " + lastRestart);
                 workload.connect(server.port());
                 highest = AckCheck.check(server.port(), workload, highest, roundBegin);
                 System.out.println(policy.key() + " round " + round + ": " + workload.writes().size() + " writes, restart "
@@ -93,7 +92,7 @@ class KillNineTest {
     /** A machine may be so slow that a fixed time would see no reply at all. */
     private static void awaitReplies(Workload workload, int more) throws InterruptedException {
         int enough = workload.replies() + more;
-        long deadline = System.nanoTime() + RESTART_MAX.toNanos();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (workload.replies() < enough && System.nanoTime() < deadline) {
             Thread.sleep(5);
         }

@@ -3,7 +3,6 @@ package org.lockstep.compat.crash;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +12,6 @@ import org.lockstep.compat.bench.BenchClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -65,19 +63,13 @@ class TwoOfThreePowerLossTest {
     /** Waits until the last write is in the state, whose checkpoints never get ahead of what the log has flushed. */
     private static void awaitFlushed(ServerProcess server) throws Exception {
         long end = System.nanoTime() + PATIENCE.toNanos();
-        long checkpoints = checkpointsOf(server);
+        long checkpoints = Checkpoints.countOf(server);
         // One may have been under way. Sessions that come and go give the next ones something to write.
-        while (checkpointsOf(server) < checkpoints + 2) {
+        while (Checkpoints.countOf(server) < checkpoints + 2) {
             assertTrue(System.nanoTime() < end, "no checkpoint: " + server.logTail());
             new BenchClient(new InetSocketAddress(server.host(), server.port()), 10_000).close();
             Thread.sleep(50);
         }
-    }
-
-    private static long checkpointsOf(ServerProcess server) throws IOException {
-        return FourLetterWord.ask(server.host(), server.port(), "mntr", 30_000).lines()
-                .filter(line -> line.startsWith("zk_cnt_state_checkpoint_us\t")).mapToLong(line -> Long.parseLong(line.split("\t")[1]))
-                .findFirst().orElseThrow();
     }
 
     private static void write(InetSocketAddress server) throws Exception {

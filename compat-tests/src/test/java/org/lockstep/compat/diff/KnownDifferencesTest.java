@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ class KnownDifferencesTest {
             victim.run(CONNECT);
             victim.run(burst(Requests.create(Requests.bytes("/a"), null, Requests.OPEN_ACL, 0)));
             victim.run(burst(Requests.create(OpCode.CREATE_TTL, Requests.bytes("/b"), null, Requests.OPEN_ACL, 0, -1)));
-            apache.awaitExit(Duration.ofSeconds(30));
+            apache.awaitExit(PATIENCE);
             assertThrows(IOException.class, () -> apache.start(Duration.ofSeconds(30)));
         }
     }

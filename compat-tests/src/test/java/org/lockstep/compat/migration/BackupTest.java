@@ -54,7 +54,8 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Backups that are taken by the script while clients write, and brought back whole and in part. */
 class BackupTest {
-    private static final int TIMEOUT_MILLIS = 40_000;
+    /** A session has to outlast a restore and the start behind it, however slow. */
+    private static final int TIMEOUT_MILLIS = 300_000;
     private static final int BULK = 5000;
     private static final List<org.apache.zookeeper.data.ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
@@ -68,6 +69,7 @@ class BackupTest {
         return new LockstepProcess(new ServerOptions(Files.createDirectories(directory.resolve(name))).port(port).heapMegabytes(192)
                 .jvmFlag("-Dzookeeper.extendedTypesEnabled=true").jvmFlag("-XX:TieredStopAtLevel=1").set("admin.enableServer", "true")
                 .set("admin.serverAddress", "127.0.0.1").set("admin.serverPort", Integer.toString(adminPort))
+                .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS))
                 .set("admin.snapshot.enabled", Boolean.toString(givesSnapshots)));
     }
 

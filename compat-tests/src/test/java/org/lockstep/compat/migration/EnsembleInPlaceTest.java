@@ -2,11 +2,11 @@ package org.lockstep.compat.migration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.apache.zookeeper.CreateMode;
@@ -22,13 +22,15 @@ import org.lockstep.compat.servers.EnsembleProcesses.Place;
 /** Three servers of ZooKeeper end at different places, and Lockstep starts in their directories. */
 class EnsembleInPlaceTest {
     private static final int SERVERS = 3;
-    private static final int TIMEOUT_MILLIS = 40_000;
+    /** The session has to outlast the start of three servers, however slow. */
+    private static final int TIMEOUT_MILLIS = 180_000;
 
     @TempDir
     private Path directory;
 
     private EnsembleProcesses ensemble(Kind kind) throws Exception {
         return new EnsembleProcesses(kind, SERVERS, Place.LOOPBACK, directory, options -> options.heapMegabytes(192)
+                .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS))
                 .jvmFlag("-XX:TieredStopAtLevel=1").jvmFlag("-XX:+UseSerialGC").jvmFlag("-Dzookeeper.extendedTypesEnabled=true"));
     }
 
@@ -50,7 +52,7 @@ class EnsembleInPlaceTest {
         ZooKeeper client;
         Map<String, String> before;
         try (EnsembleProcesses apache = ensemble(Kind.APACHE).start()) {
-            int leader = apache.leader(Duration.ofSeconds(60));
+            int leader = apache.leader(PATIENCE);
             client = connect(apache.server(leader).connectString(), null);
             EveryKind.make(client, "/early", true);
             // One server misses what comes now, and comes back to ZooKeeper no more.

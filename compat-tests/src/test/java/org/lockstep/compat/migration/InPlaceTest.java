@@ -24,7 +24,9 @@ import org.lockstep.migration.Progress;
 
 /** Lockstep is started where ZooKeeper ran, on its port and its data, while the clients wait for their server to come back. */
 class InPlaceTest {
-    private static final int TIMEOUT_MILLIS = 40_000;
+    /** The session has to outlast three starts of a server, however slow. */
+    private static final int TIMEOUT_MILLIS = 400_000;
+    private static final int ANSWER_MILLIS = 10_000;
     private static final long PAUSE_NANOS = 10_000_000;
 
     @TempDir
@@ -34,18 +36,18 @@ class InPlaceTest {
         return ApacheVersions.tried();
     }
 
-    private ServerOptions options(int port) {
-        return new ServerOptions(directory).port(port).heapMegabytes(256).set("snapCount", "60");
+    private ServerOptions options() {
+        return new ServerOptions(directory).heapMegabytes(256).set("snapCount", "60")
+                .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
     }
 
     @ParameterizedTest
     @MethodSource("versions")
     void clientsGoOnWithTheirSessionsAndFindEverything(String version) throws Exception {
-        ServerOptions first = new ServerOptions(directory).heapMegabytes(256).set("snapCount", "60")
-                .jvmFlag("-Dzookeeper.extendedTypesEnabled=true");
+        ServerOptions first = options().jvmFlag("-Dzookeeper.extendedTypesEnabled=true");
         boolean hasContainers = !version.startsWith("3.4.");
         try (ServerProcess apache = ApacheVersions.server(version, first);
-                ServerProcess lockstep = new LockstepProcess(options(apache.port()))) {
+                ServerProcess lockstep = new LockstepProcess(options().port(apache.port()))) {
             apache.start();
             ZooKeeper client = new ZooKeeper(patient(apache.connectString()), TIMEOUT_MILLIS, event -> { });
             try {
@@ -70,7 +72,7 @@ class InPlaceTest {
                 lockstep.stop();
                 Path back = directory.resolve("back");
                 Exporter.write(lockstep.dataDir(), lockstep.dataDir(), back, Progress.lines(line -> { }));
-                try (ServerProcess newer = new ApacheProcess(options(apache.port()).set("dataDir", back.toString())
+                try (ServerProcess newer = new ApacheProcess(options().port(apache.port()).set("dataDir", back.toString())
                         .jvmFlag("-Dzookeeper.extendedTypesEnabled=true"))) {
                     newer.start();
                     awaitConnection(client);
@@ -87,11 +89,11 @@ class InPlaceTest {
     }
 
     /**
-     * The same server eight times: a client waits for an answer for the session's timeout divided by their number. A server that stops or starts
+     * The same server many times: a client waits for an answer for the session's timeout divided by their number. A server that stops or starts
      * may give none, and the session would be over before the next attempt.
      */
     private static String patient(String server) {
-        return String.join(",", Collections.nCopies(8, server));
+        return String.join(",", Collections.nCopies(TIMEOUT_MILLIS / ANSWER_MILLIS, server));
     }
 
     /** Its server has stopped before, so a client that is connected has come back. */

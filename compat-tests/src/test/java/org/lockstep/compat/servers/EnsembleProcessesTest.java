@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,7 +23,6 @@ import org.lockstep.compat.servers.EnsembleProcesses.Place;
 
 /** The bench itself, with three servers of either kind: both lose a server and get it back. */
 class EnsembleProcessesTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final int TIMEOUT_MILLIS = 5000;
 
     @TempDir
@@ -40,19 +40,19 @@ class EnsembleProcessesTest {
                 new EnsembleProcesses(kind, 3, Place.LOOPBACK, directory, EnsembleProcessesTest::small)) {
             ensemble.start();
             create(ensemble.addresses().get(0), "/a");
-            int first = ensemble.leader(SOON);
+            int first = ensemble.leader(PATIENCE);
             ensemble.server(first).kill();
             int second = otherLeader(ensemble, first);
             create(ensemble.addresses().get(second), "/b");
             ensemble.server(first).wipe();
-            ensemble.server(first).start(SOON);
+            ensemble.server(first).start();
             assertTrue(exists(ensemble.addresses().get(first), "/b"), "a wiped server gets what it lacks");
             ensemble.server(second).freeze();
             assertFalse(ensemble.server(second).isServing());
             otherLeader(ensemble, second);
             ensemble.server(second).thaw();
             // It takes a moment until it sees that it was deposed.
-            assertTrue(within(SOON, () -> leaders(ensemble) == 1 && followers(ensemble) == 2), "one leader, two followers");
+            assertTrue(within(PATIENCE, () -> leaders(ensemble) == 1 && followers(ensemble) == 2), "one leader, two followers");
             assertThrows(IllegalStateException.class, () -> ensemble.cutFromPeers(0));
         }
     }
@@ -66,7 +66,7 @@ class EnsembleProcessesTest {
         try (EnsembleProcesses ensemble =
                 new EnsembleProcesses(kind, 3, Place.SEPARATE_HOSTS, directory, EnsembleProcessesTest::small)) {
             ensemble.start();
-            int first = ensemble.leader(SOON);
+            int first = ensemble.leader(PATIENCE);
             ensemble.cutFromPeers(first);
             int second = otherLeader(ensemble, first);
             ServerProcess cut = ensemble.server(first);
@@ -75,9 +75,9 @@ class EnsembleProcessesTest {
             ensemble.cutFromAll(first);
             assertThrows(IOException.class, () -> FourLetterWord.ask(cut.host(), cut.port(), "ruok", 500));
             ensemble.heal(first);
-            ensemble.awaitServing(SOON);
+            ensemble.awaitServing(PATIENCE);
             // It may answer before it has heard that it was replaced, and drop its clients then.
-            assertTrue(within(SOON, () -> shows(ensemble.addresses().get(first), "/b")), "it got what it had missed");
+            assertTrue(within(PATIENCE, () -> shows(ensemble.addresses().get(first), "/b")), "it got what it had missed");
         }
     }
 
@@ -108,14 +108,14 @@ class EnsembleProcessesTest {
     }
 
     private static int otherLeader(EnsembleProcesses ensemble, int deposed) throws IOException {
-        long deadlineNanos = System.nanoTime() + SOON.toNanos();
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         int leader = -1;
         while ((leader < 0 || leader == deposed) && System.nanoTime() < deadlineNanos) {
             for (int i = 0; i < ensemble.size(); i++) {
                 leader = i != deposed && ensemble.mode(i).equals("leader") ? i : leader;
             }
         }
-        assertNotEquals(-1, leader, "a new leader within " + SOON);
+        assertNotEquals(-1, leader, "a new leader within " + PATIENCE);
         return leader;
     }
 
