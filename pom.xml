@@ -128,6 +128,8 @@
             <compilerArgs>
               <arg>-Xlint:all,-serial,-processing,-classfile,-options</arg>
               <arg>-Werror</arg>
+              <!-- Else the JVM writes classes for each shape of concatenation, at every start, and no archive keeps them. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

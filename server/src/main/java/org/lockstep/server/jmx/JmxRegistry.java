@@ -40,9 +40,9 @@ public final class JmxRegistry {
         this.source = new ServerBeans(facts, change);
     }
 
-    /** Begins to look, and does so as long as the process lives. */
+    /** Looks as long as the process lives; not at once, since the first look loads 300 classes while the clients come back. */
     public void start() {
-        thread.scheduleWithFixedDelay(this::look, 0, PAUSE_SECONDS, TimeUnit.SECONDS);
+        thread.scheduleWithFixedDelay(this::look, PAUSE_SECONDS, PAUSE_SECONDS, TimeUnit.SECONDS);
     }
 
     private void look() {
