@@ -252,10 +252,10 @@ public final class Peers {
         }
     }
 
-    /** How often this process could not be admitted in time, up to a bound. */
-    public int joinFailures(MemberId joiner) {
+    /** Whether {@link #joinFailed} was said of this process since it was last a member. */
+    public boolean hasFailedToJoin(MemberId joiner) {
         Peer peer = of(joiner.serverId());
-        return peer != null && joiner.equals(peer.member) ? peer.joinFailures : 0;
+        return peer != null && joiner.equals(peer.member) && peer.joinFailures > 0;
     }
 
     /** This process slept: nobody's silence meanwhile means anything. */

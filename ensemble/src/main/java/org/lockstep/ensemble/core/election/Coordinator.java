@@ -117,16 +117,14 @@ final class Coordinator {
     }
 
     /**
-     * Who was too late before gets more time, or a joiner that always needs a little more, for the handshakes of its stream say, would
-     * never get in. The last timeout of the attempt is kept for going on without it.
+     * Who was too late before gets twice the time, or a joiner that always needs a little more, for the handshakes of its stream say,
+     * would never get in. Not more: the view stands still meanwhile, which the shortest sessions of the members must outlast, and the
+     * other half of the attempt is needed for going on without it.
      */
     private boolean joinersAreLate() {
-        int failures = 0;
-        for (MemberId joiner : joiners) {
-            failures = Math.max(failures, ready.contains(joiner.serverId()) ? 0 : context.peers.joinFailures(joiner));
-        }
         long timeoutNanos = context.options.failureTimeoutNanos();
-        return context.now - stageSince > timeoutNanos && context.now - since > Math.min(1 + failures, ROUND_TIMEOUTS - 1) * timeoutNanos;
+        return context.now - stageSince > timeoutNanos && (context.now - since > 2 * timeoutNanos
+                || joiners.stream().noneMatch(joiner -> !ready.contains(joiner.serverId()) && context.peers.hasFailedToJoin(joiner)));
     }
 
     void onPromise(MemberId from, Message.Promise promise) {
@@ -210,8 +208,8 @@ final class Coordinator {
                 }
             } else if (member.serverId() != context.self.serverId()) {
                 context.peers.joinFailed(member, context.now);
-                context.out.note("goes on without server " + member.serverId() + ", which has not got the base of view " + viewId()
-                        + " within " + TimeUnit.NANOSECONDS.toMillis(context.now - stageSince)
+                context.out.note("gives up waiting for server " + member.serverId() + ", which has not got the base of view "
+                        + viewId() + " within " + TimeUnit.NANOSECONDS.toMillis(context.now - stageSince)
                         + " ms; it is tried again later. If that stays so, raise failureTimeout");
             }
         }

@@ -34,23 +34,23 @@ class SlowJoinerTest {
 
     @Test
     void whoWasTooLateGetsMoreTimeAtTheNextAttempt() {
-        comeBack(2200);
+        comeBack(1500);
         bench.run(20_000);
 
         assertEquals(3, bench.members.get(0).view().members().size());
-        assertEquals(4, notes("goes on without server 3").size(), "each of the two members has tried 1 and 2 s");
+        assertEquals(2, notes("gives up waiting for server 3").size(), "once for each of the two members");
     }
 
     /** The view stands still meanwhile, so there is a bound. */
     @Test
-    void whoNeverGetsItIsTriedSeldomAndBothSidesSaySo() {
-        comeBack(Integer.MAX_VALUE);
+    void whoNeedsStillMoreIsTriedSeldomAndBothSidesSaySo() {
+        comeBack(2200);
         bench.run(120_000);
 
         assertEquals(2, bench.members.get(0).view().members().size());
         int attempts = notes("coordinates").size();
         assertTrue(attempts < 20, attempts + " attempts");
-        assertTrue(notes("goes on without server 3, which has not got the base").size() >= 3, notes("").toString());
+        assertTrue(notes("gives up waiting for server 3, which has not got the base").size() >= 3, notes("").toString());
         assertEquals(4, notes("has caught up, and asks to be admitted").size(), "after 10, 20, 40 and 80 s");
     }
 
