@@ -21,8 +21,17 @@ public record HeapShare(long ofOneBytesMax, long ofAllBytesMax) {
 
     /** What an entry for {@code path} counts for: its own cost, and a byte or two for each character, as the JVM keeps text. */
     static long costBytes(String path) {
-        boolean wide = path.length() > SHORT_PATH && path.chars().anyMatch(c -> c > 0xff);
+        boolean wide = path.length() > SHORT_PATH && isWide(path);
         return costBytes(wide ? 2 * path.length() : path.length());
+    }
+
+    private static boolean isWide(String path) {
+        for (int i = 0; i < path.length(); i++) {
+            if (path.charAt(i) > 0xff) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The same for a path of which only its size is known. */

@@ -27,7 +27,7 @@ class PeerSaslTest {
     private EnsembleProcesses ensemble(int size, String jaas, String... flags) throws Exception {
         Path file = Files.writeString(directory.resolve("jaas.conf"), jaas);
         return new EnsembleProcesses(Kind.LOCKSTEP, size, Place.LOOPBACK, directory, each -> {
-            each.heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
+            each.patient().heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
                     .jvmFlag("-Dio.netty.leakDetection.level=paranoid").jvmFlag("-Djava.security.auth.login.config=" + file)
                     .set("quorum.auth.enableSasl", "true");
             List.of(flags).forEach(each::jvmFlag);

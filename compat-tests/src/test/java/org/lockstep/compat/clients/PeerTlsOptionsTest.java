@@ -32,7 +32,7 @@ class PeerTlsOptionsTest {
     private final List<ServerOptions> options = new ArrayList<>();
 
     private EnsembleProcesses ensemble(int size) throws IOException {
-        return new EnsembleProcesses(Kind.LOCKSTEP, size, Place.LOOPBACK, directory, each -> options.add(each.heapMegabytes(192)
+        return new EnsembleProcesses(Kind.LOCKSTEP, size, Place.LOOPBACK, directory, each -> options.add(each.patient().heapMegabytes(192)
                 .jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1").set("sslQuorum", "true")));
     }
 

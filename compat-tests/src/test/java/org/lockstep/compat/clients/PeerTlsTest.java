@@ -36,7 +36,7 @@ class PeerTlsTest {
 
     private EnsembleProcesses ensemble() throws IOException {
         return new EnsembleProcesses(Kind.LOCKSTEP, SIZE, Place.LOOPBACK, directory, each -> {
-            each.heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
+            each.patient().heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
                     .jvmFlag("-Dio.netty.leakDetection.level=paranoid");
             options.add(each);
         });

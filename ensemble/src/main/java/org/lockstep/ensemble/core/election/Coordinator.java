@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
@@ -209,7 +208,7 @@ final class Coordinator {
             } else if (member.serverId() != context.self.serverId()) {
                 context.peers.joinFailed(member, context.now);
                 context.out.note("gives up waiting for server " + member.serverId() + ", which has not got the base of view "
-                        + viewId() + " within " + TimeUnit.NANOSECONDS.toMillis(context.now - stageSince)
+                        + viewId() + " within " + (context.now - stageSince) / 1_000_000
                         + " ms; it is tried again later. If that stays so, raise failureTimeout");
             }
         }

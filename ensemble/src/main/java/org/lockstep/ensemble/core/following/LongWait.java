@@ -1,6 +1,5 @@
 package org.lockstep.ensemble.core.following;
 
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.context.Context;
 
@@ -30,7 +29,7 @@ final class LongWait {
         long timeouts = nanos / context.options.failureTimeoutNanos();
         if (timeouts >= timeoutsUntilNote) {
             timeoutsUntilNote = timeouts + Math.min(timeouts, PAUSE_TIMEOUTS_MAX);
-            context.out.note("has been without a view for " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s: " + reason.get());
+            context.out.note("has been without a view for " + nanos / 1_000_000_000 + " s: " + reason.get());
         }
     }
 }
