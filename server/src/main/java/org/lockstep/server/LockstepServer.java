@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -380,7 +381,7 @@ public final class LockstepServer implements AutoCloseable {
      * several opens its door at once, and serves when there is a view.
      */
     private void begin(DataDirectory directory, LmdbState store, Recovered found, LostWrites lostWrites, ServerResources resources) {
-        onLoop(() -> {
+        Future<?> reaping = onLoop(() -> {
             desk = new ClientDesk(loop, replica, ConfiguredOptions.desk(config), lostWrites, metrics);
             if (sasl != null) {
                 desk.offerSasl(sasl, sasl.helpers(), loop);
@@ -405,13 +406,13 @@ public final class LockstepServer implements AutoCloseable {
             facts = seen;
             replica.setViewListener(new Views(desk));
             replica.setNoteListener((serverId, note) -> noteListener.accept(serverId, note));
-            new Reaper(loop, replica, desk::isInCharge, config.containerCheckIntervalMillis(), config.containerMaxPerMinute(),
+            return new Reaper(loop, replica, desk::isInCharge, config.containerCheckIntervalMillis(), config.containerMaxPerMinute(),
                     config.containerMaxNeverUsedIntervalMillis()).start();
-            return null;
         });
         keep(replica::stop);
         replica.start(found);
         keep(() -> onLoop(() -> {
+            reaping.cancel(false);
             desk.close();
             return null;
         }));

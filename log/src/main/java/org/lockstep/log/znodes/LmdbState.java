@@ -315,6 +315,14 @@ public final class LmdbState implements StateBase, AutoCloseable {
         return readTxn;
     }
 
+    private void closeReadTxn() {
+        if (readTxn != null) {
+            readTxn.close();
+            readTxn = null;
+            readTxnActive = false;
+        }
+    }
+
     /** The reader sees the newest checkpoint from its next call on, and an idle one does not pin the pages of an old one. */
     private void restReader() {
         synchronized (readLock) {
@@ -363,11 +371,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     /** Only the writer, outside its transaction; readers are shut out, and snapshots and exports end. */
     private void growMap() {
         synchronized (readLock) {
-            if (readTxn != null) {
-                readTxn.close();
-                readTxn = null;
-                readTxnActive = false;
-            }
+            closeReadTxn();
             endReaders();
             env.grow();
         }
@@ -491,11 +495,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         synchronized (readLock) {
             endReaders();
             reader.close();
-            if (readTxn != null) {
-                readTxn.close();
-                readTxn = null;
-                readTxnActive = false;
-            }
+            closeReadTxn();
             env.close();
         }
         if (!damaged) {

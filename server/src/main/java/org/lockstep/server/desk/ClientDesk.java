@@ -93,7 +93,6 @@ public final class ClientDesk implements Reception, ViewListener {
     private boolean burstWrites;
     private EnsembleView view;
     private boolean cutOff;
-    private boolean closed;
     private long unservedSinceMillis;
 
     public ClientDesk(EventLoop loop, RequestOrder order, DeskOptions options, LostWrites lostWrites, MetricRegistry metrics) {
@@ -207,7 +206,6 @@ public final class ClientDesk implements Reception, ViewListener {
 
     /** Ends the desk: closes every connection, and stops the timers. Sessions stay in the state. */
     public void close() {
-        closed = true;
         timers.forEach(timer -> timer.cancel(false));
         closeConnections();
     }
@@ -270,7 +268,7 @@ public final class ClientDesk implements Reception, ViewListener {
 
     /** Whether this server is the one that does what must be done once in the ensemble. */
     public boolean isInCharge() {
-        return !closed && isServing() && view.rank() == 0;
+        return isServing() && view.rank() == 0;
     }
 
     /** Whether requests came of late, all of them from one client. */

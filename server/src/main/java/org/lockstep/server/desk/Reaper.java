@@ -1,6 +1,7 @@
 package org.lockstep.server.desk;
 
 import io.netty.channel.EventLoop;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.lockstep.replica.RequestOrder;
@@ -40,8 +41,9 @@ public final class Reaper {
         this.maxNeverUsedMillis = maxNeverUsedMillis;
     }
 
-    public void start() {
-        loop.scheduleWithFixedDelay(this::look, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+    /** Returns what is to be cancelled before the state is closed. */
+    public Future<?> start() {
+        return loop.scheduleWithFixedDelay(this::look, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     private void look() {
