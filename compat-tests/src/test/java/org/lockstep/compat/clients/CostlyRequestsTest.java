@@ -262,7 +262,9 @@ class CostlyRequestsTest {
 
     private static void assertRefused(RawClient client, CreateRequest request) throws IOException {
         client.send(1, OpCode.create, request);
-        assertEquals(Code.INVALIDACL.intValue(), client.readReply().getErr());
+        ReplyHeader reply = client.readReply();
+        assertEquals(1, reply.getXid());
+        assertEquals(Code.INVALIDACL.intValue(), reply.getErr());
     }
 
     private static ReplyHeader authenticate(RawClient client, String userAndPassword) throws IOException {

@@ -1,16 +1,34 @@
 package org.lockstep.compat.crash;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
+import java.time.Duration;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerProcess;
 
 /** What a server tells of the checkpoints of its state. */
 final class Checkpoints {
+    private static final int TIMEOUT_MILLIS = 30_000;
+
     private Checkpoints() {}
 
+    /** Returns when the state on the medium has all that was applied before this call. */
+    static void awaitCurrent(ServerProcess server, Duration patience) throws IOException, InterruptedException {
+        long end = System.nanoTime() + patience.toNanos();
+        for (int round = 0; round < 2; round++) { // the first may have been under way
+            long before = countOf(server);
+            new RawClient(server.port(), TIMEOUT_MILLIS).close(); // a new session gives it something to write
+            while (countOf(server) == before) {
+                assertTrue(System.nanoTime() < end, () -> "no checkpoint comes: " + server.logTail());
+                Thread.sleep(50);
+            }
+        }
+    }
+
     /** How many have ended since its start. */
-    static long countOf(ServerProcess server) throws IOException {
-        return FourLetterWord.ask(server.host(), server.port(), "mntr", 30_000).lines()
+    private static long countOf(ServerProcess server) throws IOException {
+        return FourLetterWord.ask(server.host(), server.port(), "mntr", TIMEOUT_MILLIS).lines()
                 .filter(line -> line.startsWith("zk_cnt_state_checkpoint_us\t")).mapToLong(line -> Long.parseLong(line.split("\t")[1]))
                 .findFirst().orElseThrow();
     }

@@ -22,7 +22,6 @@ class RestartReplayTest {
     private static final int WRITES = 30_000;
     private static final int CLIENTS = 4;
     private static final int SLOTS_AGAIN_MAX = 10;
-    private static final int TIMEOUT_MILLIS = 40_000;
     private static final Pattern RECOVERED = Pattern.compile("Recovered \\d+ znodes; (\\d+) slots");
 
     @TempDir Path scratch;
@@ -36,24 +35,12 @@ class RestartReplayTest {
             server.start();
             workload.start(server.port());
             assertEquals(0, workload.run(WRITES / CLIENTS));
-            awaitCheckpoint(server);
-            awaitCheckpoint(server); // the first may have begun before the last writes
+            Checkpoints.awaitCurrent(server, PATIENCE);
             server.kill();
             server.start();
             long slotsAgain = slotsAppliedAgain(server);
             assertTrue(slotsAgain <= SLOTS_AGAIN_MAX, slotsAgain + " slots were applied again");
             AckCheck.check(server.port(), workload, 0, 0);
-        }
-    }
-
-    /** A new session gives it something to write. */
-    private static void awaitCheckpoint(LockstepProcess server) throws Exception {
-        long before = Checkpoints.countOf(server);
-        new RawClient(server.port(), TIMEOUT_MILLIS).close();
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (Checkpoints.countOf(server) == before) {
-            assertTrue(System.nanoTime() < end, () -> "no checkpoint comes: " + server.logTail());
-            Thread.sleep(50);
         }
     }
 

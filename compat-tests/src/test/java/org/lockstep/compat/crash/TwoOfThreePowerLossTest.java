@@ -1,7 +1,6 @@
 package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -13,7 +12,6 @@ import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
-import org.lockstep.compat.servers.ServerProcess;
 
 /**
  * A lazy policy, and all machines have lost their power: two servers of three are back. One has a state so old that the log of the
@@ -43,7 +41,7 @@ class TwoOfThreePowerLossTest {
                 options -> set(options.jvmFlag("-Dlockstep.bootId=" + bootId)))) {
             ensemble.start();
             write(ensemble.addresses().get(0));
-            awaitFlushed(ensemble.server(0));
+            Checkpoints.awaitCurrent(ensemble.server(0), PATIENCE); // they never get ahead of what the log has flushed
             ensemble.killAll();
             bootId = "after";
         }
@@ -57,18 +55,6 @@ class TwoOfThreePowerLossTest {
                     assertEquals(NODES + 1, client.countChildren("/"), "flushed before the power went");
                 }
             }
-        }
-    }
-
-    /** Waits until the last write is in the state, whose checkpoints never get ahead of what the log has flushed. */
-    private static void awaitFlushed(ServerProcess server) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        long checkpoints = Checkpoints.countOf(server);
-        // One may have been under way. Sessions that come and go give the next ones something to write.
-        while (Checkpoints.countOf(server) < checkpoints + 2) {
-            assertTrue(System.nanoTime() < end, "no checkpoint: " + server.logTail());
-            new BenchClient(new InetSocketAddress(server.host(), server.port()), 10_000).close();
-            Thread.sleep(50);
         }
     }
 
