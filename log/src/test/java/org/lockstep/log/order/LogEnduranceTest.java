@@ -9,6 +9,7 @@ import static org.lockstep.log.Fixtures.at;
 import static org.lockstep.log.Fixtures.openDirectory;
 import static org.lockstep.log.Fixtures.openLog;
 import static org.lockstep.log.Fixtures.slot;
+import static org.lockstep.log.Fixtures.slots;
 
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Files;
@@ -79,13 +80,12 @@ class LogEnduranceTest {
     @Test
     void aTrimmedLogDoesNotReplayFromBeforeItsTrim() {
         try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
-            for (int i = 0; i < 400; i++) {
-                log.secure(List.of(slot(at(1, i), 100)));
-                log.deleteBelow(at(1, i - 100));
-            }
-            log.secure(List.of(slot(at(1, 400), 200_000))); // too large for the tail: all goes to the tree
+            // Slots go with a fold. The thread that folds under this policy takes its time, so the test folds for itself.
+            log.secure(slots(1, 0, 400, 100));
+            log.fold(log.last());
             log.deleteBelow(at(1, 300));
-            log.secure(List.of(slot(at(1, 401), 200_000)));
+            log.secure(List.of(slot(at(1, 400), 200_000)));
+            log.fold(log.last());
             LogFailedException gap = assertThrows(LogFailedException.class, () -> log.replay(at(1, 3), slot -> { }));
             assertTrue(gap.getMessage().contains("is missing"), gap.getMessage());
         }
