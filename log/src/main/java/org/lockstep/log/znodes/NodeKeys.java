@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 
 /**
  * The keys of znodes: 16 bytes of the SHA-256 of the parent's path, a tag, and the name in UTF-8, so that the children of one
@@ -139,13 +140,8 @@ final class NodeKeys {
     }
 
     /** How the key compares with {@code found} in LMDB's order. */
-    int compareTo(ByteBuffer found) {
-        for (int i = 0; i < Math.min(length, found.remaining()); i++) {
-            if (bytes[i] != found.get(i)) {
-                return Byte.compareUnsigned(bytes[i], found.get(i));
-            }
-        }
-        return length - found.remaining();
+    int compareTo(byte[] found) {
+        return Arrays.compareUnsigned(bytes, 0, length, found, 0, found.length);
     }
 
     /** The full name in UTF-8 when the key holds only its hash; else null. */

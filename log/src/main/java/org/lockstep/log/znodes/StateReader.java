@@ -16,6 +16,7 @@ import org.lmdbjava.Txn;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.files.MetaPages;
+import org.lockstep.log.znodes.KnownGaps.Gap;
 import org.lockstep.state.Node;
 
 /**
@@ -37,6 +38,7 @@ final class StateReader implements AutoCloseable {
     private final Dbi<ByteBuffer> nodes;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
+    private final KnownGaps gaps = new KnownGaps();
     /** By {@link NodeRecords#fingerprint}. */
     private final Set<Long> largeProven = new HashSet<>();
     /** Kept, since every create looks for a node that is not there. Null until then. */
@@ -49,15 +51,18 @@ final class StateReader implements AutoCloseable {
     }
 
     Node find(Txn<ByteBuffer> txn, String path) {
-        keys.set(path);
+        gaps.follow(txn.getId());
+        if (gaps.contains(keys.set(path))) {
+            return null;
+        }
         if (probe == null) {
             probe = nodes.openCursor(txn);
         } else {
             probe.renew(txn);
         }
         boolean hasUpper = probe.get(keys.buffer(), GetOp.MDB_SET_RANGE);
-        if (!hasUpper || keys.compareTo(probe.key()) != 0) {
-            proveSearch(probe, hasUpper);
+        if (!hasUpper || !probe.key().equals(keys.buffer())) {
+            gaps.add(keys, proveSearch(probe, hasUpper));
             return null;
         }
         // A cursor that was led to the page before the right one goes on and finds it; a checkpoint would not.
@@ -75,12 +80,14 @@ final class StateReader implements AutoCloseable {
     }
 
     /** The cursor has looked for the current key, and stands at an entry if {@code hasUpper}; afterwards anywhere. */
-    private void proveSearch(Cursor<ByteBuffer> cursor, boolean hasUpper) {
-        boolean inOrder = !hasUpper || keys.compareTo(provenKey(cursor)) <= 0;
+    private Gap proveSearch(Cursor<ByteBuffer> cursor, boolean hasUpper) {
+        byte[] upper = hasUpper ? Gap.copyOf(provenKey(cursor)) : null;
         boolean hasLower = hasUpper ? cursor.prev() : cursor.last();
-        if (!inOrder || hasLower && keys.compareTo(provenKey(cursor)) <= 0) {
+        byte[] lower = hasLower ? Gap.copyOf(provenKey(cursor)) : null;
+        if (hasUpper && keys.compareTo(upper) > 0 || hasLower && keys.compareTo(lower) <= 0) {
             throw outOfOrder();
         }
+        return new Gap(lower, upper);
     }
 
     private DataDirectoryException outOfOrder() {

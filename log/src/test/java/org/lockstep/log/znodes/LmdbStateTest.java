@@ -15,11 +15,13 @@ import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.log.DataDirectory;
@@ -43,6 +45,25 @@ class LmdbStateTest {
             assertNotNull(state.find((path.equals("/") ? "" : path) + "/" + name), "a visitor may look for nodes");
         });
         return names;
+    }
+
+    /** Where a search has ended is remembered: neither the nodes at its two sides nor what comes later may be missed for that. */
+    @Test
+    void aSearchInVainHidesNoNode() {
+        Random random = new Random(1);
+        Set<String> there = new TreeSet<>();
+        Supplier<String> anyPath = () -> "/" + random.nextInt(3) + "/" + random.nextInt(12);
+        try (DataDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+            for (int round = 0; round < 40; round++) {
+                for (int i = 0; i < 300; i++) {
+                    String path = anyPath.get();
+                    assertEquals(there.contains(path), state.find(path) != null, path + " among " + there);
+                }
+                String changed = anyPath.get();
+                boolean comes = there.add(changed) || !there.remove(changed);
+                state.write(new MapCheckpoint("m" + round).node(changed, comes ? node(1, null) : null));
+            }
+        }
     }
 
     @Test
