@@ -58,9 +58,10 @@
     <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
     <!-- Many tests wait, for servers to find each other say: three test classes at a time. -->
     <test.forks>3</test.forks>
-    <!-- 2 GiB is enough for the largest suite. Clients in tests block; newer JDKs let those of CompletableFuture wait for each other
-         on two processors. -->
-    <test.jvmArgs>${jvm.opens} -Xmx2g -Djava.util.concurrent.ForkJoinPool.common.parallelism=32 -Dio.netty.leakDetection.level=paranoid</test.jvmArgs>
+    <!-- Clients in tests block; newer JDKs let those of CompletableFuture wait for each other on two processors. -->
+    <test.workload>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.workload>
+    <!-- 2 GiB is enough for the largest suite. -->
+    <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} -Dio.netty.leakDetection.level=paranoid</test.jvmArgs>
   </properties>
 
   <dependencyManagement>

@@ -7,6 +7,11 @@
   <name>Lockstep ensemble</name>
   <description>The view-synchronous Paxos core, its encoding, and the TCP transport.</description>
 
+  <properties>
+    <!-- The simulator computes. Among more threads than processors the compiler starves, and the seeds take twice as long. -->
+    <test.workload>-XX:+UseParallelGC</test.workload>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>fsync-policy</artifactId></dependency>
     <!-- The transport's; the core sees neither. -->

@@ -7,6 +7,11 @@
   <name>Lockstep replica</name>
   <description>The way of an ordered request through one server. Knows neither sockets nor the disk.</description>
 
+  <properties>
+    <!-- The simulator computes. Among more threads than processors the compiler starves, and the seeds take twice as long. -->
+    <test.workload>-XX:+UseParallelGC</test.workload>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>fsync-policy</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>metrics</artifactId></dependency>
