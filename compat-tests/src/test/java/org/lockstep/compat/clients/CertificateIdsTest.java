@@ -30,7 +30,7 @@ class CertificateIdsTest {
     }
 
     private static ZooKeeper named(TlsServer server, String... uris) throws Exception {
-        CertificateBuilder certificate = new CertificateBuilder().subject("CN=pod").rsa2048();
+        CertificateBuilder certificate = new CertificateBuilder().subject("CN=pod").ecp256();
         for (String uri : uris) {
             certificate.addSanUriName(uri);
         }

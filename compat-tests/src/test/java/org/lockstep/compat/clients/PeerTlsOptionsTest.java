@@ -88,7 +88,7 @@ class PeerTlsOptionsTest {
         lists.register(keys.authority());
         try (EnsembleProcesses ensemble = ensemble(3)) {
             for (ServerOptions each : options) {
-                X509Bundle key = new CertificateBuilder().subject("CN=server").addSanIpAddress("127.0.0.1").rsa2048()
+                X509Bundle key = new CertificateBuilder().subject("CN=server").addSanIpAddress("127.0.0.1").ecp256()
                         .addCrlDistributionPoint(lists.getCrlUri(keys.authority())).buildIssuedBy(keys.authority());
                 if (each.serverId() == 3) {
                     lists.revoke(key, Instant.now());

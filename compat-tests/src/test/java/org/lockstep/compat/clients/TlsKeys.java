@@ -6,13 +6,21 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
+import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 
 /** A certificate authority of its own, and files with keys that it vouches for, in every form that ZooKeeper knows. */
 final class TlsKeys {
     static final String PASSWORD = "not a secret";
+    /** An RSA key takes seconds to make in a JVM that only compiles quickly. So only servers have them, and few take turns. */
+    private static final int RSA_KEYS_MAX = 3;
+    private static final Deque<KeyPair> RSA_KEYS = new ArrayDeque<>();
 
     private final Path directory;
     private final X509Bundle authority;
@@ -20,13 +28,24 @@ final class TlsKeys {
     TlsKeys(Path directory) throws Exception {
         this.directory = Files.createDirectories(directory);
         this.authority = new CertificateBuilder().subject("CN=Authority of " + directory.getFileName())
-                .setIsCertificateAuthority(true).rsa2048().buildSelfSigned();
+                .setIsCertificateAuthority(true).ecp256().buildSelfSigned();
     }
 
     /** A key for a server on the loopback address. */
     X509Bundle server() throws Exception {
         return new CertificateBuilder().subject("CN=server").addSanDnsName("localhost").addSanIpAddress("127.0.0.1").rsa2048()
-                .buildIssuedBy(authority);
+                .keyPair(nextRsaKeys()).buildIssuedBy(authority);
+    }
+
+    private static synchronized KeyPair nextRsaKeys() throws NoSuchAlgorithmException {
+        if (RSA_KEYS.size() < RSA_KEYS_MAX) {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+            generator.initialize(2048);
+            RSA_KEYS.add(generator.generateKeyPair());
+        } else {
+            RSA_KEYS.add(RSA_KEYS.remove());
+        }
+        return RSA_KEYS.getLast();
     }
 
     X509Bundle authority() {
@@ -34,7 +53,7 @@ final class TlsKeys {
     }
 
     X509Bundle client(String subject) throws Exception {
-        return new CertificateBuilder().subject(subject).rsa2048().buildIssuedBy(authority);
+        return new CertificateBuilder().subject(subject).ecp256().buildIssuedBy(authority);
     }
 
     /** Writes a file with the key and its certificate; {@code type} is its ending, too. */

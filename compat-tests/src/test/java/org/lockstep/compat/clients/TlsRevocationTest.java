@@ -44,7 +44,7 @@ class TlsRevocationTest {
     }
 
     private static X509Bundle issue(TlsServer server, RevocationServer lists, String subject) throws Exception {
-        return new CertificateBuilder().subject(subject).rsa2048()
+        return new CertificateBuilder().subject(subject).ecp256()
                 .addCrlDistributionPoint(lists.getCrlUri(server.keys.authority())).buildIssuedBy(server.keys.authority());
     }
 

@@ -45,7 +45,7 @@ class TlsSecondHandshakeTest {
                 options -> options.set("ssl.crl", "true").set("ssl.sslProvider", "JDK"))) {
             RevocationServer lists = RevocationServer.getInstance();
             lists.register(server.keys.authority());
-            X509Bundle key = new CertificateBuilder().subject("CN=bob").rsa2048()
+            X509Bundle key = new CertificateBuilder().subject("CN=bob").ecp256()
                     .addCrlDistributionPoint(lists.getCrlUri(server.keys.authority())).buildIssuedBy(server.keys.authority());
             String session = directory.resolve("session").toString();
             assertTrue(server.askAs(key, "-tls1_2", "-sess_out", session).contains(SERVED));
