@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /** A headless Chromium with one page, steered by its DevTools protocol. */
 final class Browser implements AutoCloseable {
     private static final Pattern LISTENING = Pattern.compile("DevTools listening on ws://127.0.0.1:([0-9]+)/");
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int PATIENCE_SECONDS = 180;
 
     /** What the page complained of: scripts that failed, and what its Content-Security-Policy has kept it from. */
     final List<String> complaints = new CopyOnWriteArrayList<>();

@@ -37,6 +37,7 @@ class ClosedNodesTest {
                 .set("admin.serverPort", Integer.toString(port)).set("metricsProvider.httpPort", Integer.toString(metricsPort))
                 .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider");
         try (ServerProcess server = new LockstepProcess(options).start()) {
+            AdminHttp.awaitListening(server, port);
             AdminHttp.awaitListening(server, metricsPort);
             ZooKeeper owner = new ZooKeeper(server.connectString(), 30_000, event -> { });
             try {

@@ -35,7 +35,7 @@ import org.lockstep.compat.servers.ServerProcess;
  * paths, addresses, session ids) is blanked out; what is left, line by line, must be equal.
  */
 class FourLetterShapeTest {
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 120_000;
     private static final List<String> MNTR_WELL_KNOWN = List.of("zk_version", "zk_server_state", "zk_avg_latency",
             "zk_min_latency", "zk_max_latency", "zk_packets_received", "zk_packets_sent", "zk_num_alive_connections",
             "zk_outstanding_requests", "zk_znode_count", "zk_watch_count", "zk_ephemerals_count", "zk_approximate_data_size",
@@ -73,7 +73,7 @@ class FourLetterShapeTest {
                 connected.countDown();
             }
         });
-        assertTrue(connected.await(20, TimeUnit.SECONDS), "no connection to " + server.name());
+        assertTrue(connected.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS), "no connection to " + server.name());
         Watcher silent = (WatchedEvent event) -> { };
         client.create("/p", new byte[10], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         client.create("/e", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);

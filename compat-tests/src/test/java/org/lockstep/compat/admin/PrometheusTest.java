@@ -30,7 +30,7 @@ class PrometheusTest {
     private static final Path CONF = Path.of("..", "conf").toAbsolutePath().normalize();
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
-    private static final int WAIT_SECONDS_MAX = 60;
+    private static final int WAIT_SECONDS_MAX = 180;
     /** What ZooKeeper's own alert rules ask for. */
     private static final List<String> OF_ZOOKEEPERS_RULES = List.of("znode_count", "num_alive_connections", "approximate_data_size",
             "watch_count", "increase(election_time_count[5m])", "open_file_descriptor_count", "rate(fsynctime_sum[1m])",

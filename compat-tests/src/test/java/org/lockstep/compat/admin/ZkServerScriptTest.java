@@ -53,10 +53,22 @@ class ZkServerScriptTest {
         return runner.run(command, config.toString());
     }
 
+    /** The status once the server serves: after ten seconds {@code start} is content with a process that lives. */
+    private Run awaitStatus() throws Exception {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        Run status = script("status");
+        while (status.code() != 0 && System.nanoTime() < deadline) {
+            Thread.sleep(50);
+            status = script("status");
+        }
+        return status;
+    }
+
     @Test
     void reloadChangesWhatIsLiveAndRefusesWhatIsWrong() throws Exception {
         assertEquals(1, script("reload").code(), "nothing runs yet");
         assertEquals(0, script("start").code());
+        assertEquals(0, awaitStatus().code());
         String pid = Files.readString(pidFile);
         List<String> lines = Files.readAllLines(config);
 
@@ -102,7 +114,11 @@ class ZkServerScriptTest {
     void whoCannotHearSighupSaysSo() throws Exception {
         ServerOptions options = new ServerOptions(Files.createDirectory(directory.resolve("deaf"))).commandPrefix(List.of("nohup"));
         try (ServerProcess server = new LockstepProcess(options).start()) {
-            assertTrue(server.logTail().contains("SIGHUP is ignored"), server::logTail);
+            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            while (!server.logTail().contains("SIGHUP is ignored")) { // lines are written by a thread of their own
+                assertTrue(System.nanoTime() < deadline, server::logTail);
+                Thread.sleep(20);
+            }
         }
     }
 
@@ -141,7 +157,7 @@ class ZkServerScriptTest {
         assertEquals(1, again.code());
         assertEquals("Starting zookeeper ... already running as process " + pid + ".\n", again.out());
 
-        Run status = script("status");
+        Run status = awaitStatus();
         assertEquals(0, status.code(), status.out() + status.err());
         assertTrue(status.out().matches("(?s)Client port found: \\d+\\. Client address: localhost\\. Client SSL: false\\.\n"
                 + "Mode: standalone\nFsync policy: no-sync \\(UNSAFE: .*\\)\n"), status.out());
@@ -218,7 +234,7 @@ class ZkServerScriptTest {
     @Test
     void aPidFileThatNamesAnotherProgramIsNotBelieved() throws Exception {
         Files.createDirectories(pidFile.getParent());
-        Process other = new ProcessBuilder("sleep", "60").start();
+        Process other = new ProcessBuilder("sleep", "600").start();
         try {
             Files.write(pidFile, (other.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
             Run stop = script("stop");
@@ -248,7 +264,7 @@ class ZkServerScriptTest {
                 . '%s/zkEnv.sh'
                 "$JAVA" -Dlogback.configurationFile="$LOCKSTEP_HOME/conf/logback.xml" $ZOOMAIN "$ZOOCFG" >"$ZOOCFGDIR/server.out" 2>&1 &
                 pid=$!
-                for tenth in {1..600}; do
+                for tenth in {1..1200}; do
                     ! grep -q 'serves ZooKeeper clients' "$ZOOCFGDIR/server.out" || break
                     kill -0 $pid && sleep 0.1 || break
                 done

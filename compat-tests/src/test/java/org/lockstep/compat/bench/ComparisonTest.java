@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,13 +27,7 @@ class ComparisonTest {
 
     @Test
     void bothSidesOfEveryRowAreMeasured() throws IOException {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int code = ZkBench.run(List.of("--compare", "--sides", "apache,apache", "--only", "get-1x1,create-durable,heap,restart",
-                "--rounds", "1", "--seconds", "0.3", "--warmup", "0.2", "--znodes", "3000", "--server-heap", "256", "--dir",
-                directory.toString()), new PrintStream(out), new PrintStream(err));
-        String table = out.toString(StandardCharsets.UTF_8);
-        assertEquals(ZkBench.EXIT_OK, code, err.toString(StandardCharsets.UTF_8));
+        String table = compare("--only", "get-1x1,create-durable,heap,restart", "--znodes", "3000", "--server-heap", "256");
         List<Matcher> rows = table.lines().map(LINE::matcher).filter(Matcher::matches).toList();
         assertEquals(List.of("create, durable", "create, durable, p99", "1 connection, 1 deep: get, p50", "live heap per znode",
                 "private memory of the process with them", "start to serving on an empty directory",
@@ -50,13 +45,7 @@ class ComparisonTest {
 
     @Test
     void ensemblesAreComparedLikewise() throws IOException {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int code = ZkBench.run(List.of("--compare", "--servers", "3", "--sides", "apache,apache", "--only",
-                "set-no-sync-1x1,failover-kill", "--rounds", "1", "--seconds", "0.3", "--warmup", "0.2", "--server-heap", "128",
-                "--dir", directory.toString()), new PrintStream(out), new PrintStream(err));
-        String table = out.toString(StandardCharsets.UTF_8);
-        assertEquals(ZkBench.EXIT_OK, code, err.toString(StandardCharsets.UTF_8));
+        String table = compare("--servers", "3", "--only", "set-no-sync-1x1,failover-kill", "--server-heap", "128");
         List<Matcher> rows = table.lines().map(LINE::matcher).filter(Matcher::matches).toList();
         assertEquals(List.of("1 connection, 1 deep: set, no-sync, p50",
                 "kill -9 of a server: of 8 connections to the others lost", "kill -9 of a server: longest gap between two writes",
@@ -68,6 +57,23 @@ class ComparisonTest {
             assertEquals(0, Double.parseDouble(rows.get(3).group(side)), table);
         }
         assertNothingIsLeft();
+    }
+
+    /** The table. One flush of a busy disk may outlast a round: then all is done again with longer ones. */
+    private String compare(String... more) {
+        for (double seconds = 0.3; ; seconds *= 4) {
+            List<String> words = new ArrayList<>(List.of("--compare", "--sides", "apache,apache", "--rounds", "1",
+                    "--seconds", Double.toString(seconds), "--warmup", "0.2", "--dir", directory.toString()));
+            words.addAll(List.of(more));
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            ByteArrayOutputStream err = new ByteArrayOutputStream();
+            int code = ZkBench.run(words, new PrintStream(out), new PrintStream(err));
+            String progress = err.toString(StandardCharsets.UTF_8);
+            assertEquals(ZkBench.EXIT_OK, code, progress);
+            if (!progress.contains(": 0 ops/s") || seconds > 10) {
+                return out.toString(StandardCharsets.UTF_8);
+            }
+        }
     }
 
     private void assertNothingIsLeft() throws IOException {

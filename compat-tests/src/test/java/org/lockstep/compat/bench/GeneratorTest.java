@@ -3,6 +3,7 @@ package org.lockstep.compat.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** The generator against Apache ZooKeeper, an oracle that owes it nothing: what it counts must be what the server did. */
 class GeneratorTest {
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
 
     @TempDir
     static Path directory;
@@ -48,7 +49,11 @@ class GeneratorTest {
     @ParameterizedTest
     @EnumSource(Op.class)
     void everyOpIsCountedWithoutErrors(Op op) throws IOException {
-        BenchResult result = run(options(op).withTimes(0.8, 0.2));
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        BenchResult result;
+        do { // again when a stall has taken the time of the run
+            result = run(options(op).withTimes(0.8, 0.2));
+        } while (result.errors() == 0 && (result.requests() <= 50 || result.seconds() >= 5) && System.nanoTime() < deadlineNanos);
         assertTrue(result.requests() > 50, op + ": " + result.requests());
         assertEquals(result.requests(), result.latencies().getTotalCount());
         assertEquals(Map.of(), result.errorsByCode());
@@ -101,8 +106,13 @@ class GeneratorTest {
     void jsonAndHeapAreMachineReadable() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int code = ZkBench.run(List.of("--servers", server.connectString(), "--op", "get", "--seconds", "1.2", "--warmup", "0",
-                "--json", "--heap"), new PrintStream(out), new PrintStream(err));
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        int code;
+        do { // again when a stall has outlasted the run, which then tells of no progress
+            out.reset();
+            code = ZkBench.run(List.of("--servers", server.connectString(), "--op", "get", "--seconds", "1.2", "--warmup", "0",
+                    "--json", "--heap"), new PrintStream(out), new PrintStream(err));
+        } while (code == ZkBench.EXIT_OK && err.size() == 0 && System.nanoTime() < deadlineNanos);
         String[] lines = out.toString(StandardCharsets.UTF_8).split("\\R");
         assertEquals(ZkBench.EXIT_OK, code, err.toString(StandardCharsets.UTF_8));
         assertEquals(2, lines.length);
@@ -125,10 +135,11 @@ class GeneratorTest {
         return Long.parseLong(FourLetterWord.monitor(ServerProcess.HOST, server.port(), TIMEOUT_MILLIS).get("zk_znode_count"));
     }
 
+    /** For a run with a count: its time is only a limit. */
     private static BenchOptions parse(String... words) {
         try {
             List<String> all = new ArrayList<>(List.of(words));
-            all.addAll(List.of("--servers", server.connectString(), "--quiet"));
+            all.addAll(List.of("--servers", server.connectString(), "--quiet", "--seconds", Long.toString(PATIENCE.toSeconds())));
             return BenchOptions.parse(all);
         } catch (UsageException e) {
             throw new AssertionError(e);

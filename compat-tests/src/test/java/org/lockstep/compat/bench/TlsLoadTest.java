@@ -2,6 +2,7 @@ package org.lockstep.compat.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,8 +18,9 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** The generator over TLS: what it counts must be what the server did. */
 class TlsLoadTest {
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
     private static final int CLIENTS = 100;
+    private static final int REQUESTS = 1000;
 
     @TempDir
     static Path directory;
@@ -41,8 +43,8 @@ class TlsLoadTest {
     @Test
     void requestsLongerThanARecordAndThanTheSocketTakesAtOnce() throws IOException {
         BenchResult result = Bench.run(BenchOptions.of(ports.addresses(), Op.MIX).withTls(true).withKeys(20, 50_000)
-                .withTimes(1, 0).withQuiet(true), System.err);
-        assertTrue(result.requests() > 50, "" + result.requests());
+                .withTimes(PATIENCE.toSeconds(), 0).withCount(REQUESTS).withQuiet(true), System.err);
+        assertEquals(REQUESTS, result.requests());
         assertEquals(Map.of(), result.errorsByCode());
         try (BenchClient client = new BenchClient(new InetSocketAddress(server.host(), server.port()), TIMEOUT_MILLIS)) {
             assertEquals(20, client.countChildren("/zkbench"));

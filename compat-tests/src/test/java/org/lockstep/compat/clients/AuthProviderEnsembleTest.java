@@ -37,6 +37,7 @@ class AuthProviderEnsembleTest {
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, AuthProviderEnsembleTest::settings);
 
     private static void settings(ServerOptions options) {
+        options.patient();
         int server = SERVERS.getAndIncrement();
         if (server == LACKS_IT) {
             return;

@@ -36,7 +36,8 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** Authentication providers that were written for ZooKeeper, in a server of its own, and ZooKeeper's client. */
 class AuthProviderTest {
-    private static final int TIMEOUT_MILLIS = 6_000;
+    /** A provider is waited for during half of a session's timeout. */
+    private static final int SHORT_TIMEOUT_MILLIS = 6_000;
     /** With the password {@code secret}. */
     private static final String SUPER = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
 
@@ -74,8 +75,12 @@ class AuthProviderTest {
     }
 
     private ZooKeeper client(ServerProcess of, String scheme, String proof) throws Exception {
+        return client(of, scheme, proof, ServerExtension.SESSION_TIMEOUT_MILLIS);
+    }
+
+    private ZooKeeper client(ServerProcess of, String scheme, String proof, int timeoutMillis) throws Exception {
         CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper client = new ZooKeeper(of.connectString(), TIMEOUT_MILLIS, event -> {
+        ZooKeeper client = new ZooKeeper(of.connectString(), timeoutMillis, event -> {
             if (event.getState() == KeeperState.SyncConnected) {
                 connected.countDown();
             }
@@ -243,7 +248,7 @@ class AuthProviderTest {
         ZooKeeper other = client("team", "other:red");
         make(other, "/stuck", team("stuck"));
         make(other, "/fine", team("red"));
-        ZooKeeper ann = client("team", "ann:stuck");
+        ZooKeeper ann = client(server, "team", "ann:stuck", SHORT_TIMEOUT_MILLIS);
         CompletableFuture<Integer> held = set(ann, "/stuck");
         for (int i = 0; i < 20; i++) {
             other.setData("/fine", null, i);

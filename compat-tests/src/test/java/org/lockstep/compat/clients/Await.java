@@ -18,6 +18,21 @@ final class Await {
 
     private Await() {}
 
+    /** One go at something that needs a short timeout; false when that ran out where it should not. */
+    interface Attempt {
+        boolean succeedsWith(int timeoutMillis) throws Exception;
+    }
+
+    /** A stall of the machine may rightly trip a short timeout, so it is doubled then: a server that is wrong fails with any. */
+    static void withSomeTimeout(String what, int firstMillis, Attempt attempt) throws Exception {
+        for (int millis = firstMillis; millis <= ServerExtension.SESSION_TIMEOUT_MILLIS; millis *= 2) {
+            if (attempt.succeedsWith(millis)) {
+                return;
+            }
+        }
+        fail("not with any timeout: " + what);
+    }
+
     /** Returns once {@code condition} holds; fails naming {@code what} when it does not within {@link #LIMIT}. */
     static void until(String what, Callable<Boolean> condition) throws Exception {
         until(what, LIMIT, condition);

@@ -82,7 +82,7 @@ class ConnectionLimitsTest {
         Await.until("a session: connections of the test before may still be closing", () -> {
             client[0] = connect();
             try {
-                return client[0].handshake(10_000).getSessionId() != 0;
+                return client[0].handshake(40_000).getSessionId() != 0;
             } catch (IOException full) {
                 return false;
             }

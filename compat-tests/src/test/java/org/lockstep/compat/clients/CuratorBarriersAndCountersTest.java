@@ -86,10 +86,10 @@ class CuratorBarriersAndCountersTest {
                 for (int round = 1; round <= 3; round++) {
                     DistributedDoubleBarrier barrier = new DistributedDoubleBarrier(client, path + round, CLIENTS);
                     entering.incrementAndGet();
-                    assertTrue(barrier.enter(30, TimeUnit.SECONDS));
+                    assertTrue(barrier.enter(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
                     assertTrue(entering.get() >= CLIENTS * round, "entered before all had come");
                     leaving.incrementAndGet();
-                    assertTrue(barrier.leave(30, TimeUnit.SECONDS));
+                    assertTrue(barrier.leave(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
                     assertTrue(leaving.get() >= CLIENTS * round - 1, "left before the others wanted to");
                 }
             }));

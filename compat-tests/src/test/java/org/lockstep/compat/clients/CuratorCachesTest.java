@@ -100,8 +100,8 @@ class CuratorCachesTest {
             cache.stream().filter(node -> !node.getPath().equals(root)).forEach(node -> shown.put(node.getPath(), text(node)));
             return shown;
         }, 3);
-        long balance = heard.stream().mapToInt(change -> change.charAt(0) == '+' ? 1 : -1).sum();
-        assertEquals(cache.size(), balance, "creations heard less deletions heard");
+        Await.until("as many nodes as creations heard less deletions heard",
+                () -> List.copyOf(heard).stream().mapToInt(change -> change.charAt(0) == '+' ? 1 : -1).sum() == cache.size());
     }
 
     @Test

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CuratorLocksTest {
     private static final int CLIENTS = 3;
     private static final int ROUNDS = 15;
-    private static final long WAIT_SECONDS = 30;
+    private static final long WAIT_SECONDS = Await.LIMIT.toSeconds();
 
     @RegisterExtension
     static final ServerExtension SERVER = new ServerExtension();

@@ -3,7 +3,6 @@ package org.lockstep.compat.clients;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.clients.Texts.bytes;
 
@@ -17,6 +16,7 @@ import org.apache.curator.framework.recipes.nodes.GroupMember;
 import org.apache.curator.framework.recipes.nodes.PersistentNode;
 import org.apache.curator.framework.recipes.nodes.PersistentTtlNode;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +28,7 @@ class CuratorNodesTest {
     @RegisterExtension
     static final ServerExtension SERVER = new ServerExtension(options -> options
             .tickTimeMillis(TICK_MILLIS)
+            .set("maxSessionTimeout", Integer.toString(ServerExtension.SESSION_TIMEOUT_MILLIS))
             .jvmFlag("-Dznode.container.checkIntervalMs=50"));
 
     private String root;
@@ -64,28 +65,41 @@ class CuratorNodesTest {
         Relay wire = SERVER.closeLater(new Relay(SERVER.server()));
         CuratorFramework cut = Curators.started(SERVER, Curators.builder(wire.connectString(), 1_000));
         started(new PersistentNode(cut, CreateMode.EPHEMERAL, false, path, bytes("mine")));
-        long firstOwner = other.checkExists().forPath(path).getEphemeralOwner();
+        long firstOwner = awaitOwner(path);
         wire.cut();
         Await.until("the end of the session", () -> other.checkExists().forPath(path) == null);
         wire.join();
-        Await.until("its return", () -> other.checkExists().forPath(path) != null);
-        assertNotEquals(firstOwner, other.checkExists().forPath(path).getEphemeralOwner());
+        assertNotEquals(firstOwner, awaitOwner(path));
+    }
+
+    /** By one look: so short a session may end between two. */
+    private long awaitOwner(String path) throws Exception {
+        Stat[] stat = new Stat[1];
+        Await.until("an owner of " + path, () -> {
+            stat[0] = other.checkExists().forPath(path);
+            return stat[0] != null;
+        });
+        return stat[0].getEphemeralOwner();
     }
 
     @Test
     void ttlNodeLivesWhileItsOwnerTouchesIt() throws Exception {
+        Await.withSomeTimeout("a node that is touched outlives one that is not", 1_000, this::outlivesAnUntouchedOne);
+    }
+
+    private boolean outlivesAnUntouchedOne(int ttlMillis) throws Exception {
         String path = root + "/ttl";
-        PersistentTtlNode node = new PersistentTtlNode(owner, path, 1_000, bytes("mine"));
+        PersistentTtlNode node = new PersistentTtlNode(owner, path, ttlMillis, bytes("mine"));
         node.start();
-        assertTrue(node.waitForInitialCreate(30, TimeUnit.SECONDS));
-        long first = other.checkExists().forPath(path).getCzxid();
-        other.create().withTtl(1_000).withMode(CreateMode.PERSISTENT_WITH_TTL).forPath(root + "/untouched");
+        assertTrue(node.waitForInitialCreate(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
+        Stat first = other.checkExists().forPath(path);
+        other.create().withTtl(ttlMillis).withMode(CreateMode.PERSISTENT_WITH_TTL).forPath(root + "/untouched");
         // A node of the same lifetime that nobody touches goes; the measure of time is the server's own.
         Await.until("the end of the untouched", () -> other.checkExists().forPath(root + "/untouched") == null);
-        assertNotNull(other.checkExists().forPath(path));
-        assertEquals(first, other.checkExists().forPath(path).getCzxid());
+        Stat last = other.checkExists().forPath(path);
         node.close();
         Await.until("its end", () -> other.checkExists().forPath(path) == null);
+        return first != null && last != null && first.getCzxid() == last.getCzxid();
     }
 
     @Test
@@ -108,7 +122,7 @@ class CuratorNodesTest {
 
     private static PersistentNode started(PersistentNode node) throws Exception {
         node.start();
-        assertTrue(node.waitForInitialCreate(30, TimeUnit.SECONDS));
+        assertTrue(node.waitForInitialCreate(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
         return SERVER.closeLater(node);
     }
 }

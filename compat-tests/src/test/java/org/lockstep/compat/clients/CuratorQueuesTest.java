@@ -72,7 +72,7 @@ class CuratorQueuesTest {
         for (int i = 0; i < ITEMS; i++) {
             producer.put("item-" + i);
         }
-        assertTrue(producer.flushPuts(30, TimeUnit.SECONDS));
+        assertTrue(producer.flushPuts(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
         Await.until("all items", () -> received.items.size() >= ITEMS);
         Await.until("an empty queue", () -> clients.get(2).getChildren().forPath(path).isEmpty());
         assertEquals(IntStream.range(0, ITEMS).mapToObj(i -> "item-" + i).collect(Collectors.toCollection(TreeSet::new)),
@@ -86,7 +86,7 @@ class CuratorQueuesTest {
         producer.put("one", "a");
         producer.put("two", "b");
         producer.put("three", "c");
-        assertTrue(producer.flushPuts(30, TimeUnit.SECONDS));
+        assertTrue(producer.flushPuts(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
         Await.until("three items", () -> clients.get(1).getChildren().forPath(path).size() == 3);
         assertEquals(1, producer.remove("b"));
         assertEquals(0, producer.remove("none"));
@@ -104,7 +104,7 @@ class CuratorQueuesTest {
         producer.put("middle", 5);
         producer.put("below zero", -3);
         producer.put("high again", 1);
-        assertTrue(producer.flushPuts(30, TimeUnit.SECONDS));
+        assertTrue(producer.flushPuts(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
         Await.until("five items", () -> clients.get(1).getChildren().forPath(path).size() == 5);
         Received received = new Received();
         start(builder(clients.get(1), received).buildPriorityQueue(0));
@@ -115,12 +115,13 @@ class CuratorQueuesTest {
     @Test
     void nothingLeavesADelayQueueBeforeItsTime() throws Exception {
         Received received = new Received();
-        start(builder(clients.get(1), received).buildDelayQueue());
         DistributedDelayQueue<String> producer = start(builder(clients.get(0), null).buildDelayQueue());
         long nowMillis = System.currentTimeMillis();
         producer.put("later", nowMillis + 1_200);
         producer.put("soon", nowMillis + 400);
         producer.put("at once", nowMillis - 1);
+        Await.until("three items", () -> clients.get(1).getChildren().forPath(path).size() == 3); // or a late one is overtaken
+        start(builder(clients.get(1), received).buildDelayQueue());
         Await.until("all items", () -> received.items.size() == 3);
         assertEquals(List.of("at once", "soon", "later"), List.copyOf(received.items));
         assertTrue(received.timesMillis.get(1) >= nowMillis + 400, "soon came too soon");

@@ -25,13 +25,17 @@ import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.lockstep.compat.servers.ServerProcess;
 
 /** Curator's recipes while the server is killed and started again under them. */
 class CuratorRestartTest {
     private static final int CLIENTS = 2;
+    /** A client gives its session up by itself when a start takes much longer than this. */
+    private static final int SESSION_MILLIS = (int) ServerProcess.PATIENCE.toMillis();
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = new ServerExtension(options -> options
+            .set("maxSessionTimeout", Integer.toString(SESSION_MILLIS)));
 
     private String root;
     private List<CuratorFramework> clients;
@@ -39,7 +43,7 @@ class CuratorRestartTest {
     @BeforeEach
     void connect() throws Exception {
         root = SERVER.newRoot("restart");
-        clients = Curators.many(SERVER, CLIENTS);
+        clients = List.of(Curators.one(SERVER, SESSION_MILLIS), Curators.one(SERVER, SESSION_MILLIS));
     }
 
     /** One kill for all of them: what each recipe holds before it, it must hold after it. */
@@ -57,7 +61,7 @@ class CuratorRestartTest {
         PersistentNode node = new PersistentNode(one, CreateMode.EPHEMERAL, false, root + "/node", bytes("node"));
         node.start();
         SERVER.closeLater(node);
-        assertTrue(node.waitForInitialCreate(30, TimeUnit.SECONDS));
+        assertTrue(node.waitForInitialCreate(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
         SimpleDistributedQueue queue = new SimpleDistributedQueue(one, root + "/queue");
         queue.offer(bytes("first"));
         queue.offer(bytes("second"));
@@ -70,7 +74,7 @@ class CuratorRestartTest {
         assertFalse(wanted.acquire(200, TimeUnit.MILLISECONDS), "the lock outlives the server");
         assertTrue(held.isOwnedByCurrentThread());
         held.release();
-        assertTrue(wanted.acquire(30, TimeUnit.SECONDS));
+        assertTrue(wanted.acquire(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
         one.create().forPath(root + "/cached/after", bytes("2"));
         Await.until("the entry made after", () -> cache.get(root + "/cached/after").isPresent());
         assertEquals(owner, two.checkExists().forPath(root + "/node").getEphemeralOwner());

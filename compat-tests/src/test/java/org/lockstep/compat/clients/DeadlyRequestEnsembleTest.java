@@ -93,13 +93,13 @@ class DeadlyRequestEnsembleTest {
     }
 
     private static void create(ServerProcess server, String path) throws Exception {
-        ZooKeeper zk = new ZooKeeper(server.connectString(), 10_000, event -> {});
+        ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
         assertEquals(path, zk.create(path, new byte[0], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
         zk.close();
     }
 
     private static int childrenOfRoot(ServerProcess server) throws Exception {
-        ZooKeeper zk = new ZooKeeper(server.connectString(), 10_000, event -> {});
+        ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
         assertNotNull(zk.exists("/before", false));
         int children = zk.exists("/", false).getNumChildren();
         zk.close();

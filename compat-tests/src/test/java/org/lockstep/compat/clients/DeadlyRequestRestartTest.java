@@ -51,7 +51,7 @@ class DeadlyRequestRestartTest {
             assertTrue(told(server), server::logTail);
             server.kill();
             server.start(PATIENCE);
-            ZooKeeper zk = new ZooKeeper(server.connectString(), 10_000, event -> {});
+            ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
             assertNotNull(zk.exists("/before", false));
             assertNotNull(zk.exists("/after", false));
             assertNull(zk.exists("/0", false));
@@ -65,7 +65,7 @@ class DeadlyRequestRestartTest {
     }
 
     private static void create(LockstepProcess server, String path) throws Exception {
-        ZooKeeper zk = new ZooKeeper(server.connectString(), 10_000, event -> {});
+        ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
         assertEquals(path, zk.create(path, new byte[0], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
         zk.close();
     }

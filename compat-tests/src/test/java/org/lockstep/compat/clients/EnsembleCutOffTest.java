@@ -73,7 +73,7 @@ class EnsembleCutOffTest {
         assertNull(zk.exists("/unread", false));
         assertThrows(KeeperException.NotReadOnlyException.class,
                 () -> zk.create("/unread", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
-        assertEquals("read-only", ENSEMBLE.processes().mode(READ_ONLY_SERVER));
+        Await.until("the mode for reading", () -> ENSEMBLE.processes().mode(READ_ONLY_SERVER).equals("read-only"));
         assertEquals("View: none", ENSEMBLE.viewLine(READ_ONLY_SERVER));
         assertEquals("ro", ENSEMBLE.word(READ_ONLY_SERVER, "isro").strip());
         assertEquals("looking", ENSEMBLE.monitored(READ_ONLY_SERVER, "peer_state"));

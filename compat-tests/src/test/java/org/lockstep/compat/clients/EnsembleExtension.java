@@ -42,8 +42,8 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     static final Kind KIND = Kind.fromSystemProperty();
     static final int VOTERS = 3;
     static final int TICK_MILLIS = 500;
-    private static final int SESSION_TIMEOUT_MILLIS = 8_000;
-    private static final int WORD_TIMEOUT_MILLIS = 5_000;
+    static final int SESSION_TIMEOUT_MILLIS = 40_000;
+    private static final int WORD_TIMEOUT_MILLIS = 30_000;
     private static final Pattern VIEW = Pattern.compile("View: (\\d+) \\(members ([0-9,]+);");
 
     private final int observers;
@@ -59,6 +59,7 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     private void allSettings(ServerOptions options) {
         options.tickTimeMillis(TICK_MILLIS).set("initLimit", "20").set("syncLimit", "6").heapMegabytes(128);
         options.jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
+        options.set("maxSessionTimeout", Integer.toString(SESSION_TIMEOUT_MILLIS));
         settings.accept(options);
     }
 
@@ -205,10 +206,10 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     private ZooKeeper connected(List<InetSocketAddress> servers, Watcher watcher) throws Exception {
         CountDownLatch connected = new CountDownLatch(1);
         ZooKeeper zk = closeLater(new ZooKeeper(ensemble.connectString(), SESSION_TIMEOUT_MILLIS, event -> {
+            watcher.process(event);
             if (event.getState() == KeeperState.SyncConnected) {
                 connected.countDown();
             }
-            watcher.process(event);
         }, false, new ServersInOrder(servers), new ZKClientConfig()));
         Await.open("connection to " + servers, connected);
         return zk;

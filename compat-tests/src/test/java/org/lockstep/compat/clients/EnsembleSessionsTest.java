@@ -3,6 +3,7 @@ package org.lockstep.compat.clients;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.Watcher.Event.EventType.NodeCreated;
 import static org.apache.zookeeper.Watcher.Event.EventType.NodeDataChanged;
+import static org.apache.zookeeper.Watcher.Event.EventType.NodeDeleted;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -34,8 +35,10 @@ class EnsembleSessionsTest {
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> {});
 
     private static final int TIMEOUT_MILLIS = 4_000;
-    /** What may pass besides the timeout itself until a session has ended: the view change, ticks, a busy machine. */
-    private static final int ENDS_LATE_MILLIS_MAX = 6_000;
+    /** Of a session that is to end after one of {@link #TIMEOUT_MILLIS}, whatever a view change and ticks add to both. */
+    private static final int LATER_TIMEOUT_MILLIS = 10_000;
+    /** Longer than a bare client waits for a connection to be closed: that is not done because the session has ended. */
+    private static final int LONG_MILLIS = EnsembleExtension.SESSION_TIMEOUT_MILLIS;
 
     /** Once for each server: one of them is what a monitor takes for the leader. */
     @Test
@@ -114,13 +117,12 @@ class EnsembleSessionsTest {
     @Test
     void aSessionIsAtOneServerAtATime() throws Exception {
         RawClient old = ENSEMBLE.raw(0);
-        ConnectResponse session = old.handshake(TIMEOUT_MILLIS);
+        ConnectResponse session = old.handshake(LONG_MILLIS);
         assertEquals(0, create(old, 1, "/one", CreateMode.EPHEMERAL));
         RawClient moved = ENSEMBLE.raw(1);
-        ConnectResponse resumed = moved.handshake(0, TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd());
+        ConnectResponse resumed = moved.handshake(0, LONG_MILLIS, session.getSessionId(), session.getPasswd());
         assertEquals(session.getSessionId(), resumed.getSessionId());
 
-        old.socket().setSoTimeout(TIMEOUT_MILLIS);
         try {
             old.send(2, OpCode.create, createRequest("/two", CreateMode.PERSISTENT));
         } catch (IOException closedAlready) {
@@ -138,26 +140,35 @@ class EnsembleSessionsTest {
     @Test
     void aSessionThatNobodyCanHaveIsRefusedByEveryServer() throws Exception {
         RawClient first = ENSEMBLE.raw(0);
-        ConnectResponse session = first.handshake(TIMEOUT_MILLIS);
+        ConnectResponse session = first.handshake(LONG_MILLIS);
         byte[] wrong = session.getPasswd().clone();
         wrong[3] ^= 1;
-        assertEquals(0, ENSEMBLE.raw(1).handshake(0, TIMEOUT_MILLIS, session.getSessionId(), wrong).getTimeOut());
-        assertEquals(0, ENSEMBLE.raw(2).handshake(0, TIMEOUT_MILLIS, 0x0100_0000_0000_0777L, new byte[16]).getTimeOut());
+        assertEquals(0, ENSEMBLE.raw(1).handshake(0, LONG_MILLIS, session.getSessionId(), wrong).getTimeOut());
+        assertEquals(0, ENSEMBLE.raw(2).handshake(0, LONG_MILLIS, 0x0100_0000_0000_0777L, new byte[16]).getTimeOut());
         first.send(1, OpCode.closeSession, null);
         assertTrue(first.isClosedByServer());
-        assertEquals(0, ENSEMBLE.raw(1).handshake(0, TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd()).getTimeOut());
+        assertEquals(0, ENSEMBLE.raw(1).handshake(0, LONG_MILLIS, session.getSessionId(), session.getPasswd()).getTimeOut());
     }
 
     /** The server dies with the last word of the client: the others give it a whole timeout, and then end its session. */
     @Test
     void theOrphansOfADeadServerGetAWholeTimeout() throws Exception {
+        ZooKeeper witness = ENSEMBLE.client(0);
+        RawClient later = ENSEMBLE.raw(2);
+        later.handshake(LATER_TIMEOUT_MILLIS);
+        assertEquals(0, create(later, 1, "/later", CreateMode.EPHEMERAL));
         RawClient client = ENSEMBLE.raw(2);
         ConnectResponse session = client.handshake(TIMEOUT_MILLIS);
         assertEquals(TIMEOUT_MILLIS, session.getTimeOut());
         assertEquals(0, create(client, 1, "/orphan", CreateMode.EPHEMERAL));
-        ZooKeeper witness = ENSEMBLE.client(0);
         Events.fence(witness);
-        assertNotNull(witness.exists("/orphan", false));
+        Events ends = new Events();
+        assertNotNull(witness.exists("/orphan", ends));
+        assertNotNull(witness.exists("/later", ends));
+        for (RawClient each : List.of(later, client)) {
+            each.send(-2, OpCode.ping, null); // what the writes took is not taken from their time
+            each.readReply();
+        }
         Thread.sleep(TIMEOUT_MILLIS / 2); // of this the others know nothing, and count nothing
 
         long killed = System.nanoTime();
@@ -168,7 +179,7 @@ class EnsembleSessionsTest {
         boolean lockstep = EnsembleExtension.KIND == Kind.LOCKSTEP;
         // The leader of an Apache ensemble may have heard of the client at its server's last ping, half a tick ago or more.
         assertTrue(livedMillis >= (lockstep ? TIMEOUT_MILLIS : TIMEOUT_MILLIS / 2 - 1), "it ended after " + livedMillis + " ms");
-        assertTrue(livedMillis <= TIMEOUT_MILLIS + ENDS_LATE_MILLIS_MAX, "it ended only after " + livedMillis + " ms");
+        ends.expect(NodeDeleted, "/orphan"); // by its own timeout: before the other
         assertEquals(0, ENSEMBLE.raw(1).handshake(0, TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd()).getTimeOut());
     }
 

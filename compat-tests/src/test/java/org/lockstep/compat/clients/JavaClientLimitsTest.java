@@ -7,26 +7,32 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.CreateOptions;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Large nodes, long lists, requests above the limit, and nodes that the server itself removes. */
+/** Timeouts of sessions, large nodes, long lists, requests above the limit, and nodes that the server itself removes. */
 class JavaClientLimitsTest {
     private static final int MAX_BUFFER_BYTES = 0xfffff;
     private static final int MANY_CHILDREN = 20_000;
+    private static final int TICK_MILLIS = 2_000;
 
     @RegisterExtension
     static final ServerExtension SERVER = new ServerExtension(options -> options
+            .tickTimeMillis(TICK_MILLIS)
             .jvmFlag("-Dznode.container.checkIntervalMs=100"));
 
     private String root;
@@ -39,6 +45,15 @@ class JavaClientLimitsTest {
     }
 
     @Test
+    void theTimeoutIsClampedBetweenTwoAndTwentyTicks() throws Exception {
+        assertEquals(2 * TICK_MILLIS, negotiated(1));
+        assertEquals(2 * TICK_MILLIS, negotiated(0));
+        assertEquals(7 * TICK_MILLIS, negotiated(7 * TICK_MILLIS));
+        assertEquals(20 * TICK_MILLIS, negotiated(Integer.MAX_VALUE));
+        assertEquals(20 * TICK_MILLIS, SERVER.client("", 3_600_000).getSessionTimeout());
+    }
+
+    @Test
     void aNodeOfAlmostOneMebibyteComesBackWhole() throws Exception {
         byte[] data = new byte[MAX_BUFFER_BYTES - 300];
         new Random(1).nextBytes(data);
@@ -46,7 +61,7 @@ class JavaClientLimitsTest {
         assertArrayEquals(data, zk.getData("/big", false, null));
         new Random(2).nextBytes(data);
         assertEquals(data.length, zk.setData("/big", data, 0).getDataLength());
-        assertArrayEquals(data, SERVER.client(root, 4_000).getData("/big", false, null));
+        assertArrayEquals(data, SERVER.client(root, ServerExtension.SESSION_TIMEOUT_MILLIS).getData("/big", false, null));
     }
 
     @Test
@@ -112,13 +127,20 @@ class JavaClientLimitsTest {
     @Test
     void aNodeWithALifetimeGoesWhenItHasNoChildren() throws Exception {
         zk.create("/ttl", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 200);
-        zk.create("/parent", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 200);
-        zk.create("/parent/child", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        CreateOptions brief = CreateOptions.newBuilder(OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL).withTtl(200).build();
+        zk.multi(List.of(Op.create("/parent", new byte[0], brief), // at once, or it might be gone before it has a child
+                Op.create("/parent/child", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
         zk.create("/long", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 3_600_000);
         Await.until("the end of /ttl", () -> zk.exists("/ttl", false) == null);
         assertNotNull(zk.exists("/parent", false));
         zk.delete("/parent/child", -1);
         Await.until("the end of /parent", () -> zk.exists("/parent", false) == null);
         assertNotNull(zk.exists("/long", false));
+    }
+
+    private static int negotiated(int requestedMillis) throws IOException {
+        try (RawClient client = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+            return client.handshake(requestedMillis).getTimeOut();
+        }
     }
 }

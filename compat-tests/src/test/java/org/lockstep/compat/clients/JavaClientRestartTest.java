@@ -23,11 +23,16 @@ import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.lockstep.compat.servers.ServerProcess;
 
 /** Clients whose server dies and comes back on the same port: to them it is one long disconnection. */
 class JavaClientRestartTest {
+    /** A client gives its session up by itself when a start takes much longer than this. */
+    private static final int SESSION_MILLIS = (int) ServerProcess.PATIENCE.toMillis();
+
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = new ServerExtension(options -> options
+            .set("maxSessionTimeout", Integer.toString(SESSION_MILLIS)));
 
     private final List<KeeperState> states = new CopyOnWriteArrayList<>();
     private String root;
@@ -36,7 +41,7 @@ class JavaClientRestartTest {
     @BeforeEach
     void connect() throws Exception {
         root = SERVER.newRoot("restart");
-        zk = SERVER.client(root, ServerExtension.SESSION_TIMEOUT_MILLIS, event -> states.add(event.getState()));
+        zk = SERVER.client(root, SESSION_MILLIS, event -> states.add(event.getState()));
     }
 
     @Test

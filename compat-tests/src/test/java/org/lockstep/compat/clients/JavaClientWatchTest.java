@@ -11,17 +11,18 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher.WatcherType;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.proto.AddWatchRequest;
+import org.apache.zookeeper.proto.WatcherEvent;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,18 +45,22 @@ class JavaClientWatchTest {
         writing = SERVER.client(root, ServerExtension.SESSION_TIMEOUT_MILLIS);
     }
 
-    /** A client that has nothing to say only pings, every few seconds: its events must not wait for that. */
+    /** A client that has nothing to say only pings, every few seconds: its events must not wait for that. This one never does. */
     @Test
     void aSilentClientHearsAtOnce() throws Exception {
-        watching.addWatch("/", events, AddWatchMode.PERSISTENT_RECURSIVE);
-        Events.fence(watching);
-        long startNanos = System.nanoTime();
-        for (int round = 0; round < 3; round++) {
-            create("/n" + round);
-            events.expect(NodeCreated, "/n" + round);
+        String root = SERVER.newRoot("silent");
+        ZooKeeper whole = SERVER.client();
+        try (RawClient silent = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+            silent.handshake(40_000);
+            silent.send(1, OpCode.addWatch, new AddWatchRequest(root, AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
+            assertEquals(0, silent.readReply().getErr());
+            for (int round = 0; round < 3; round++) {
+                String path = whole.create(root + "/n" + round, null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                WatcherEvent event = silent.readReply(new WatcherEvent());
+                assertEquals(NodeCreated.getIntValue(), event.getType());
+                assertEquals(path, event.getPath());
+            }
         }
-        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        assertTrue(elapsedMillis < ServerExtension.SESSION_TIMEOUT_MILLIS / 4, "three events took " + elapsedMillis + " ms");
     }
 
     @Test

@@ -319,7 +319,7 @@ class ServerErrorsTest {
     }
 
     private static void write(LockstepProcess server, String path, byte[] data) throws Exception {
-        ZooKeeper zk = new ZooKeeper(server.connectString(), 10_000, event -> {});
+        ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
         try {
             zk.create(path, data, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         } finally {
@@ -328,7 +328,7 @@ class ServerErrorsTest {
     }
 
     private static byte[] read(LockstepProcess server, String path) throws Exception {
-        ZooKeeper zk = new ZooKeeper(server.connectString(), 10_000, event -> {});
+        ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
         try {
             return zk.getData(path, false, null);
         } finally {

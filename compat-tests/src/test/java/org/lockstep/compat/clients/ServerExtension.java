@@ -130,10 +130,10 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
     ZooKeeper client(String chroot, int sessionTimeoutMillis, Watcher watcher) throws Exception {
         CountDownLatch connected = new CountDownLatch(1);
         ZooKeeper zk = closeLater(new ZooKeeper(connectString() + chroot, sessionTimeoutMillis, event -> {
+            watcher.process(event);
             if (event.getState() == KeeperState.SyncConnected) {
                 connected.countDown();
             }
-            watcher.process(event);
         }));
         Await.open("connection to " + connectString(), connected);
         return zk;

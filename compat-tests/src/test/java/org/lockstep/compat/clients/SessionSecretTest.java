@@ -48,7 +48,7 @@ class SessionSecretTest {
         Path secret = Files.writeString(directory.resolve("secret"), "x7Vd0p3m9sLq2aTz\n");
         List<ServerOptions> options = new ArrayList<>();
         EnsembleProcesses made = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, directory, each -> {
-            each.heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
+            each.patient().heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
                     .set("maxSessionTimeout", "" + TIMEOUT_MILLIS);
             options.add(each);
         });

@@ -1,5 +1,7 @@
 package org.lockstep.compat.consistency;
 
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
+
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
@@ -19,12 +20,10 @@ import org.lockstep.wire.ErrorCode;
 
 /** The clients of one run, what they recorded, and the judgement on it. */
 final class ConsistencyRun implements AutoCloseable {
-    private static final long ANSWER_NANOS_MAX = 60_000_000_000L;
     private static final int SESSION_TIMEOUT_MILLIS = 8000;
     private static final int LOCKERS = 3;
     private static final int BEGIN_ATTEMPTS = 10;
     private static final int PAUSE_MILLIS = Integer.getInteger("consistency.pauseMillis", 0);
-    private static final long ASIDE_MILLIS = 30_000;
     /** Client numbers of those who only prepare and look. */
     static final int OBSERVER = 1000;
     private static final int VIOLATIONS_SHOWN = 20;
@@ -127,7 +126,7 @@ final class ConsistencyRun implements AutoCloseable {
     void stop() throws InterruptedException {
         stopping = true;
         for (Thread thread : threads) {
-            thread.join(ASIDE_MILLIS);
+            thread.join(PATIENCE.toMillis());
             if (thread.isAlive()) {
                 failure.compareAndSet(null, new AssertionError(thread.getName() + " does not end"));
                 thread.interrupt();
@@ -179,7 +178,7 @@ final class ConsistencyRun implements AutoCloseable {
 
     /** All sessions were closed or left; the last of them has expired when no ephemeral is left, or this gives up waiting. */
     private void awaitExpiry() throws InterruptedException, KeeperException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3L * SESSION_TIMEOUT_MILLIS);
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!(children(EphemeralWorker.EPHEMERALS).isEmpty() && children(LockWorker.LOCKS + "/a").isEmpty())
                 && System.nanoTime() < deadline) {
             Thread.sleep(200);
@@ -187,10 +186,17 @@ final class ConsistencyRun implements AutoCloseable {
     }
 
     private List<String> children(String parent) throws InterruptedException, KeeperException {
-        try (LibraryNodeClient client = new LibraryNodeClient(servers, 0, SESSION_TIMEOUT_MILLIS)) {
-            ZooKeeper zk = client.connected();
-            zk.sync("/");
-            return zk.getChildren(parent, false).stream().map(name -> parent + "/" + name).toList();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try (LibraryNodeClient client = new LibraryNodeClient(servers, 0, SESSION_TIMEOUT_MILLIS)) {
+                ZooKeeper zk = client.connected();
+                zk.sync("/");
+                return zk.getChildren(parent, false).stream().map(name -> parent + "/" + name).toList();
+            } catch (KeeperException.ConnectionLossException | KeeperException.SessionExpiredException stalled) {
+                if (System.nanoTime() > deadline) {
+                    throw stalled;
+                }
+            }
         }
     }
 
@@ -199,9 +205,9 @@ final class ConsistencyRun implements AutoCloseable {
         Map<String, NodeState> tree = new HashMap<>();
         try (RawNodeClient client = new RawNodeClient(servers.subList(server, server + 1), 0, SESSION_TIMEOUT_MILLIS)) {
             long begin = System.nanoTime();
-            long deadline = begin + ANSWER_NANOS_MAX;
             boolean first = true;
             for (String path : paths) {
+                long deadline = System.nanoTime() + PATIENCE.toNanos();
                 NodeClient.Answer answer = client.ask(List.of(Part.read(path)), first, Flavour.PERSISTENT);
                 while (answer.status() == Status.UNKNOWN) { // its view may just be changing for the last time
                     begin = System.nanoTime();

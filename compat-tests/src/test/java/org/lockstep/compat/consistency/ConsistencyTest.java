@@ -2,6 +2,7 @@ package org.lockstep.compat.consistency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class ConsistencyTest {
     private static final Kind KIND = Kind.fromSystemProperty();
     private static final int CALM_MILLIS = 2000;
     private static final int FAULT_SECONDS_MAX = 25;
-    private static final int WRITES_PER_SECOND_MIN = Integer.getInteger("consistency.writes", 20);
+    private static final long WRITES_MIN = (long) SECONDS * Integer.getInteger("consistency.writes", 20);
     private static final List<String> MORE_KEYS = words("consistency.zooCfg");
     private static final List<String> MORE_FLAGS = words("consistency.jvmFlags");
 
@@ -91,6 +92,11 @@ class ConsistencyTest {
                 for (String policy : POLICIES) {
                     suffer(ensemble, nemesis, run, policy);
                 }
+                // A slow machine takes longer for the work that there must be.
+                long deadline = System.nanoTime() + PATIENCE.toNanos();
+                while ((writes(run) < WRITES_MIN || !wasLocked(run)) && System.nanoTime() < deadline) {
+                    strike(nemesis, run);
+                }
                 run.stop();
                 List<String> violations = run.judge(KIND == Kind.LOCKSTEP);
                 report(run, nemesis);
@@ -111,10 +117,14 @@ class ConsistencyTest {
         long deadline = System.nanoTime() + SECONDS * 1_000_000_000L / POLICIES.size();
         // A slow machine takes longer for the faults that there must be.
         for (int faults = 0; System.nanoTime() < deadline || faults * POLICIES.size() < SECONDS / FAULT_SECONDS_MAX; faults++) {
-            Thread.sleep(CALM_MILLIS);
-            nemesis.strike();
-            run.awaitProgress();
+            strike(nemesis, run);
         }
+    }
+
+    private static void strike(Nemesis nemesis, ConsistencyRun run) throws Exception {
+        Thread.sleep(CALM_MILLIS);
+        nemesis.strike();
+        run.awaitProgress();
     }
 
     private static void report(ConsistencyRun run, Nemesis nemesis) {
@@ -129,8 +139,15 @@ class ConsistencyTest {
     private static void assertNotIdle(ConsistencyRun run, Nemesis nemesis) {
         int faults = nemesis.done().values().stream().mapToInt(Integer::intValue).sum();
         assertTrue(faults >= SECONDS / FAULT_SECONDS_MAX, () -> "only " + faults + " faults");
-        long writes = run.history().operations().stream().filter(each -> each.status() == Status.OK && !each.isRead()).count();
-        assertTrue(writes >= (long) SECONDS * WRITES_PER_SECOND_MIN, () -> "only " + writes + " writes");
-        assertTrue(!run.history().holds().isEmpty() && !run.history().fencedWrites().isEmpty(), "no lock was ever held");
+        assertTrue(writes(run) >= WRITES_MIN, () -> "only " + writes(run) + " writes");
+        assertTrue(wasLocked(run), "no lock was ever held");
+    }
+
+    private static long writes(ConsistencyRun run) {
+        return run.history().operations().stream().filter(each -> each.status() == Status.OK && !each.isRead()).count();
+    }
+
+    private static boolean wasLocked(ConsistencyRun run) {
+        return !run.history().holds().isEmpty() && !run.history().fencedWrites().isEmpty();
     }
 }

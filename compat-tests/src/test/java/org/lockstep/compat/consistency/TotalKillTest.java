@@ -67,7 +67,11 @@ class TotalKillTest {
                 for (int kill = 0; kill < KILLS; kill++) {
                     long acknowledged = run.history().count(Status.OK);
                     Thread.sleep(LOAD_MILLIS);
-                    assertTrue(run.history().count(Status.OK) > acknowledged, "no load before the kill");
+                    long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+                    while (run.history().count(Status.OK) == acknowledged) {
+                        assertTrue(System.nanoTime() < deadlineNanos, "no load before the kill");
+                        Thread.sleep(20);
+                    }
                     ensemble.killAll();
                     Duration serving = restart(ensemble, run.history());
                     System.out.println(policy + ", kill " + kill + ": writes after " + serving.toMillis() + " ms");

@@ -40,7 +40,7 @@ class EnsembleDiskFaultTest {
         List<ServerOptions> options = new ArrayList<>();
         try (EnsembleProcesses servers = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, 3,
                 EnsembleProcesses.Place.LOOPBACK, scratch, each -> {
-                    KilledEnsemble.configure(each, FsyncPolicy.DURABLE);
+                    KilledEnsemble.configure(each.patient(), FsyncPolicy.DURABLE);
                     options.add(each);
                 })) {
             Path data = Files.createDirectories(servers.server(VICTIM).dataDir());

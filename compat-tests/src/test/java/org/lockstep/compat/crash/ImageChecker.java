@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,8 @@ import org.lockstep.wire.Perms;
 final class ImageChecker {
     /** On top of maxUnsyncedMillis: how late a background flush may come on a busy machine. */
     private static final long FLUSH_SLACK_MILLIS = 1000;
+    /** A write or flush that takes longer was held up by the disk, which is no fault of the server. */
+    private static final long SLOW_CALL_NANOS = 100_000_000;
     private static final int SESSION_TIMEOUT_MILLIS = 20_000;
     private static final int SEQUENTIAL = 2;
 
@@ -27,6 +30,8 @@ final class ImageChecker {
     private final History history;
     private final DiskImages images;
     private final long settled;
+    /** Those that ended last come first. */
+    private final List<IoEvent> slowCalls;
     private int emptyImages;
     private int lossyImages;
 
@@ -34,6 +39,8 @@ final class ImageChecker {
         this.policy = policy;
         this.history = history;
         this.images = images;
+        this.slowCalls = images.events().stream().filter(call -> call.end() - call.begin() > SLOW_CALL_NANOS)
+                .sorted(Comparator.comparingLong(IoEvent::end).reversed()).toList();
         this.settled = history.ackedAt(images.start()); // what was there before the trace began was on the medium
     }
 
@@ -83,11 +90,23 @@ final class ImageChecker {
      * is.
      */
     private long flushedUpTo(long cut) {
-        long slack = TimeUnit.MILLISECONDS.toNanos(Recording.MAX_UNSYNCED_MILLIS + FLUSH_SLACK_MILLIS);
-        long time = cut - slack;
+        long time = slackBefore(cut);
         for (DiskImages.Outage outage : images.outages()) {
             boolean recovering = cut > outage.death() && time < history.firstAckAfter(outage.restart());
-            time = recovering ? Math.min(time, outage.death() - slack) : time;
+            time = recovering ? Math.min(time, slackBefore(outage.death())) : time;
+        }
+        return time;
+    }
+
+    /** As long before {@code moment} as a background flush may take to come; the clock stands during slow calls. */
+    private long slackBefore(long moment) {
+        long time = moment - TimeUnit.MILLISECONDS.toNanos(Recording.MAX_UNSYNCED_MILLIS + FLUSH_SLACK_MILLIS);
+        long counted = moment; // calls of several threads overlap
+        for (IoEvent call : slowCalls) {
+            if (call.end() > time && call.begin() < counted) {
+                time -= Math.min(call.end(), counted) - call.begin();
+                counted = call.begin();
+            }
         }
         return time;
     }

@@ -50,7 +50,7 @@ record KilledEnsemble(Path directory, int size, FsyncPolicy policy) {
         Map<String, Long> acknowledged = new TreeMap<>();
         try (EnsembleProcesses servers = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, size,
                 EnsembleProcesses.Place.LOOPBACK, Files.createDirectories(directory.resolve("servers")),
-                options -> configure(options, policy))) {
+                options -> configure(options.patient(), policy))) {
             for (String run : List.of("older", "now")) {
                 servers.launch();
                 servers.awaitServing(PATIENCE);

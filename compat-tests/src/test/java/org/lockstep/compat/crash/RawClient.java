@@ -1,5 +1,7 @@
 package org.lockstep.compat.crash;
 
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
+
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataOutputStream;
@@ -13,7 +15,7 @@ import org.lockstep.wire.MalformedRecordException;
 
 /** One ZooKeeper connection that pipelines: requests are sent as they come, replies are read as they come. Not thread-safe. */
 final class RawClient implements Closeable {
-    private static final int SOCKET_TIMEOUT_MILLIS = 30_000;
+    private static final int SOCKET_TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final FrameSocket socket;

@@ -1,5 +1,7 @@
 package org.lockstep.compat.crash;
 
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +29,7 @@ import org.lockstep.wire.door.FreePorts;
  * everything that was acknowledged, and that they agree. Ends them, and deletes the directories. For one round after the other.
  */
 final class RestartedEnsemble {
-    private static final long PATIENCE_NANOS = Long.getLong("damage.patienceSeconds", 30) * 1_000_000_000;
+    private static final long PATIENCE_NANOS = Long.getLong("damage.patienceSeconds", PATIENCE.toSeconds()) * 1_000_000_000;
     private static final int SESSION_MILLIS = 20_000;
 
     private final int size;

@@ -120,7 +120,8 @@ class SlowDiskTest {
                 write.join();
             }
             server.kill();
-            try (BenchClient client = new BenchClient(new InetSocketAddress(server.host(), server.start().port()), 10_000)) {
+            try (BenchClient client = new BenchClient(new InetSocketAddress(server.host(), server.start().port()),
+                    SESSION_TIMEOUT_MILLIS)) {
                 assertEquals(3, client.countChildren("/"));
             }
         }

@@ -29,7 +29,7 @@ class TwoOfThreePowerLossTest {
 
     private static void set(ServerOptions options) {
         options.heapMegabytes(400).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1").set("fsyncPolicy", "no-sync")
-                .set("failureTimeout", "10000").set("logKeptBytes", "1m").set("checkpointMillis", "100");
+                .set("failureTimeout", "10000").set("slowTimeout", "30000").set("logKeptBytes", "1m").set("checkpointMillis", "100");
         if (options.serverId() == OLD_STATE) {
             options.set("checkpointMillis", "3600000").set("checkpointBytes", "1g").set("maxUnsyncedMillis", "3000");
         }
@@ -51,7 +51,7 @@ class TwoOfThreePowerLossTest {
             ensemble.server(1).launch();
             for (int i = 0; i < 2; i++) {
                 ensemble.server(i).awaitServing(PATIENCE);
-                try (BenchClient client = new BenchClient(ensemble.addresses().get(i), 10_000)) {
+                try (BenchClient client = new BenchClient(ensemble.addresses().get(i), (int) PATIENCE.toMillis())) {
                     assertEquals(NODES + 1, client.countChildren("/"), "flushed before the power went");
                 }
             }
@@ -59,7 +59,7 @@ class TwoOfThreePowerLossTest {
     }
 
     private static void write(InetSocketAddress server) throws Exception {
-        try (BenchClient client = new BenchClient(server, 10_000)) {
+        try (BenchClient client = new BenchClient(server, (int) PATIENCE.toMillis())) {
             client.putAll("/n", NODES, new byte[DATA_BYTES]);
         }
     }

@@ -166,7 +166,8 @@ class KnownDifferencesTest {
 
     private static long dataSize(Endpoint endpoint) throws IOException {
         Side side = endpoint.side();
-        return Long.parseLong(FourLetterWord.monitor(side.host(), side.port(), 5000).get("zk_approximate_data_size"));
+        return Long.parseLong(FourLetterWord.monitor(side.host(), side.port(), (int) PATIENCE.toMillis())
+                .get("zk_approximate_data_size"));
     }
 
     @Test

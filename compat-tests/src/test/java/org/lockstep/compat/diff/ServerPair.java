@@ -21,7 +21,8 @@ import org.lockstep.compat.servers.ServerProcess;
  * thread of its own; whatever one does, the other does not wait for it within the program.
  */
 final class ServerPair implements AutoCloseable {
-    private static final int COUNTERS_AGREE_MILLIS = 3000;
+    /** Less than the shortest session of a generated program: its expiry must not make them agree. */
+    private static final int COUNTERS_AGREE_MILLIS = 15_000;
 
     private final ExecutorService threads = Executors.newFixedThreadPool(2, task -> {
         Thread thread = new Thread(task, "diff-side");
@@ -104,7 +105,7 @@ final class ServerPair implements AutoCloseable {
 
     private Comparison runOnBoth(Program program) throws IOException {
         List<List<List<String>>> steps = onBoth(() -> reference.runSteps(program), () -> candidate.runSteps(program));
-        List<String> counters = countersWhenSettled(program);
+        List<String> counters = countersWhenSettled(program, steps.get(0).equals(steps.get(1)) ? COUNTERS_AGREE_MILLIS : 0);
         boolean withConfig = !candidate.isEnsemble();
         List<List<List<String>>> ends = onBoth(
                 () -> reference.finish(program, withConfig), () -> candidate.finish(program, withConfig));
@@ -129,8 +130,8 @@ final class ServerPair implements AutoCloseable {
     }
 
     /** A dropped connection's watches go when the server notices, so unequal counters get some time. */
-    private List<String> countersWhenSettled(Program program) throws IOException {
-        long deadlineNanos = System.nanoTime() + COUNTERS_AGREE_MILLIS * 1_000_000L;
+    private List<String> countersWhenSettled(Program program, int waitMillis) throws IOException {
+        long deadlineNanos = System.nanoTime() + waitMillis * 1_000_000L;
         while (true) {
             boolean withWords = !candidate.isEnsemble();
             List<String> both = onBoth(() -> reference.counterText(program, withWords),

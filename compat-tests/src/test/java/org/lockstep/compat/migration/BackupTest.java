@@ -158,6 +158,8 @@ class BackupTest {
             }
             already = acknowledged.get();
             backup = backUp("--rate", "1");
+            int beyond = acknowledged.get() + 2; // the backup may have the one that is under way
+            TwoEnsembles.until("a write that the backup lacks", () -> acknowledged.get() >= beyond || load.isDone());
             enough.set(true);
             load.join();
             first.kill(); // each start begins a view, and its zxids are higher

@@ -3,6 +3,7 @@ package org.lockstep.compat.migration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,7 +28,7 @@ import org.lockstep.migration.ZooKeeperDataException;
 
 /** Files of ZooKeeper that were written under load, compressed, cut off or damaged. Its own digest says whether the tree is right. */
 class DataFilesTest {
-    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
     private static final int ROUNDS = 150;
     private static final int LOG_HEADER_BYTES = 16;
 
@@ -46,6 +47,7 @@ class DataFilesTest {
 
     private static Path write(Path where, String compression) throws Exception {
         ServerOptions options = new ServerOptions(where).heapMegabytes(256).set("snapCount", "40").set("preAllocSize", "1024")
+                .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS))
                 .jvmFlag("-Dzookeeper.snapshot.compression.method=" + compression);
         try (ApacheProcess apache = new ApacheProcess(options)) {
             apache.start();

@@ -29,7 +29,7 @@ class EnsembleInPlaceTest {
     private Path directory;
 
     private EnsembleProcesses ensemble(Kind kind) throws Exception {
-        return new EnsembleProcesses(kind, SERVERS, Place.LOOPBACK, directory, options -> options.heapMegabytes(192)
+        return new EnsembleProcesses(kind, SERVERS, Place.LOOPBACK, directory, options -> options.patient().heapMegabytes(192)
                 .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS))
                 .jvmFlag("-XX:TieredStopAtLevel=1").jvmFlag("-XX:+UseSerialGC").jvmFlag("-Dzookeeper.extendedTypesEnabled=true"));
     }
@@ -71,6 +71,7 @@ class EnsembleInPlaceTest {
             lockstep.killAll();
 
             lockstep.start();
+            TwoEnsembles.until("the client is back", () -> again.getState().isConnected());
             assertEquals("acknowledged", new String(again.getData("/late", false, null), StandardCharsets.UTF_8));
             assertTrue(again.exists("/after", false) != null);
             again.close();

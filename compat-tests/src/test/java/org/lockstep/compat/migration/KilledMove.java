@@ -83,10 +83,12 @@ final class KilledMove implements AutoCloseable {
     // ---- while the tree is copied
 
     private void killTheLeaderThatSendsTheTree() throws Exception {
-        follow();
         int leader = leader();
         ServerProcess server = ensembles.apache().server(leader);
-        TwoEnsembles.until("the leader sends its tree", () -> server.logTail().contains("napshot last zxid of peer"));
+        int old = TwoEnsembles.log(server).length() - server.logTail().length();
+        follow();
+        TwoEnsembles.until("the leader sends its tree",
+                () -> TwoEnsembles.log(server).indexOf("napshot last zxid of peer", old) >= 0);
         delay();
         server.kill();
         requireWrites("the old ensemble has another leader");
@@ -158,7 +160,7 @@ final class KilledMove implements AutoCloseable {
         ScriptRunner.Running last = start("cutover", "--logs", ensembles.logs());
         TwoEnsembles.until("the new ensemble has taken over", () -> {
             requireRuns(last);
-            return ensembles.lockstep().server(1).logTail().contains("Taken over: clients come to");
+            return TwoEnsembles.log(ensembles.lockstep().server(1)).contains("Taken over: clients come to");
         });
         taker.kill();
         ScriptRunner.Run run = last.await();

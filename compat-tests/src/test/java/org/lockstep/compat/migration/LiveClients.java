@@ -59,10 +59,15 @@ final class LiveClients implements AutoCloseable {
     }
 
     private static void create(ZooKeeper client, String path, CreateMode mode) throws Exception {
-        while (true) {
+        for (boolean again = false; ; again = true) {
             try {
                 client.create(path, new byte[50], ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
                 return;
+            } catch (KeeperException.NodeExistsException e) {
+                if (again) { // only the answer was lost
+                    return;
+                }
+                throw e;
             } catch (KeeperException.ConnectionLossException e) {
                 Thread.sleep(PAUSE_MILLIS);
             }

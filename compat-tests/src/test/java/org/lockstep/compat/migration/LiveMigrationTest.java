@@ -3,6 +3,7 @@ package org.lockstep.compat.migration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ class LiveMigrationTest {
     static final int TAKEN_OVER = 5;
     private static final int NO_MIGRATION = 6;
     private static final int FAILED = 17;
+    private static final int ANSWER_MILLIS = (int) PATIENCE.toMillis();
     private static final int MEASURED_MILLIS = NODES > 100_000 ? 10_000 : 0;
 
     /** Megabytes a second at most. */
@@ -108,8 +110,8 @@ class LiveMigrationTest {
         for (String server : ensembles.early().split(",")) {
             int port = Integer.parseInt(server.split(":")[1]);
             TwoEnsembles.until("the migration in srvr and mntr of " + server, () ->
-                    follows == FourLetterWord.ask("127.0.0.1", port, "srvr", 5_000).contains("Migration: follows ZooKeeper at")
-                    && follows == FourLetterWord.ask("127.0.0.1", port, "mntr", 5_000).contains("zk_lockstep_follow_lag_ms"));
+                    follows == FourLetterWord.ask("127.0.0.1", port, "srvr", ANSWER_MILLIS).contains("Migration: follows ZooKeeper at")
+                    && follows == FourLetterWord.ask("127.0.0.1", port, "mntr", ANSWER_MILLIS).contains("zk_lockstep_follow_lag_ms"));
         }
     }
 

@@ -46,7 +46,7 @@ class RestoreCommandTest {
 
     private EnsembleProcesses servers() throws Exception {
         return new EnsembleProcesses(Kind.LOCKSTEP, SERVERS, Place.LOOPBACK, directory, options -> {
-            options.heapMegabytes(128).jvmFlag("-XX:TieredStopAtLevel=1").jvmFlag("-XX:+UseSerialGC")
+            options.patient().heapMegabytes(128).jvmFlag("-XX:TieredStopAtLevel=1").jvmFlag("-XX:+UseSerialGC")
                     .set("DigestAuthenticationProvider.superDigest", TwoEnsembles.SUPER_DIGEST).set("extendedTypesEnabled", "true");
             if (options.serverId() == 1) {
                 options.set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")

@@ -1,6 +1,7 @@
 package org.lockstep.compat.migration;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -20,6 +21,7 @@ import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.migration.MigrateMain;
 import org.lockstep.wire.door.FreePorts;
 
@@ -63,7 +65,7 @@ final class TwoEnsembles implements AutoCloseable {
             int port = FreePorts.next();
             early.add("127.0.0.1:" + port);
             options.port(apache.server(options.serverId() - 1).port()).heapMegabytes(heapMegabytes).jvmFlag(compiler)
-                    .jvmFlag(collector).set("clientPortUntilTakeover", Integer.toString(port))
+                    .jvmFlag(collector).patient().set("clientPortUntilTakeover", Integer.toString(port))
                     .set("DigestAuthenticationProvider.superDigest", SUPER_DIGEST);
         });
     }
@@ -138,6 +140,11 @@ final class TwoEnsembles implements AutoCloseable {
             }
             Thread.sleep(20);
         }
+    }
+
+    /** All of it: a line may have left {@link ServerProcess#logTail} before anybody looks. */
+    static String log(ServerProcess server) throws IOException {
+        return new String(Files.readAllBytes(server.logFile()), StandardCharsets.UTF_8);
     }
 
     static void requireWrites(String what, LiveClients clients) throws Exception {

@@ -1,6 +1,5 @@
 package org.lockstep.compat.servers;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,7 +47,7 @@ class EnsembleProcessesTest {
             ensemble.server(first).start();
             assertTrue(exists(ensemble.addresses().get(first), "/b"), "a wiped server gets what it lacks");
             ensemble.server(second).freeze();
-            assertFalse(ensemble.server(second).isServing());
+            assertTrue(within(PATIENCE, () -> !ensemble.server(second).isServing()), "it stands still");
             otherLeader(ensemble, second);
             ensemble.server(second).thaw();
             // It takes a moment until it sees that it was deposed.
@@ -70,7 +69,7 @@ class EnsembleProcessesTest {
             ensemble.cutFromPeers(first);
             int second = otherLeader(ensemble, first);
             ServerProcess cut = ensemble.server(first);
-            assertNotEquals("", FourLetterWord.ask(cut.host(), cut.port(), "ruok", TIMEOUT_MILLIS));
+            assertNotEquals("", FourLetterWord.ask(cut.host(), cut.port(), "ruok", (int) PATIENCE.toMillis()));
             create(ensemble.addresses().get(second), "/b");
             ensemble.cutFromAll(first);
             assertThrows(IOException.class, () -> FourLetterWord.ask(cut.host(), cut.port(), "ruok", 500));
@@ -120,14 +119,32 @@ class EnsembleProcessesTest {
     }
 
     private static void create(InetSocketAddress server, String path) throws IOException {
-        try (BenchClient client = new BenchClient(server, TIMEOUT_MILLIS)) {
+        ask(server, client -> {
             client.createPath(path);
-        }
+            return true;
+        });
     }
 
     private static boolean exists(InetSocketAddress server, String path) throws IOException {
-        try (BenchClient client = new BenchClient(server, TIMEOUT_MILLIS)) {
-            return client.getData(path) != null;
+        return ask(server, client -> client.getData(path) != null);
+    }
+
+    private interface Question {
+        boolean put(BenchClient client) throws IOException;
+    }
+
+    /** The first answer. With ticks this short a stall passes for a failure, and a server drops its clients for a while. */
+    private static boolean ask(InetSocketAddress server, Question question) throws IOException {
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try (BenchClient client = new BenchClient(server, TIMEOUT_MILLIS)) {
+                return question.put(client);
+            } catch (IOException e) {
+                if (System.nanoTime() > deadlineNanos) {
+                    throw e;
+                }
+            }
+            ServerProcess.pause();
         }
     }
 }
