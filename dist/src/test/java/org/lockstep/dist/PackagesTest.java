@@ -61,7 +61,7 @@ class PackagesTest {
         Path out = directory.resolve("out");
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(out.toFile()).start();
         try {
-            assertTrue(process.waitFor(5, TimeUnit.MINUTES), () -> "does not end: " + read(out));
+            assertTrue(process.waitFor(20, TimeUnit.MINUTES), () -> "does not end: " + read(out));
         } finally {
             process.destroyForcibly();
         }

@@ -121,7 +121,13 @@ class DamageTest {
         Path output = dataDir.resolve("output");
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {
-            assertTrue(process.waitFor(180, TimeUnit.SECONDS), "the flips hang");
+            // Each flip writes the file and may wait for the disk: they take as long as they take.
+            long flippedAt = Files.getLastModifiedTime(file(name)).toMillis();
+            while (!process.waitFor(180, TimeUnit.SECONDS)) {
+                long before = flippedAt;
+                flippedAt = Files.getLastModifiedTime(file(name)).toMillis();
+                assertTrue(flippedAt != before, "the flips hang");
+            }
         } finally {
             process.destroyForcibly();
         }

@@ -87,7 +87,7 @@ class DataDirectoryTest {
             assertTrue(refused(temp, Kind.IN_USE).getMessage().contains("pid " + process.pid()), "the refusal broke the lock");
         } finally {
             process.destroyForcibly();
-            assertTrue(process.waitFor(10, TimeUnit.SECONDS));
+            assertTrue(process.waitFor(180, TimeUnit.SECONDS));
         }
         openDirectory(temp).close();
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -51,11 +52,9 @@ class OldEnsembleTest {
      */
     @Test
     void onlyARefusalSaysThatAServerHasEnded() throws Exception {
-        int free;
-        try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = closed.getLocalPort();
-        }
-        try (ServerSocket election = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (Socket deaf = new Socket(); ServerSocket election = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            deaf.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)); // it refuses, and nobody else gets its port
+            int free = deaf.getLocalPort();
             String ended = "127.0.0.1:" + free + ":" + free;
             String alive = "127.0.0.1:" + free + ":" + election.getLocalPort();
             OldEnsemble old = OldEnsemble.of("server.1=" + ended + " server.2=" + alive + " server.3=no.such.host.invalid:1:2");

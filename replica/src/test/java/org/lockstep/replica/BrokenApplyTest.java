@@ -3,6 +3,7 @@ package org.lockstep.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.replica.ReplicaRig.PATIENCE_SECONDS;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ class BrokenApplyTest {
     private void start() throws InterruptedException {
         rig.start();
         rig.awaitView(1, 1);
-        assertEquals(0, rig.openSession().orTimeout(20, TimeUnit.SECONDS).join()[1]);
+        assertEquals(0, rig.openSession().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join()[1]);
     }
 
     /** Gets {@code failure} thrown when anything changes at {@code path} or below. */
@@ -73,7 +74,7 @@ class BrokenApplyTest {
         start();
         breakAt("/b", breakage.thrown);
         List<CompletableFuture<long[]>> answers = createInOneSlot("/a", "/b", "/c");
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (rig.failures.isEmpty()) {
             assertTrue(System.nanoTime() < deadline, "nobody was told");
             Thread.sleep(1);
@@ -93,7 +94,8 @@ class BrokenApplyTest {
         rig.start();
         rig.awaitView(2, 1);
         for (String path : List.of("/a", "/b", "/c")) {
-            assertEquals(ErrorCode.NODE_EXISTS, rig.create(path).orTimeout(20, TimeUnit.SECONDS).join()[1], path + " is there");
+            assertEquals(ErrorCode.NODE_EXISTS, rig.create(path).orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join()[1],
+                    path + " is there");
         }
     }
 

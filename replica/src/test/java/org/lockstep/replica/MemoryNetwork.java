@@ -68,12 +68,14 @@ final class MemoryNetwork {
 
         @Override
         public void flush() {
-            queued.forEach((serverId, messages) -> {
-                End peer = end(serverId);
-                if (peer != null && !messages.isEmpty()) {
-                    peer.loop.execute(() -> messages.forEach(message -> peer.listener.onMessage(self, message)));
-                }
-            });
+            synchronized (MemoryNetwork.this) { // else a peer may close meanwhile, and its loop take no more tasks
+                queued.forEach((serverId, messages) -> {
+                    End peer = end(serverId);
+                    if (peer != null && !messages.isEmpty()) {
+                        peer.loop.execute(() -> messages.forEach(message -> peer.listener.onMessage(self, message)));
+                    }
+                });
+            }
             queued.clear();
         }
 

@@ -35,7 +35,7 @@ import org.lockstep.wire.Perms;
 
 /** One replica on an event loop of its own, over a disk and a network in memory; it can be ended and begun again. */
 final class ReplicaRig implements ViewListener {
-    private static final long MILLI = 1_000_000;
+    static final long PATIENCE_SECONDS = 180;
 
     final List<String> heard = new CopyOnWriteArrayList<>();
     final List<String> failures = new CopyOnWriteArrayList<>();
@@ -155,12 +155,23 @@ final class ReplicaRig implements ViewListener {
     }
 
     void awaitView(long viewId, int members) throws InterruptedException {
-        long deadline = System.nanoTime() + 20_000 * MILLI;
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (!onLoop(() -> replica.view() != null && replica.view().viewId() >= viewId
                 && replica.view().members().size() == members)) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("server " + serverId + " is in view " + onLoop(() -> replica.view()) + ", not in view "
                         + viewId + " of " + members + "; failures " + failures);
+            }
+            Thread.sleep(10);
+        }
+    }
+
+    void awaitZxid(long zxid) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (lastZxid() < zxid) {
+            if (!failures.isEmpty() || System.nanoTime() > deadline) {
+                throw new AssertionError("server " + serverId + " stands at 0x" + Long.toHexString(lastZxid()) + ", not at 0x"
+                        + Long.toHexString(zxid) + "; failures " + failures);
             }
             Thread.sleep(10);
         }

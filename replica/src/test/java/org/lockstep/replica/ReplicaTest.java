@@ -3,11 +3,13 @@ package org.lockstep.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.replica.ReplicaRig.PATIENCE_SECONDS;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,16 +43,14 @@ class ReplicaTest {
         }
         for (ReplicaRig rig : rigs) {
             rig.awaitView(1, count);
-            assertEquals(0, rig.openSession().orTimeout(20, TimeUnit.SECONDS).join()[1]);
+            assertEquals(0, rig.openSession().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join()[1]);
         }
         return rigs;
     }
 
     private static void settle(List<ReplicaRig> rigs, long lastZxid) throws InterruptedException {
         for (ReplicaRig rig : rigs) {
-            for (int i = 0; i < 500 && rig.lastZxid() < lastZxid; i++) {
-                Thread.sleep(10);
-            }
+            rig.awaitZxid(lastZxid);
             assertEquals(List.of(), rig.failures);
             assertEquals(rigs.get(0).digest(), rig.digest());
         }
@@ -69,7 +69,7 @@ class ReplicaTest {
         for (List<CompletableFuture<long[]>> ofOne : answers) {
             long last = 0;
             for (CompletableFuture<long[]> each : ofOne) {
-                long[] answer = each.orTimeout(20, TimeUnit.SECONDS).join();
+                long[] answer = each.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
                 assertEquals(0, answer[1], "error code");
                 assertTrue(answer[0] > last, "zxid 0x" + Long.toHexString(answer[0]) + " after 0x" + Long.toHexString(last));
                 last = answer[0];
@@ -104,9 +104,7 @@ class ReplicaTest {
         byte[] held = DeadlyRequests.inMemory().encodeWith(new DeadlyRequests.Request(places.get(places.size() - 1), 0));
         rig.deadly = DeadlyRequests.open(directory.resolve("applying"), "boot", null, held, List.of(), false);
         rig.start();
-        for (int i = 0; i < 500 && rig.lastZxid() < before; i++) {
-            Thread.sleep(10);
-        }
+        rig.awaitZxid(before);
         assertEquals(before, rig.lastZxid());
         assertEquals(0, rig.viewId(), "the request is held");
     }
@@ -135,10 +133,10 @@ class ReplicaTest {
         }
         settle(all, write(all.subList(0, 1), "before", 1));
         long stallMillis = all.get(0).failureTimeoutMillis() * 8 / 5;
+        long beginNanos = System.nanoTime();
         for (ReplicaRig rig : all) {
             rig.disk.stall(stallMillis);
         }
-        long beginNanos = System.nanoTime();
         settle(all, write(all.subList(0, 1), "while", 1));
         assertTrue(System.nanoTime() - beginNanos >= TimeUnit.MILLISECONDS.toNanos(stallMillis), "no disk stood still");
         for (ReplicaRig rig : all) {
@@ -158,7 +156,7 @@ class ReplicaTest {
         rigs.remove(0).stop();
         long last = 0;
         for (CompletableFuture<long[]> each : open) {
-            long[] answer = each.orTimeout(20, TimeUnit.SECONDS).join();
+            long[] answer = each.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
             assertEquals(0, answer[1]);
             assertTrue(answer[0] > last);
             last = answer[0];
@@ -201,15 +199,18 @@ class ReplicaTest {
     void whoSleptTooLongLosesItsClientsAndComesBack(FsyncPolicy policy) throws Exception {
         List<ReplicaRig> all = start(3, policy, ReplicaOptions.ZXIDS_PER_VIEW);
         write(all, "a", 10);
+        CountDownLatch othersWentOn = new CountDownLatch(1);
         all.get(1).loop.execute(() -> {
             try {
                 Thread.sleep(2500);
+                othersWentOn.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
         });
         CompletableFuture<long[]> late = all.get(1).create("/late");
         write(List.of(all.get(0), all.get(2)), "b", 100);
+        othersWentOn.countDown();
         for (ReplicaRig rig : all) {
             rig.awaitView(3, 3);
         }

@@ -34,7 +34,7 @@ class DirectorySizesTest {
     }
 
     @Test
-    @Timeout(120)
+    @Timeout(600)
     void whoAsksDoesNotCountButHearsOfChangesLater() throws Exception {
         Properties settings = new Properties();
         settings.setProperty("dataDir", temp.toString());

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.wire.door.FreePorts;
 import org.slf4j.LoggerFactory;
 
 /** How a server of an ensemble says that it cannot start. */
@@ -81,15 +82,15 @@ class EnsembleStartTest {
         };
         appender.start();
         log.addAppender(appender);
-        ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocket taken = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress());
         try {
             ServerConfig config = config("127.0.0.1", taken.getLocalPort(), "electionPortBindRetry=0");
             FutureTask<LockstepServer> start = new FutureTask<>(() -> LockstepServer.start(config));
             new Thread(start, "start").start();
-            String warning = lines.poll(60, TimeUnit.SECONDS);
+            String warning = lines.poll(180, TimeUnit.SECONDS);
             assertTrue(warning.contains("cannot listen on port " + taken.getLocalPort()), warning);
             taken.close();
-            start.get(60, TimeUnit.SECONDS).close();
+            start.get(180, TimeUnit.SECONDS).close();
         } finally {
             taken.close();
             log.detachAppender(appender);

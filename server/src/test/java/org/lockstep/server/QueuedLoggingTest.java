@@ -22,7 +22,7 @@ class QueuedLoggingTest {
     private final List<String> written = new ArrayList<>();
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aConsoleThatHangsCostsLinesAndNotTheLastWords() {
         Logger root = loggerThatHangs();
         QueuedLogging logging = new QueuedLogging(root);
@@ -32,7 +32,9 @@ class QueuedLoggingTest {
         assertFalse(logging.awaitWritten());
 
         isRead.complete(null);
-        assertTrue(logging.awaitWritten());
+        while (!logging.awaitWritten()) {
+            assertFalse(Thread.interrupted(), "the lines are never written"); // each call waits for two seconds only
+        }
         assertTrue(written.remove("7 lines were dropped: the console or the file did not keep up"));
         assertEquals("last words", written.remove(written.size() - 1));
         assertEquals(lines.subList(0, LineQueue.LINES_MAX), written);

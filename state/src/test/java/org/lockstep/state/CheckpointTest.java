@@ -103,6 +103,7 @@ class CheckpointTest {
             Checkpoint pending = null;
             Future<?> done = null;
             int checkpoints = 0;
+            int commandsBeside = 0;
             String frozenDump = null;
             for (RandomCommands.Cmd cmd : new RandomCommands(4711).program(30_000)) {
                 assertEquals(RandomCommands.apply(plain, cmd), RandomCommands.apply(rig, cmd));
@@ -111,8 +112,9 @@ class CheckpointTest {
                     frozenDump = checkpoints % 20 == 0 ? plain.dump() : null;
                     Checkpoint writing = pending;
                     done = pending == null ? null : writer.submit(() -> writing.writeTo(rig.base));
-                } else if (done.isDone()) {
+                } else if (done.isDone() || ++commandsBeside == 1000) { // a writer that gets no processor is waited for
                     done.get();
+                    commandsBeside = 0;
                     if (frozenDump != null) {
                         assertEquals(frozenDump, new Rig(rig.base.copy(), NO_CACHE).dump());
                     }

@@ -10,7 +10,7 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** ZooKeeper's own client, connected. */
 final class Client implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
     final ZooKeeper zk;
 
     Client(String connectString) throws Exception {

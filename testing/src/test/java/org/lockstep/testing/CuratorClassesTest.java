@@ -25,7 +25,7 @@ class CuratorClassesTest {
     void aServerKeepsItsPortAndDataOverARestart() throws Exception {
         TestingServer server = new TestingServer();
         try (CuratorFramework client = client(server.getConnectString())) {
-            client.create().forPath("/a", new byte[] {7});
+            client.create().idempotent().forPath("/a", new byte[] {7});
             server.restart();
             assertArrayEquals(new byte[] {7}, client.getData().forPath("/a"));
         }
@@ -38,10 +38,10 @@ class CuratorClassesTest {
         try (TestingCluster cluster = new TestingCluster(3)) {
             cluster.start();
             try (CuratorFramework client = client(cluster.getConnectString())) {
-                client.create().forPath("/a");
+                client.create().idempotent().forPath("/a");
                 InstanceSpec first = cluster.findConnectionInstance(client.getZookeeperClient().getZooKeeper());
                 assertTrue(cluster.killServer(first));
-                client.create().forPath("/b");
+                client.create().idempotent().forPath("/b");
                 assertTrue(cluster.restartServer(first));
                 try (CuratorFramework there = client(first.getConnectString())) {
                     assertTrue(there.checkExists().forPath("/b") != null);

@@ -26,7 +26,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
 
 /** Who is not let in, and what both sides log. */
-@Timeout(60)
+@Timeout(600)
 class RefusalTest {
     private static final UUID ENSEMBLE = new UUID(4, 2);
 
@@ -41,7 +41,7 @@ class RefusalTest {
         log = new LogLines();
         first = new PeerAddress(1, "127.0.0.1", Ports.free());
         second = new PeerAddress(2, "127.0.0.1", Ports.free());
-        one = keep(new TestNode(1, TcpOptions.of(first, List.of(second))));
+        one = keep(new TestNode(1, TestNode.patient(first, List.of(second))));
         one.ensembleId = ENSEMBLE;
         one.open();
     }
@@ -59,7 +59,7 @@ class RefusalTest {
 
     @Test
     void aServerOfAnotherEnsemble() throws IOException {
-        TestNode two = keep(new TestNode(2, TcpOptions.of(second, List.of(first))));
+        TestNode two = keep(new TestNode(2, TestNode.patient(second, List.of(first))));
         two.ensembleId = new UUID(6, 6);
         two.open();
 
@@ -73,7 +73,7 @@ class RefusalTest {
 
     @Test
     void aServerThatLearnsLaterThatItIsOfAnotherEnsemble() throws IOException {
-        TestNode two = keep(new TestNode(2, TcpOptions.of(second, List.of(first)))).open();
+        TestNode two = keep(new TestNode(2, TestNode.patient(second, List.of(first)))).open();
         TestNode.awaitConnected(one, two);
         two.run(() -> two.transport.setEnsembleId(new UUID(6, 6)));
 
@@ -85,7 +85,7 @@ class RefusalTest {
 
     @Test
     void aBlankServerIsWelcomeAndStaysWhenItLearnsTheSame() throws IOException {
-        TestNode two = keep(new TestNode(2, TcpOptions.of(second, List.of(first)))).open();
+        TestNode two = keep(new TestNode(2, TestNode.patient(second, List.of(first)))).open();
         TestNode.awaitConnected(one, two);
         two.run(() -> two.transport.setEnsembleId(ENSEMBLE));
         TestNode.sleep(200);
@@ -95,7 +95,7 @@ class RefusalTest {
 
     @Test
     void aServerThatIsNotConfigured() throws IOException {
-        TestNode three = keep(new TestNode(3, TcpOptions.of(new PeerAddress(3, "127.0.0.1", Ports.free()), List.of(first))));
+        TestNode three = keep(new TestNode(3, TestNode.patient(new PeerAddress(3, "127.0.0.1", Ports.free()), List.of(first))));
         three.open();
 
         log.await("Refused a connection from 127.0.0.1:");
@@ -106,9 +106,9 @@ class RefusalTest {
 
     @Test
     void aSecondProcessWithTheSameIdAsAConnectedOne() throws IOException {
-        TestNode two = keep(new TestNode(2, TcpOptions.of(second, List.of(first)))).open();
+        TestNode two = keep(new TestNode(2, TestNode.patient(second, List.of(first)))).open();
         TestNode.awaitConnected(one, two);
-        TestNode other = keep(new TestNode(2, TcpOptions.of(new PeerAddress(2, "127.0.0.1", Ports.free()), List.of(first)),
+        TestNode other = keep(new TestNode(2, TestNode.patient(new PeerAddress(2, "127.0.0.1", Ports.free()), List.of(first)),
                 new UUID(8, 8))).open();
 
         log.await("it says that it is server 2, which is connected from 127.0.0.1:");
@@ -131,7 +131,7 @@ class RefusalTest {
 
     @Test
     void aSecondProcessWithTheIdOfTheServerItself() throws IOException {
-        keep(new TestNode(1, TcpOptions.of(new PeerAddress(1, "127.0.0.1", Ports.free()),
+        keep(new TestNode(1, TestNode.patient(new PeerAddress(1, "127.0.0.1", Ports.free()),
                 List.of(new PeerAddress(2, "127.0.0.1", first.port()))), new UUID(8, 8))).open();
 
         log.await("it says that it is server 1, which is this one: myid must differ from server to server");
@@ -141,7 +141,7 @@ class RefusalTest {
     @Test
     void anAddressThatLeadsToAnotherServer() throws IOException {
         PeerAddress wrong = new PeerAddress(3, "127.0.0.1", first.port());
-        TestNode two = keep(new TestNode(2, TcpOptions.of(second, List.of(first, wrong)))).open();
+        TestNode two = keep(new TestNode(2, TestNode.patient(second, List.of(first, wrong)))).open();
 
         log.await("server 2 has dialed server 3 and reached server 1");
         TestNode.awaitConnected(one, two);
@@ -150,7 +150,7 @@ class RefusalTest {
     @Test
     void anAddressThatLeadsToTheServerItself() throws IOException {
         PeerAddress self = new PeerAddress(5, "127.0.0.1", Ports.free());
-        TestNode five = keep(new TestNode(5, TcpOptions.of(self, List.of(new PeerAddress(6, "127.0.0.1", self.port())))));
+        TestNode five = keep(new TestNode(5, TestNode.patient(self, List.of(new PeerAddress(6, "127.0.0.1", self.port())))));
         five.open();
 
         log.await("this server has dialed itself where it thought server 6 to be");
@@ -171,7 +171,7 @@ class RefusalTest {
             """)
     void whoSpeaksAnotherProtocol(String hex, String what) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", first.port())) {
-            socket.setSoTimeout(5000);
+            socket.setSoTimeout((int) TestNode.PATIENCE_MILLIS);
             socket.getOutputStream().write(java.util.HexFormat.of().parseHex(hex));
 
             int answer = socket.getInputStream().read();
@@ -184,7 +184,7 @@ class RefusalTest {
     @Test
     void whoIsReachedAndHangsUpMayBeZooKeeper() throws IOException {
         try (ServerSocket leader = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            keep(new TestNode(7, TcpOptions.of(new PeerAddress(7, "127.0.0.1", Ports.free()),
+            keep(new TestNode(7, TestNode.patient(new PeerAddress(7, "127.0.0.1", Ports.free()),
                     List.of(new PeerAddress(8, "127.0.0.1", leader.getLocalPort()))))).open();
             try (Socket dialed = leader.accept()) {
                 assertEquals('L', dialed.getInputStream().read());
@@ -214,7 +214,7 @@ class RefusalTest {
 
     private Hello exchange(byte[] hello) throws IOException, MalformedMessageException {
         try (Socket socket = new Socket("127.0.0.1", first.port())) {
-            socket.setSoTimeout(5000);
+            socket.setSoTimeout((int) TestNode.PATIENCE_MILLIS);
             socket.getOutputStream().write(hello);
             return read(new DataInputStream(socket.getInputStream()));
         }
@@ -229,7 +229,7 @@ class RefusalTest {
 
     /** Dials as server 2 would, as far as the welcome. */
     private static void dialAsTwo(Socket socket) throws IOException, MalformedMessageException {
-        socket.setSoTimeout(5000);
+        socket.setSoTimeout((int) TestNode.PATIENCE_MILLIS);
         socket.getOutputStream().write(new Hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), 1, null, null, null)
                 .encode());
         assertEquals(Hello.Kind.WELCOME, read(new DataInputStream(socket.getInputStream())).kind());

@@ -30,7 +30,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 
-@Timeout(60)
+@Timeout(600)
 class TcpTransportTest {
     private final List<TestNode> opened = new ArrayList<>();
 
@@ -40,7 +40,10 @@ class TcpTransportTest {
     }
 
     private List<TestNode> connected(int count) throws IOException {
-        List<TestNode> nodes = TestNode.servers(count);
+        return connected(TestNode.servers(count));
+    }
+
+    private List<TestNode> connected(List<TestNode> nodes) throws IOException {
         opened.addAll(nodes);
         for (TestNode node : nodes) {
             node.open();
@@ -225,7 +228,7 @@ class TcpTransportTest {
 
     @Test
     void nothingOfADeadProcessComesAfterItsSuccessorsFirstWord() throws IOException {
-        List<TestNode> nodes = connected(2);
+        List<TestNode> nodes = connected(TestNode.servers(2, TestNode.PROBE_MILLIS));
         TestNode one = nodes.get(0);
         TestNode two = nodes.get(1);
         for (int i = 1; i <= 8; i++) {
@@ -307,8 +310,8 @@ class TcpTransportTest {
     void aFullQueueClosesTheConnectionWhichComesBack() throws IOException {
         List<PeerAddress> all = List.of(new PeerAddress(1, "127.0.0.1", Ports.free()), new PeerAddress(2, "127.0.0.1",
                 Ports.free()));
-        TestNode one = new TestNode(1, TcpOptions.of(all.get(0), all.subList(1, 2)).withBounds(1 << 20, 8 << 20)).open();
-        TestNode two = new TestNode(2, TcpOptions.of(all.get(1), all.subList(0, 1))).open();
+        TestNode one = new TestNode(1, TestNode.patient(all.get(0), all.subList(1, 2)).withBounds(1 << 20, 8 << 20)).open();
+        TestNode two = new TestNode(2, TestNode.patient(all.get(1), all.subList(0, 1), TestNode.PROBE_MILLIS)).open();
         opened.addAll(List.of(one, two));
         TestNode.awaitConnected(one, two);
         two.read(1, false);
@@ -337,7 +340,10 @@ class TcpTransportTest {
         assertEquals(List.of("up 2"), one.events, "an idle connection stays");
 
         // The whole process stops for a while.
-        two.loop().execute(() -> TestNode.sleep(5000));
+        two.loop().execute(() -> {
+            TestNode.sleep(5000);
+            TestNode.await("the other to notice", () -> one.events.contains("down 2"));
+        });
         TestNode.await("the silent one to be let go", () -> one.events.contains("down 2"));
         TestNode.await("it to come back", () -> one.events.size() == 3);
         assertEquals("up 2", one.events.get(2));

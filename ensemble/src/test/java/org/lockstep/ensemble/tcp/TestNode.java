@@ -26,7 +26,11 @@ import org.lockstep.ensemble.core.PeerAddress;
 
 /** One server's transport on an event loop of its own, and what it told. */
 final class TestNode implements SideListener, AutoCloseable {
-    static final long PATIENCE_MILLIS = 30_000;
+    static final long PATIENCE_MILLIS = 180_000;
+    /** For tests in which a connection that is not read has to give way to a new one. */
+    static final long PROBE_MILLIS = 1000;
+    /** Longer than any test waits. */
+    private static final long NEVER_MILLIS = 10 * PATIENCE_MILLIS;
 
     /** What came, in order. */
     record Arrived(MemberId from, Message message) {}
@@ -60,15 +64,28 @@ final class TestNode implements SideListener, AutoCloseable {
         group = new MultiThreadIoEventLoopGroup(1, io);
     }
 
+    /** With which no connection is given up because a thread of a busy machine stands still. */
+    static TcpOptions patient(PeerAddress self, List<PeerAddress> peers) {
+        return patient(self, peers, NEVER_MILLIS);
+    }
+
+    static TcpOptions patient(PeerAddress self, List<PeerAddress> peers, long probeMillis) {
+        return TcpOptions.of(self, peers).withTimes(NEVER_MILLIS, NEVER_MILLIS, probeMillis);
+    }
+
     /** Servers 1 to {@code count} that know each other; none is open yet. The third one runs on NIO. */
     static List<TestNode> servers(int count) {
+        return servers(count, NEVER_MILLIS);
+    }
+
+    static List<TestNode> servers(int count, long probeMillis) {
         List<PeerAddress> all = new ArrayList<>();
         for (int id = 1; id <= count; id++) {
             all.add(new PeerAddress(id, "127.0.0.1", Ports.free()));
         }
         List<TestNode> nodes = new ArrayList<>();
         for (PeerAddress self : all) {
-            nodes.add(new TestNode(self.serverId(), TcpOptions.of(self, others(all, self))));
+            nodes.add(new TestNode(self.serverId(), patient(self, others(all, self), probeMillis)));
         }
         return nodes;
     }

@@ -1,6 +1,7 @@
 package org.lockstep.log.order;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -139,7 +140,8 @@ class LogEnduranceTest {
             for (int i = 0; i < slots; i++) {
                 log.secure(List.of(slot(at(1, i), i % 700)));
             }
-            folder.join(60_000);
+            folder.join(600_000);
+            assertFalse(folder.isAlive(), "the folds hang");
             assertNull(failure.get());
             assertEquals(at(1, slots - 1), log.last());
         }

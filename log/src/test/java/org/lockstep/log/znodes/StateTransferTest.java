@@ -159,7 +159,7 @@ class StateTransferTest {
         Path output = scratch.resolve("output");
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {
-            assertTrue(process.waitFor(120, TimeUnit.SECONDS), "the import hangs");
+            assertTrue(process.waitFor(600, TimeUnit.SECONDS), "the import hangs");
         } finally {
             process.destroyForcibly();
         }

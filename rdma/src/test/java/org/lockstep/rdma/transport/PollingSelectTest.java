@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(300)
 class PollingSelectTest {
     /** Lanes into which something comes when the test says so. */
     private static final class Lanes implements PollingSelect.Lanes {
@@ -81,8 +81,10 @@ class PollingSelectTest {
         select.add(null, lanes);
         assertEquals(SelectStrategy.CONTINUE, select.calculateStrategy(() -> 0, true), "there are tasks");
         long deadline = System.nanoTime() + 1_000_000_000L;
+        long askedAt = System.nanoTime(); // before it is asked: this thread may stand still behind the answer
         while (select.calculateStrategy(() -> 0, false) != SelectStrategy.SELECT) {
-            assertTrue(System.nanoTime() < deadline, "it does not sleep");
+            assertTrue(askedAt < deadline, "it does not sleep");
+            askedAt = System.nanoTime();
         }
         assertEquals(1, lanes.sleeps.get());
         lanes.written.incrementAndGet();

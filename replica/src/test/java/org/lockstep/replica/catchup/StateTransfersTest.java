@@ -59,7 +59,7 @@ class StateTransfersTest {
             assertNotNull(export.next());
 
             loop.runAndWait(transfers::end);
-            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(180);
             while (!isClosed(export)) {
                 assertTrue(System.nanoTime() < deadlineNanos, "the reader stays open");
                 Thread.sleep(1);

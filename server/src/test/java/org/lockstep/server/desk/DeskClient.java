@@ -17,7 +17,7 @@ import org.lockstep.wire.Perms;
 /** A bare client whose handshake is sent and answered in two steps, so that a test can do something in between. */
 final class DeskClient implements Closeable {
     static final int TIMEOUT_MILLIS = 1_000;
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int PATIENCE_MILLIS = 120_000;
 
     private final Socket socket;
     private final DataInputStream in;

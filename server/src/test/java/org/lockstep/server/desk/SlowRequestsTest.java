@@ -53,7 +53,7 @@ class SlowRequestsTest {
     }
 
     private long count() {
-        return rig.server(1).metrics.counter("slow.requests.count").getCount();
+        return rig.on(() -> rig.server(1).metrics.counter("slow.requests.count").getCount());
     }
 
     @Test

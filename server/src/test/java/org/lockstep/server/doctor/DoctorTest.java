@@ -37,7 +37,7 @@ class DoctorTest {
     }
 
     private static ServerSocket listen() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        return new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress());
     }
 
     private String examine(String... lines) throws IOException {

@@ -9,6 +9,7 @@ import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.lockstep.server.LockstepServer;
@@ -18,6 +19,8 @@ import org.lockstep.wire.door.FreePorts;
 /** Servers of one ensemble in this process, over loopback and real disks; each can be stopped and started again. */
 final class EmbeddedEnsemble implements AutoCloseable {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
+    /** One may have begun before the writes; and what one lets go, all members must have flushed, and the log must get to. */
+    private static final int CHECKPOINTS_MIN = 4;
 
     /** What any server has reported as fatal. */
     final List<String> failures = new CopyOnWriteArrayList<>();
@@ -43,6 +46,11 @@ final class EmbeddedEnsemble implements AutoCloseable {
         return this;
     }
 
+    /** Nobody is voted out for standing still some seconds. Each change of view takes seconds then: for tests that have none. */
+    EmbeddedEnsemble patient() {
+        return with("failureTimeout", "6000");
+    }
+
     /** This server is an observer, and no voter. */
     EmbeddedEnsemble withObserver(int id) {
         observer = id;
@@ -63,6 +71,16 @@ final class EmbeddedEnsemble implements AutoCloseable {
         return servers[id - 1].startOverCount() > 0;
     }
 
+    /** Tells whether each of the servers {@code ids} has made several checkpoints since this call; a slow disk takes its time. */
+    BooleanSupplier checkpointsPassed(int... ids) {
+        long[] before = IntStream.of(ids).mapToLong(this::checkpointCount).toArray();
+        return () -> IntStream.range(0, ids.length).allMatch(i -> checkpointCount(ids[i]) >= before[i] + CHECKPOINTS_MIN);
+    }
+
+    private long checkpointCount(int id) {
+        return server(id).metrics().getTimers().get("state.checkpoint").getCount();
+    }
+
     /** Starts server {@code id}, from 1 on. */
     LockstepServer start(int id) throws Exception {
         Path data = dir.resolve("server" + id);
@@ -75,6 +93,8 @@ final class EmbeddedEnsemble implements AutoCloseable {
         cfg.setProperty("tickTime", "500");
         cfg.setProperty("initLimit", "10");
         cfg.setProperty("syncLimit", "5");
+        cfg.setProperty("slowTimeout", "60000");
+        cfg.setProperty("maxSessionTimeout", "600000");
         cfg.setProperty("maxClientCnxns", "0");
         cfg.setProperty("fsyncPolicy", policy);
         more.forEach((key, value) -> cfg.setProperty((String) key, (String) value));

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,7 +78,7 @@ class EnsembleTest {
             LockstepServer server = ensemble.server(id);
             String same = position(first);
             String found = position(server);
-            for (int i = 0; i < 500 && !found.equals(same); i++) {
+            for (int i = 0; i < 12_000 && !found.equals(same); i++) {
                 Thread.sleep(10); // clients have left, and their sessions are being closed
                 same = position(first);
                 found = position(server);
@@ -90,7 +91,7 @@ class EnsembleTest {
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void blankServersFormAViewAndServeClientsEachOfThem(String policy) throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3)) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3).patient()) {
             ensemble.form();
             writeAndReadEverywhere(ensemble, "a", 200, 1, 2, 3);
             assertSameEverywhere(ensemble, 1, 2, 3);
@@ -152,15 +153,13 @@ class EnsembleTest {
             writeAndReadEverywhere(ensemble, "a", 20, 1, 2, 3);
             try (TestClient bystander = new TestClient(ensemble.clientPort(3));
                     TestClient sleeper = new TestClient(ensemble.clientPort(2))) {
-                Thread pause = new Thread(() -> ensemble.server(2).onLoop(() -> {
-                    Thread.sleep(2500);
+                ensemble.server(2).onLoop(() -> { // it stands still until the others have gone on without it
+                    for (int i = 0; i < 20; i++) {
+                        assertEquals(0, bystander.create("/meanwhile-" + i, "x").err());
+                    }
+                    ensemble.awaitView(2, 1, 3);
                     return null;
-                }));
-                pause.start();
-                for (int i = 0; i < 20; i++) {
-                    assertEquals(0, bystander.create("/meanwhile-" + i, "x").err());
-                }
-                pause.join();
+                });
                 ensemble.awaitView(3, 1, 2, 3);
                 assertTrue(sleeper.isClosed(), "a client of an excluded server is still connected");
                 assertEquals(0, bystander.create("/afterwards", "x").err());
@@ -180,7 +179,8 @@ class EnsembleTest {
 
     /** More than is kept for who is away, and checkpoints that let it go. */
     private static void writeMuch(EmbeddedEnsemble ensemble, int... ids) throws Exception {
-        for (int round = 0; round < 8; round++) {
+        BooleanSupplier passed = ensemble.checkpointsPassed(ids);
+        for (int round = 0; round < 8 || !passed.getAsBoolean(); round++) {
             writeAndReadEverywhere(ensemble, "much" + round + "-", 300, ids);
             try (TestClient client = new TestClient(ensemble.clientPort(ids[0]))) {
                 for (int i = 0; i < 20; i++) {
@@ -236,7 +236,8 @@ class EnsembleTest {
     void aServerWithAnEmptyDiskGetsACopyOfTheState(String policy) throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3).with("checkpointMillis", "100")) {
             ensemble.form();
-            for (int round = 0; round < 8; round++) {
+            BooleanSupplier passed = ensemble.checkpointsPassed(1, 2, 3);
+            for (int round = 0; round < 8 || !passed.getAsBoolean(); round++) {
                 writeAndReadEverywhere(ensemble, "round" + round + "-", 300, 1, 2, 3);
                 Thread.sleep(250); // a checkpoint passes, and takes the log along
             }

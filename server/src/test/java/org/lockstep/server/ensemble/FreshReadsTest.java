@@ -62,7 +62,7 @@ class FreshReadsTest {
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync"})
     void everyKindOfWriteIsSeenEverywhereOnceItIsAnswered(String policy) throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3)) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3).patient()) {
             ensemble.form();
             try (TestClient writer = new TestClient(ensemble.clientPort(1)); TestClient second = new TestClient(ensemble.clientPort(2));
                     TestClient third = new TestClient(ensemble.clientPort(3))) {
@@ -127,7 +127,7 @@ class FreshReadsTest {
     /** A read that waits holds back what its connection sent behind it, and nothing else. */
     @Test
     void pipelinedRequestsKeepTheirOrderWhileReadsWait() throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 3)) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 3).patient()) {
             ensemble.form();
             try (TestClient writer = new TestClient(ensemble.clientPort(1)); TestClient mixed = new TestClient(ensemble.clientPort(2))) {
                 writer.create("/hot", "0");

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +34,7 @@ class ObserverTest {
     Path dir;
 
     private EmbeddedEnsemble ensemble(String policy) throws Exception {
-        EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, OBSERVER).withObserver(OBSERVER);
+        EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, OBSERVER).withObserver(OBSERVER).patient();
         ensemble.form();
         return ensemble;
     }
@@ -148,7 +149,8 @@ class ObserverTest {
     /** Writes until a checkpoint has taken the beginning of the log along. */
     private static void letGo(EmbeddedEnsemble ensemble) throws Exception {
         try (TestClient there = new TestClient(ensemble.clientPort(1))) {
-            for (int round = 0; round < 8; round++) {
+            BooleanSupplier passed = ensemble.checkpointsPassed(1, 2, 3);
+            for (int round = 0; round < 8 || !passed.getAsBoolean(); round++) {
                 create(there, "round" + round + "-", 100, 10_000);
                 Thread.sleep(250);
             }
@@ -157,7 +159,7 @@ class ObserverTest {
 
     @Test
     void whatTheLogHasLetGoItCopies() throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", OBSERVER).withObserver(OBSERVER)
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", OBSERVER).withObserver(OBSERVER).patient()
                 .with("checkpointMillis", "100")) {
             for (int id = 1; id < OBSERVER; id++) {
                 ensemble.start(id);

@@ -18,6 +18,9 @@ import org.lockstep.wire.Perms;
 /** A bare ZooKeeper client: requests are sent when told, frames are read one by one, nothing is hidden. */
 public final class TestClient implements Closeable {
     public static final int EVENT_XID = -1;
+    private static final int PATIENCE_MILLIS = 120_000;
+    /** It sends no pings, so its session has to outlast whatever a test waits for. */
+    private static final int SESSION_MILLIS = 600_000;
 
     public final long sessionId;
     public final byte[] password;
@@ -37,10 +40,10 @@ public final class TestClient implements Closeable {
     public TestClient(int port, long resumedId, byte[] resumedPassword, long lastZxidSeen) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(PATIENCE_MILLIS);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
         out = socket.getOutputStream();
-        JuteWriter hello = new JuteWriter().writeInt(0).writeLong(lastZxidSeen).writeInt(10_000).writeLong(resumedId)
+        JuteWriter hello = new JuteWriter().writeInt(0).writeLong(lastZxidSeen).writeInt(SESSION_MILLIS).writeLong(resumedId)
                 .writeBuffer(resumedPassword).writeBoolean(false);
         write(hello);
         flush();

@@ -15,6 +15,7 @@ final class TestServer {
         cfg.setProperty("clientPort", "0");
         cfg.setProperty("clientPortAddress", "127.0.0.1");
         cfg.setProperty("tickTime", "500");
+        cfg.setProperty("maxSessionTimeout", "600000");
         cfg.setProperty("maxClientCnxns", "0");
         for (int i = 0; i < keysAndValues.length; i += 2) {
             cfg.setProperty(keysAndValues[i], keysAndValues[i + 1]);

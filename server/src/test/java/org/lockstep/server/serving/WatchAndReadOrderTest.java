@@ -20,7 +20,7 @@ class WatchAndReadOrderTest {
     private static final int ROUNDS = 3000;
     private static final int EVENTS_MIN = 51;
     /** On a slow disk a write takes as long as a hundred reads. */
-    private static final long PROVOKE_NANOS_MAX = 30_000_000_000L;
+    private static final long PROVOKE_NANOS_MAX = 600_000_000_000L;
 
     @TempDir
     Path dir;

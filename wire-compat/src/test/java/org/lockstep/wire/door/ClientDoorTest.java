@@ -31,12 +31,15 @@ class ClientDoorTest {
     private static final int FRAME_MAX = 1000;
     private static final int SLOW = 96;
     private static final int UNFINISHED_MAX = 2000;
+    private static final int PATIENCE_MILLIS = 180_000;
 
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
     private volatile ClientConnection last;
     private volatile boolean accepting = true;
     private volatile int slowCount;
+    /** What {@link #slowCount} was at the latest answer to {@link #last}. */
+    private volatile int slowCountAtAnswer;
     private EventLoopGroup group;
     private EventLoop loop;
     private ClientDoor door;
@@ -81,6 +84,9 @@ class ClientDoorTest {
             if (opcode == 98) {
                 connection.pauseReading(ClientConnection.Pause.OUTSTANDING_LIMIT);
                 seen.add("paused");
+            }
+            if (connection == last) {
+                slowCountAtAnswer = slowCount;
             }
             out.reset().writeRaw(frame, offset, length);
             connection.reply(xid, 5, 0, out);
@@ -129,7 +135,7 @@ class ClientDoorTest {
         final DataInputStream in = new DataInputStream(socket.getInputStream());
 
         Client() throws IOException {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(PATIENCE_MILLIS);
             socket.setTcpNoDelay(true);
         }
 
@@ -212,7 +218,7 @@ class ClientDoorTest {
         try (Client client = new Client()) {
             client.out.write(handshake(false));
             assertEquals(36, client.in.readInt());
-            assertEquals("connect 4000 false", seen.poll(10, TimeUnit.SECONDS));
+            assertEquals("connect 4000 false", seen.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -256,7 +262,7 @@ class ClientDoorTest {
         try (Client client = new Client()) {
             client.out.write(new JuteWriter().writeInt(5).writeInt(0).writeByte(1).toByteArray());
             client.assertClosed();
-            assertEquals("closed", seen.poll(10, TimeUnit.SECONDS));
+            assertEquals("closed", seen.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -286,14 +292,14 @@ class ClientDoorTest {
         loop.execute(() -> {
             throw new IllegalStateException("a task");
         });
-        assertEquals("a task", failures.poll(10, TimeUnit.SECONDS).getMessage());
+        assertEquals("a task", failures.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).getMessage());
         loop.schedule(() -> {
             throw new AssertionError("a timer");
         }, 1, TimeUnit.MILLISECONDS);
-        assertEquals("a timer", failures.poll(10, TimeUnit.SECONDS).getMessage());
+        assertEquals("a timer", failures.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).getMessage());
         try (Client client = new Client().shakeHands()) {
             client.out.write(request(1, 97, new byte[0]));
-            assertEquals("asked to", failures.poll(10, TimeUnit.SECONDS).getMessage());
+            assertEquals("asked to", failures.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).getMessage());
         }
     }
 
@@ -307,17 +313,21 @@ class ClientDoorTest {
             while (slowCount == 0) {
                 Thread.onSpinWait();
             }
+            // Only what is done while a request waits at the door counts: this thread may stand still at any time.
+            int ahead = 0;
             for (int i = 0; i < few; i++) {
                 modest.out.write(request(i, 1, new byte[0]));
+                int sentAt = slowCount;
                 modest.readReply(i);
+                ahead += Math.max(0, slowCountAtAnswer - sentAt);
             }
-            assertTrue(slowCount < many / 2, slowCount + " slow requests were done during " + few + " quick ones");
-            int before = slowCount;
+            assertTrue(ahead < many / 2, ahead + " slow requests were done during " + few + " quick ones");
             modest.out.write(requests(SLOW, few));
+            int before = slowCount;
             for (int i = 0; i < few; i++) {
                 modest.readReply(i);
             }
-            assertTrue(slowCount - before <= 3 * few, slowCount - before + " slow requests for " + few);
+            assertTrue(slowCountAtAnswer - before <= 3 * few, slowCountAtAnswer - before + " slow requests for " + few);
             for (int i = 0; i < many; i++) {
                 greedy.readReply(i);
             }
@@ -360,7 +370,7 @@ class ClientDoorTest {
             assertArrayEquals(new byte[] {1}, client.readReply(1));
             client.socket.setSoTimeout(200);
             assertThrows(java.net.SocketTimeoutException.class, () -> client.in.readInt());
-            client.socket.setSoTimeout(10_000);
+            client.socket.setSoTimeout(PATIENCE_MILLIS);
             loop.submit(() -> {
                 last.resumeReading(ClientConnection.Pause.OUTSTANDING_LIMIT);
                 last.flush();
@@ -377,7 +387,7 @@ class ClientDoorTest {
             client.out.write(request(2, 1, new byte[] {2}));
             client.socket.setSoTimeout(200);
             assertThrows(java.net.SocketTimeoutException.class, () -> client.in.readInt());
-            client.socket.setSoTimeout(10_000);
+            client.socket.setSoTimeout(PATIENCE_MILLIS);
             loop.submit(() -> last.releaseOutput()).sync();
             assertArrayEquals(new byte[] {1}, client.readReply(1));
             assertArrayEquals(new byte[] {2}, client.readReply(2));
