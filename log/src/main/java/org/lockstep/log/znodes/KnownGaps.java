@@ -2,6 +2,8 @@ package org.lockstep.log.znodes;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
+import org.lmdbjava.Txn;
 
 /**
  * Remembers between which two neighbouring keys the last search below a parent has ended. Sequential nodes, and most others that
@@ -11,7 +13,7 @@ import java.util.Arrays;
 final class KnownGaps {
     private static final int PLACES = 256;
 
-    /** Copies of two keys between which there is none; null at an end of the table. */
+    /** Copies of two keys between which a search has found none; null at an end of the table. */
     record Gap(byte[] lower, byte[] upper) {
         static byte[] copyOf(ByteBuffer key) {
             byte[] bytes = new byte[key.remaining()];
@@ -26,25 +28,41 @@ final class KnownGaps {
     }
 
     private final Gap[] gaps = new Gap[PLACES];
+    private final boolean[] proven = new boolean[PLACES];
+    private final BiConsumer<Txn<ByteBuffer>, Gap> proof;
     private long txnId;
 
-    /** From now on it is about the checkpoint that read transactions with this id see. */
-    void follow(long currentTxnId) {
-        if (currentTxnId != txnId) {
-            txnId = currentTxnId;
+    /**
+     * @param proof throws unless the whole gap is empty. It is asked before a gap first answers for another search than the one that
+     *     has found it, so searches that are scattered do not pay for it
+     */
+    KnownGaps(BiConsumer<Txn<ByteBuffer>, Gap> proof) {
+        this.proof = proof;
+    }
+
+    /** Whether the current key is known not to be in the checkpoint that {@code txn} sees. What was known of another is forgotten. */
+    boolean contains(Txn<ByteBuffer> txn, NodeKeys keys) {
+        long id = txn.getId();
+        if (id != txnId) {
+            txnId = id;
             Arrays.fill(gaps, null);
         }
+        int place = placeOf(keys);
+        if (gaps[place] == null || !gaps[place].contains(keys)) {
+            return false;
+        }
+        if (!proven[place]) {
+            proof.accept(txn, gaps[place]);
+            proven[place] = true;
+        }
+        return true;
     }
 
-    /** Whether the current key is known not to be there. */
-    boolean contains(NodeKeys keys) {
-        Gap gap = gaps[placeOf(keys)];
-        return gap != null && gap.contains(keys);
-    }
-
-    /** The search for the current key has ended in {@code gap}. */
+    /** The search for the current key, after {@link #contains} did not know it, has ended in {@code gap}. */
     void add(NodeKeys keys, Gap gap) {
-        gaps[placeOf(keys)] = gap;
+        int place = placeOf(keys);
+        gaps[place] = gap;
+        proven[place] = false;
     }
 
     /** A key begins with the hash of its parent. */

@@ -38,7 +38,8 @@ final class StateReader implements AutoCloseable {
     private final Dbi<ByteBuffer> nodes;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
-    private final KnownGaps gaps = new KnownGaps();
+    private final KnownGaps gaps = new KnownGaps(this::proveNeighbours);
+    private final ByteBuffer bound = ByteBuffer.allocateDirect(NodeKeys.KEY_BYTES_MAX);
     /** By {@link NodeRecords#fingerprint}. */
     private final Set<Long> largeProven = new HashSet<>();
     /** Kept, since every create looks for a node that is not there. Null until then. */
@@ -51,16 +52,10 @@ final class StateReader implements AutoCloseable {
     }
 
     Node find(Txn<ByteBuffer> txn, String path) {
-        gaps.follow(txn.getId());
-        if (gaps.contains(keys.set(path))) {
+        if (gaps.contains(txn, keys.set(path))) {
             return null;
         }
-        if (probe == null) {
-            probe = nodes.openCursor(txn);
-        } else {
-            probe.renew(txn);
-        }
-        boolean hasUpper = probe.get(keys.buffer(), GetOp.MDB_SET_RANGE);
+        boolean hasUpper = freshProbe(txn).get(keys.buffer(), GetOp.MDB_SET_RANGE);
         if (!hasUpper || !probe.key().equals(keys.buffer())) {
             gaps.add(keys, proveSearch(probe, hasUpper));
             return null;
@@ -71,6 +66,16 @@ final class StateReader implements AutoCloseable {
             throw outOfOrder();
         }
         return records.decode(keys, value);
+    }
+
+    /** One that stands nowhere: else it would look in its page first, however it has come there. */
+    private Cursor<ByteBuffer> freshProbe(Txn<ByteBuffer> txn) {
+        if (probe == null) {
+            probe = nodes.openCursor(txn);
+        } else {
+            probe.renew(txn);
+        }
+        return probe;
     }
 
     /** Goes to the first entry that is not before the current key; false when there is none. */
@@ -88,6 +93,28 @@ final class StateReader implements AutoCloseable {
             throw outOfOrder();
         }
         return new Gap(lower, upper);
+    }
+
+    /**
+     * A damaged number of a page leads a search to another leaf, and between the two sound keys at which it ends lie many leaves. A
+     * search for each of the two goes to where it really is.
+     */
+    private void proveNeighbours(Txn<ByteBuffer> txn, Gap gap) {
+        if (!standsAt(gap.lower() == null ? freshProbe(txn).first() : at(txn, gap.lower()).next(), gap.upper())
+                || !standsAt(gap.upper() == null ? freshProbe(txn).last() : at(txn, gap.upper()).prev(), gap.lower())) {
+            throw outOfOrder();
+        }
+    }
+
+    private Cursor<ByteBuffer> at(Txn<ByteBuffer> txn, byte[] key) {
+        if (!freshProbe(txn).get(bound.clear().put(key).flip(), GetOp.MDB_SET_KEY)) {
+            throw outOfOrder();
+        }
+        return probe;
+    }
+
+    private boolean standsAt(boolean isAtAKey, byte[] key) {
+        return Arrays.equals(isAtAKey ? Gap.copyOf(probe.key()) : null, key);
     }
 
     private DataDirectoryException outOfOrder() {

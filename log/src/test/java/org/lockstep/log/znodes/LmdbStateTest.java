@@ -12,7 +12,12 @@ import static org.lockstep.log.Fixtures.openDirectory;
 import static org.lockstep.log.Fixtures.utf8;
 
 import com.codahale.metrics.MetricRegistry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -22,10 +27,14 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures.MapCheckpoint;
+import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateBase.Table;
@@ -63,6 +72,35 @@ class LmdbStateTest {
                 boolean comes = there.add(changed) || !there.remove(changed);
                 state.write(new MapCheckpoint("m" + round).node(changed, comes ? node(1, null) : null));
             }
+        }
+    }
+
+    /** A search that is led to another leaf ends between two sound keys, and all the leaves in between would seem to be empty. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 20})
+    void aBranchThatLeadsAstrayHidesNoOtherLeaves(int wrongChild) throws IOException {
+        List<String> paths = IntStream.range(1000, 2000).mapToObj(i -> "/q/" + i).toList();
+        try (DataDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+            MapCheckpoint all = new MapCheckpoint("m");
+            paths.forEach(path -> all.node(path, node(1, new byte[100])));
+            state.write(all);
+            copyChildOfTheOnlyBranch(directory.stateFile(), wrongChild, 10);
+            List<String> hidden = new ArrayList<>();
+            DataDirectoryException damage = assertThrows(DataDirectoryException.class,
+                    () -> paths.stream().filter(path -> state.find(path) == null).forEach(hidden::add));
+            assertTrue(damage.isDamage() && state.isDamaged(), damage.getMessage());
+            assertTrue(hidden.size() <= 1, hidden.toString());
+        }
+    }
+
+    /** LMDB's page: its kind at byte 10, from byte 16 on where its entries are; that of a branch begins with the child's number. */
+    private static void copyChildOfTheOnlyBranch(Path file, int from, int to) throws IOException {
+        int pageBytes = 4096;
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            ByteBuffer pages = channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size()).order(ByteOrder.nativeOrder());
+            int branch = IntStream.range(2, pages.limit() / pageBytes).map(page -> page * pageBytes)
+                    .filter(page -> pages.getShort(page + 10) == 1).findFirst().orElseThrow();
+            pages.putInt(branch + pages.getShort(branch + 16 + 2 * to), pages.getInt(branch + pages.getShort(branch + 16 + 2 * from)));
         }
     }
 
