@@ -19,8 +19,10 @@ public final class FreePorts {
     private static final int FIRST = 11_000;
     private static final int PROCESSES = 70;
     private static final int PORTS = 300;
-    /** Some take the ports that follow as well. It has no divisor in common with their number, so that all come in turn. */
+    /** Some take the ports that follow as well. It has no divisor in common with {@link #CHOSEN}, so that all come in turn. */
     private static final int STEP = 7;
+    /** What follows the last ones of a range is another process's. */
+    private static final int CHOSEN = PORTS - STEP;
     private static final ServerSocket GUARD = takeRange();
     private static final int OWN = GUARD.getLocalPort();
     private static final AtomicInteger TURN = new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
@@ -48,8 +50,8 @@ public final class FreePorts {
      * @throws IllegalStateException when all of this process's ports are taken
      */
     public static int next() {
-        return IntStream.range(0, PORTS).map(i -> OWN + Math.floorMod(TURN.getAndAdd(STEP), PORTS)).filter(FreePorts::isFree)
-                .findFirst().orElseThrow(() -> new IllegalStateException("no free port from " + OWN + " to " + (OWN + PORTS - 1)));
+        return IntStream.range(0, CHOSEN).map(i -> OWN + Math.floorMod(TURN.getAndAdd(STEP), CHOSEN)).filter(FreePorts::isFree)
+                .findFirst().orElseThrow(() -> new IllegalStateException("no free port from " + OWN + " to " + (OWN + CHOSEN - 1)));
     }
 
     /** Which range this process has, from 0 to 69; no other that runs has the same. */
