@@ -231,10 +231,15 @@ public abstract class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** All of {@link #logFile}, to look for a line: it may have left {@link #logTail} by then. */
+    public final String log() throws IOException {
+        return new String(Files.readAllBytes(logFile()), StandardCharsets.UTF_8);
+    }
+
     /** The last lines of the log, for a message. */
     public final String logTail() {
         try {
-            String log = Files.readString(logFile(), StandardCharsets.UTF_8);
+            String log = log();
             return log.substring(Math.max(0, log.length() - LOG_TAIL_CHARS));
         } catch (IOException e) {
             return "(no log: " + e.getMessage() + ")";

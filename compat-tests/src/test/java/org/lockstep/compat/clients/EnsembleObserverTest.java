@@ -239,10 +239,12 @@ class EnsembleObserverTest {
     /** Writes without a pause, one at a time, and keeps how long the slowest took. */
     private static final class Slowest {
         private final ExecutorService thread = Executors.newSingleThreadExecutor();
+        private final ZooKeeper writer;
         private final Future<long[]> result;
         private volatile boolean stopped;
 
         Slowest(ZooKeeper writer) {
+            this.writer = writer;
             Callable<long[]> writing = () -> {
                 long slowest = 0;
                 int version = -1;
@@ -260,8 +262,11 @@ class EnsembleObserverTest {
             stopped = true;
             thread.shutdown();
             long[] all = Await.value(result);
-            long slowestMillis = TimeUnit.NANOSECONDS.toMillis(all[0]);
-            return all[1] >= 0 && slowestMillis < FAILURE_TIMEOUT_MILLIS / 2;
+            if (all[1] < 0) {
+                return false;
+            }
+            assertEquals(all[1], writer.exists("/count", false).getVersion(), "the version that was acknowledged last");
+            return TimeUnit.NANOSECONDS.toMillis(all[0]) < FAILURE_TIMEOUT_MILLIS / 2;
         }
     }
 }

@@ -65,7 +65,7 @@ class InPlaceTest {
                 awaitConnection(client);
                 TreeText.assertSame(before, TreeText.of(client));
                 assertEquals(session, client.getSessionId());
-                assertTrue(TwoEnsembles.log(lockstep).contains("Took over"), lockstep.logTail());
+                assertTrue(lockstep.log().contains("Took over"), lockstep.logTail());
                 assertEquals("/first/queue/n-0000000012", client.create("/first/queue/n-", null, ZooDefs.Ids.OPEN_ACL_UNSAFE,
                         CreateMode.PERSISTENT_SEQUENTIAL));
                 before = TreeText.of(client);

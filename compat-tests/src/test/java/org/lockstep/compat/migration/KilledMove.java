@@ -85,10 +85,10 @@ final class KilledMove implements AutoCloseable {
     private void killTheLeaderThatSendsTheTree() throws Exception {
         int leader = leader();
         ServerProcess server = ensembles.apache().server(leader);
-        int old = TwoEnsembles.log(server).length() - server.logTail().length();
+        int old = server.log().length() - server.logTail().length();
         follow();
         TwoEnsembles.until("the leader sends its tree",
-                () -> TwoEnsembles.log(server).indexOf("napshot last zxid of peer", old) >= 0);
+                () -> server.log().indexOf("napshot last zxid of peer", old) >= 0);
         delay();
         server.kill();
         requireWrites("the old ensemble has another leader");
@@ -160,7 +160,7 @@ final class KilledMove implements AutoCloseable {
         ScriptRunner.Running last = start("cutover", "--logs", ensembles.logs());
         TwoEnsembles.until("the new ensemble has taken over", () -> {
             requireRuns(last);
-            return TwoEnsembles.log(ensembles.lockstep().server(1)).contains("Taken over: clients come to");
+            return ensembles.lockstep().server(1).log().contains("Taken over: clients come to");
         });
         taker.kill();
         ScriptRunner.Run run = last.await();

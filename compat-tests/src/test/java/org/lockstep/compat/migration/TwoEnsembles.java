@@ -1,7 +1,6 @@
 package org.lockstep.compat.migration;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -140,11 +139,6 @@ final class TwoEnsembles implements AutoCloseable {
             }
             Thread.sleep(20);
         }
-    }
-
-    /** All of it: a line may have left {@link ServerProcess#logTail} before anybody looks. */
-    static String log(ServerProcess server) throws IOException {
-        return new String(Files.readAllBytes(server.logFile()), StandardCharsets.UTF_8);
     }
 
     static void requireWrites(String what, LiveClients clients) throws Exception {

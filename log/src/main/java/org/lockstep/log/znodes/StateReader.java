@@ -55,13 +55,14 @@ final class StateReader implements AutoCloseable {
         if (gaps.contains(txn, keys.set(path))) {
             return null;
         }
-        boolean hasUpper = freshProbe(txn).get(keys.buffer(), GetOp.MDB_SET_RANGE);
-        if (!hasUpper || !probe.key().equals(keys.buffer())) {
+        ByteBuffer key = keys.buffer();
+        boolean hasUpper = freshProbe(txn).get(key, GetOp.MDB_SET_RANGE);
+        if (!hasUpper || !probe.key().equals(key)) {
             gaps.add(keys, proveSearch(probe, hasUpper));
             return null;
         }
         // A cursor that was led to the page before the right one goes on and finds it; a checkpoint would not.
-        ByteBuffer value = nodes.get(txn, keys.buffer());
+        ByteBuffer value = nodes.get(txn, key);
         if (value == null) {
             throw outOfOrder();
         }

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures.MapCheckpoint;
 import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.MetaPages;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateBase.Table;
@@ -95,7 +96,7 @@ class LmdbStateTest {
 
     /** LMDB's page: its kind at byte 10, from byte 16 on where its entries are; that of a branch begins with the child's number. */
     private static void copyChildOfTheOnlyBranch(Path file, int from, int to) throws IOException {
-        int pageBytes = 4096;
+        int pageBytes = MetaPages.read(file).pageBytes;
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer pages = channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size()).order(ByteOrder.nativeOrder());
             int branch = IntStream.range(2, pages.limit() / pageBytes).map(page -> page * pageBytes)

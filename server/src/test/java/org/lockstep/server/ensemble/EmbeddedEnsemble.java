@@ -71,10 +71,20 @@ final class EmbeddedEnsemble implements AutoCloseable {
         return servers[id - 1].startOverCount() > 0;
     }
 
-    /** Tells whether each of the servers {@code ids} has made several checkpoints since this call; a slow disk takes its time. */
+    /**
+     * Tells whether each of the servers {@code ids} has made several checkpoints since this call; a slow disk takes its time. It fails
+     * when it is asked in vain for too long.
+     */
     BooleanSupplier checkpointsPassed(int... ids) {
         long[] before = IntStream.of(ids).mapToLong(this::checkpointCount).toArray();
-        return () -> IntStream.range(0, ids.length).allMatch(i -> checkpointCount(ids[i]) >= before[i] + CHECKPOINTS_MIN);
+        long deadlineNanos = System.nanoTime() + CHECKPOINTS_MIN * PATIENCE_NANOS;
+        return () -> {
+            boolean passed = IntStream.range(0, ids.length).allMatch(i -> checkpointCount(ids[i]) >= before[i] + CHECKPOINTS_MIN);
+            if (!passed && System.nanoTime() > deadlineNanos) {
+                throw new AssertionError("the checkpoints stand still");
+            }
+            return passed;
+        };
     }
 
     private long checkpointCount(int id) {
