@@ -9,7 +9,8 @@ public interface Facts {
      * Has {@code question} answered on the main event loop, and waits for it. Whatever it returns must be a copy, and made in well
      * below a millisecond where it can be: nobody is served meanwhile.
      *
-     * @return null while there is no server to be asked: it starts, starts over, or does not come to answer
+     * @return null while there is no server to be asked: it starts, starts over, or does not come to answer; that is neither
+     *         a yes nor a no, and may happen between any two questions
      */
     <T> T ask(Function<ServerFacts, T> question);
 

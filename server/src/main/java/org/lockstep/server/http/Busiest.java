@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.traffic.HotSpots;
 import org.lockstep.server.traffic.HotSpots.Spot;
 import org.lockstep.server.traffic.TrafficCounts;
@@ -24,7 +25,11 @@ final class Busiest {
 
     /** As whoever has signed in may see it, else as everybody may. */
     static Map<String, Object> answer(Facts facts, Query query) {
-        SignedIn who = SignedIn.of(query, facts);
+        ServerConfig config = facts.ask(ServerFacts::config);
+        if (config == null) {
+            return null;
+        }
+        SignedIn who = SignedIn.of(query, config);
         return here(facts, who == null ? Identities.NONE : who.withoutAddress());
     }
 

@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.ServerConfig;
 
 /** {@code /commands} and what is below it, as ZooKeeper's admin server has it: most failures are a status of 200 and an error. */
 final class CommandPages {
@@ -48,17 +50,9 @@ final class CommandPages {
         if (command.needs() != Command.Need.NOTHING && !Boolean.TRUE.equals(facts.ask(server -> server.isServing()))) {
             return failed(200, command.name(), NOT_SERVING);
         }
-        if (command.needs() == Command.Need.ADMINISTRATOR) {
-            if (query.authorization() == null) {
-                return failed(401, command.name(), "Auth info is missing for the command");
-            }
-            SignedIn who = SignedIn.of(query, facts);
-            if (who == null) {
-                return failed(401, command.name(), "Failed to authenticate: Authorization must be: digest user:password");
-            }
-            if (!who.mayAdminister(facts)) {
-                return failed(403, command.name(), "Not allowed: it needs the right to administer the znode /");
-            }
+        Failure refusal = command.needs() == Command.Need.ADMINISTRATOR ? refusal(query) : null;
+        if (refusal != null) {
+            return failed(refusal.status(), command.name(), refusal.message());
         }
         Map<String, Object> data = command.work().answer(facts, query);
         if (data == null) {
@@ -75,6 +69,26 @@ final class CommandPages {
         all.put("command", command.name());
         all.put("error", error);
         return Answer.json(error instanceof Failure failure ? failure.status() : 200, all);
+    }
+
+    /** Why who asks may not administer; null when he may. Clients take 401 and 403 for final, so only a server that answers says them. */
+    private Failure refusal(Query query) {
+        if (query.authorization() == null) {
+            return new Failure(401, "Auth info is missing for the command");
+        }
+        ServerConfig config = facts.ask(ServerFacts::config);
+        if (config == null) {
+            return new Failure(200, NOT_SERVING);
+        }
+        SignedIn who = SignedIn.of(query, config);
+        if (who == null) {
+            return new Failure(401, "Failed to authenticate: Authorization must be: digest user:password");
+        }
+        Boolean may = facts.ask(server -> server.mayAdminister(who.identities()));
+        if (may == null) {
+            return new Failure(200, NOT_SERVING);
+        }
+        return may ? null : new Failure(403, "Not allowed: it needs the right to administer the znode /");
     }
 
     /** An error that has a status of its own. */

@@ -22,8 +22,8 @@ final class RestoreCommand implements Command.Work {
     public Map<String, Object> answer(Facts facts, Query query) {
         ServerConfig config = facts.ask(server -> server.config());
         Integer port = facts.ask(server -> server.clientPort());
-        SignedIn who = SignedIn.of(query, facts);
-        if (config == null || port == null || who == null) {
+        SignedIn who = config == null ? null : SignedIn.of(query, config);
+        if (port == null || who == null) {
             return null;
         }
         if (!config.restoresEnabled()) {

@@ -5,6 +5,7 @@ import static org.lockstep.server.http.Command.Need.NOTHING;
 import static org.lockstep.server.http.Command.Need.SERVING;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,11 +82,12 @@ final class ServerCommands {
 
     private static Map<String, Object> monitor(Facts facts, Query query) {
         List<Reading> readings = facts.ask(Figures::asked);
-        if (readings == null) {
+        MetricRegistry meters = readings == null ? null : facts.ask(ServerFacts::metrics);
+        if (meters == null) {
             return null;
         }
         List<Reading> all = new ArrayList<>(readings);
-        all.addAll(Figures.metered(facts.ask(ServerFacts::metrics)));
+        all.addAll(Figures.metered(meters));
         return MntrText.lines(all);
     }
 

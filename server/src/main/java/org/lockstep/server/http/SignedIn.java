@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import org.lockstep.server.admin.Facts;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.DigestAuth;
 import org.lockstep.state.Identities;
@@ -22,13 +21,12 @@ record SignedIn(Identities identities) {
      *
      * @return null when the header cannot be taken
      */
-    static SignedIn of(Query query, Facts facts) {
+    static SignedIn of(Query query, ServerConfig config) {
         List<Id> ids = new ArrayList<>();
         ids.add(new Id("ip", query.from().getHostAddress()));
         if (query.authorization() != null) {
-            ServerConfig config = facts.ask(server -> server.config());
             byte[] proof = proof(query.authorization());
-            if (config == null || proof == null || proof.length > PROOF_BYTES_MAX || !config.digestAuthEnabled()) {
+            if (proof == null || proof.length > PROOF_BYTES_MAX || !config.digestAuthEnabled()) {
                 return null;
             }
             String digest = digest(proof, config.digestAlgorithm());
@@ -84,9 +82,5 @@ record SignedIn(Identities identities) {
     /** What the user and password prove alone. */
     Identities withoutAddress() {
         return new Identities(identities.ids().stream().filter(id -> !id.scheme().equals("ip")).toList());
-    }
-
-    boolean mayAdminister(Facts facts) {
-        return Boolean.TRUE.equals(facts.ask(server -> server.mayAdminister(identities)));
     }
 }

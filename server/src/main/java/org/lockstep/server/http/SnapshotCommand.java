@@ -28,7 +28,11 @@ final class SnapshotCommand implements Command.Work {
 
     @Override
     public Map<String, Object> answer(Facts facts, Query query) {
-        if (!Boolean.TRUE.equals(facts.ask(server -> server.config().snapshotsEnabled()))) {
+        Boolean enabled = facts.ask(server -> server.config().snapshotsEnabled());
+        if (enabled == null) {
+            return null;
+        }
+        if (!enabled) {
             return failed(503, "snapshots are disabled: admin.snapshot.enabled=false");
         }
         if ("false".equalsIgnoreCase(query.parameters().get("streaming"))) {

@@ -45,29 +45,37 @@ final class ZnodePages {
         if (!query.path().equals(URL)) {
             return null;
         }
+        ServerConfig config = facts.ask(ServerFacts::config);
+        if (config == null) {
+            return notServing();
+        }
         Identities reader = Identities.NONE;
         if (query.authorization() != null) {
-            SignedIn who = SignedIn.of(query, facts);
+            SignedIn who = SignedIn.of(query, config);
             if (who == null) {
                 return Answer.json(401, Map.of("error", "who you are cannot be checked: a user and a password are needed"));
             }
             reader = who.withoutAddress();
         }
         Identities identities = reader;
-        String refusal = facts.ask(server -> refusal(server.config(), identities));
+        String refusal = refusal(config, identities);
         if (refusal != null) {
             return Answer.json(403, Map.of("error", refusal));
         }
         String path = query.parameters().getOrDefault("path", "/");
         Found found = facts.ask(server -> server.isServing() ? look(server, path, identities) : null);
         if (found == null) {
-            return Answer.json(503, Map.of("error", CommandPages.NOT_SERVING));
+            return notServing();
         }
         try {
             return Answer.json(200, describe(path, found, query.parameters().getOrDefault("after", "")));
         } catch (MalformedRecordException e) {
             throw new IllegalStateException("this server's own answer cannot be read", e);
         }
+    }
+
+    private static Answer notServing() {
+        return Answer.json(503, Map.of("error", CommandPages.NOT_SERVING));
     }
 
     /** Why {@code reader} gets nothing: where clients must have proven something, so must who comes this way. Null if he has. */

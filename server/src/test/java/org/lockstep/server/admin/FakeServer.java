@@ -17,20 +17,21 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.door.Refusal;
 
 /** A server that only exists as the numbers a test gives it. */
-final class FakeServer implements ServerFacts {
-    final Properties settings = new Properties();
+public final class FakeServer implements ServerFacts {
+    public final Properties settings = new Properties();
     final ServerStats stats = new ServerStats();
     final List<ConnectionFacts> connections = new ArrayList<>();
     final Map<Long, Long> sessions = new LinkedHashMap<>();
     final Map<Long, List<String>> ephemerals = new LinkedHashMap<>();
     final List<Map.Entry<String, Long>> watches = new ArrayList<>();
     final MetricRegistry metrics = new MetricRegistry();
+    public boolean mayAdminister;
     boolean serving = true;
     EnsembleStatus ensemble;
     Following following;
     Path directory = Path.of("/nowhere");
 
-    FakeServer() {
+    public FakeServer() {
         settings.setProperty("dataDir", "/nowhere");
         settings.setProperty("clientPort", "2181");
         settings.setProperty("4lw.commands.whitelist", "*");
@@ -122,7 +123,7 @@ final class FakeServer implements ServerFacts {
 
     @Override
     public boolean mayAdminister(Identities identities) {
-        return false;
+        return mayAdminister;
     }
 
     @Override
