@@ -15,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,8 @@ public final class ContinuousBackup {
     private static final int PAUSES_AFTER_STATE = 10;
     /** Where nothing changes, that is written down from time to time. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** More than a server waits for its own log, and less than it keeps what comes next. */
+    private static final Duration PART_PATIENCE = Duration.ofSeconds(45);
     private static final int GONE = 410;
     private static final int DENIED = 401;
     private static final int FORBIDDEN = 403;
@@ -63,7 +66,7 @@ public final class ContinuousBackup {
         Files.createDirectories(directory);
         follow(server.ask("form=state" + reader), over);
         while (!over.getAsBoolean()) {
-            HttpResponse<InputStream> again = ask("form=state" + reader);
+            HttpResponse<InputStream> again = ask(() -> server.ask("form=state" + reader));
             if (again == null) {
                 Thread.sleep(PAUSE_MILLIS);
             } else {
@@ -139,7 +142,7 @@ public final class ContinuousBackup {
 
     /** Null when the server cannot say now. */
     private KeptOrder next(String after) throws IOException, InterruptedException {
-        HttpResponse<InputStream> response = ask("after=" + after + reader);
+        HttpResponse<InputStream> response = ask(() -> server.ask("after=" + after + reader, PART_PATIENCE));
         if (response == null) {
             return null;
         }
@@ -155,10 +158,14 @@ public final class ContinuousBackup {
         }
     }
 
+    private interface Question {
+        HttpResponse<InputStream> ask() throws IOException, InterruptedException;
+    }
+
     /** Null when the server does not answer now; refusals that stay are thrown. */
-    private HttpResponse<InputStream> ask(String parameters) throws IOException, InterruptedException {
+    private HttpResponse<InputStream> ask(Question question) throws IOException, InterruptedException {
         try {
-            HttpResponse<InputStream> response = server.ask(parameters);
+            HttpResponse<InputStream> response = question.ask();
             if (failing) {
                 System.err.println(server + " answers again");
                 failing = false;

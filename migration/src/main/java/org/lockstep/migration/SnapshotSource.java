@@ -1,12 +1,20 @@
 package org.lockstep.migration;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** The admin server of a running server, which is asked for its state. */
 final class SnapshotSource {
@@ -37,9 +45,33 @@ final class SnapshotSource {
 
     /** Asks for a snapshot with these parameters, as the user of the environment variable {@code ZK_AUTH}. */
     HttpResponse<InputStream> ask(String parameters) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/commands/snapshot?" + parameters))
+        return accepted(http.send(request(parameters), HttpResponse.BodyHandlers.ofInputStream()));
+    }
+
+    /**
+     * The same for an answer that fits into memory, and must have come whole within {@code patience}: a machine that has lost its
+     * power ends no connection.
+     */
+    HttpResponse<InputStream> ask(String parameters, Duration patience) throws IOException, InterruptedException {
+        Future<HttpResponse<InputStream>> asked = http.sendAsync(request(parameters),
+                head -> BodySubscribers.mapping(BodySubscribers.ofByteArray(), ByteArrayInputStream::new));
+        try {
+            return accepted(asked.get(patience.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new HttpTimeoutException("no whole answer in " + patience.toSeconds() + " s");
+        } finally {
+            asked.cancel(true);
+        }
+    }
+
+    private HttpRequest request(String parameters) {
+        return HttpRequest.newBuilder(URI.create(url + "/commands/snapshot?" + parameters))
                 .header("Authorization", "digest " + System.getenv().getOrDefault("ZK_AUTH", ANYBODY)).build();
-        HttpResponse<InputStream> response = http.send(request, HttpResponse.BodyHandlers.ofInputStream());
+    }
+
+    private HttpResponse<InputStream> accepted(HttpResponse<InputStream> response) throws IOException {
         if (response.statusCode() != OK || !"application/octet-stream".equals(response.headers().firstValue("Content-Type").orElse(""))) {
             try (InputStream body = response.body()) {
                 throw new RefusedException(response.statusCode(), server + " sends no snapshot: "
