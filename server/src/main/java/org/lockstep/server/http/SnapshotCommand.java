@@ -5,7 +5,6 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.lockstep.ensemble.core.Position;
 import org.lockstep.migration.LiveSnapshot;
 import org.lockstep.migration.LiveState;
 import org.lockstep.migration.OutgoingCopy;
@@ -73,23 +72,22 @@ final class SnapshotCommand implements Command.Work {
     /** The log keeps what follows the state as long as that is sent, and a while longer. */
     private Sent takeState(Facts facts, String reader) {
         StateOptions options = facts.ask(server -> server.backupSource().replica().state().options());
-        Runnable release = facts.ask(server -> server.backupSource().replica().copies()
+        Hold log = new Hold(facts);
+        boolean isHeld = log.take(server -> server.backupSource().replica().copies()
                 .hold(Positions.ofMark(server.backupSource().state().mark())));
-        LiveState copy = options == null || release == null ? null
+        LiveState copy = options == null || !isHeld ? null
                 : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options));
-        Position kept = copy == null ? null : copy.position();
-        Runnable letGo = () -> facts.ask(server -> {
-            if (kept != null) {
-                server.backupSource().replica().copies().keep(kept, reader);
-            }
-            release.run();
-            return null;
-        });
         if (copy == null) {
-            letGo.run();
+            log.release();
             return null;
         }
-        return new Sent(copy, letGo);
+        return new Sent(copy, () -> {
+            facts.ask(server -> {
+                server.backupSource().replica().copies().keep(copy.position(), reader);
+                return null;
+            });
+            log.release();
+        });
     }
 
     /** Null when the state on the disk does not come to where the server stands now. */

@@ -1,11 +1,13 @@
 package org.lockstep.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,8 @@ class UnansweredQuestionsTest {
     private final Facts facts = new Facts() {
         @Override
         public <T> T ask(Function<ServerFacts, T> question) {
-            return ++askedCount == unanswered ? null : question.apply(server);
+            T answer = question.apply(server); // also one whose answer comes too late is run
+            return ++askedCount == unanswered ? null : answer;
         }
 
         @Override
@@ -71,6 +74,20 @@ class UnansweredQuestionsTest {
     void nobodyElseIsLetIn() {
         requireNotServing(commands::answer, get("/commands/stat_reset", Map.of(), USER), 403);
         requireNotServing(commands::answer, get("/commands/stat_reset", Map.of(), "digest nobody"), 401);
+    }
+
+    @Test
+    void whatWasTakenTooLateIsReleased() {
+        AtomicInteger heldCount = new AtomicInteger();
+        Hold hold = new Hold(facts);
+        unanswered = 1;
+        assertFalse(hold.take(asked -> {
+            heldCount.incrementAndGet();
+            return heldCount::decrementAndGet;
+        }));
+        assertEquals(1, heldCount.get());
+        hold.release();
+        assertEquals(0, heldCount.get());
     }
 
     @Test
