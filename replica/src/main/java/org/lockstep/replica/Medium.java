@@ -63,7 +63,8 @@ final class Medium {
         this.mustWait = mustWait;
         this.roomMade = roomMade;
         this.retention = new LogRetention(options.logKeptBytes());
-        this.checkpointer = new Checkpointer("lockstep-checkpoint", loop, state, store, this::letGo, this::makeRoom, fatal);
+        this.checkpointer = new Checkpointer("lockstep-checkpoint", loop, state, store, options.checkpointMillis(), this::letGo,
+                this::makeRoom, fatal);
         this.changedBytesMax = options.heapBytes() / CHANGES_HEAP_PARTS;
         this.unflushedBytesMax = backlogMax(options.maxUnsyncedBytes(), options.heapBytes());
         this.flushes = new FlushPlan<>(options.policy(), Math.min(options.maxUnsyncedBytes(), unflushedBytesMax / 2));
@@ -140,6 +141,9 @@ final class Medium {
         }
         if (checkpointer.bytesSinceLast() > Math.min(options.checkpointBytes(), unwrittenBytesMax / 2)
                 || checkpointer.isIdle() && state.changedBytes() > changedBytesMax / 2) {
+            checkpoint(applied);
+        } else if (checkpointer.isDueEarly()) {
+            retention.checkpointComesEarly();
             checkpoint(applied);
         }
     }

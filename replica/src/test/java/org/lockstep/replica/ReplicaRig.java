@@ -19,7 +19,9 @@ import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Identities;
 import org.lockstep.state.IncomingState;
 import org.lockstep.state.Membership;
@@ -36,6 +38,7 @@ import org.lockstep.wire.Perms;
 /** One replica on an event loop of its own, over a disk and a network in memory; it can be ended and begun again. */
 final class ReplicaRig implements ViewListener {
     static final long PATIENCE_SECONDS = 180;
+    static final long CHECKPOINT_MILLIS = 1_000_000;
 
     final List<String> heard = new CopyOnWriteArrayList<>();
     final List<String> failures = new CopyOnWriteArrayList<>();
@@ -46,6 +49,19 @@ final class ReplicaRig implements ViewListener {
     final MemoryDisk disk = new MemoryDisk();
     /** Checkpoints that were to be stored; none is. */
     final AtomicInteger checkpointCount = new AtomicInteger();
+    /** Whether somebody reads an earlier checkpoint. */
+    volatile boolean pinned;
+    private final CheckpointStore store = new CheckpointStore() {
+        @Override
+        public void write(Checkpoint checkpoint) {
+            checkpointCount.incrementAndGet();
+        }
+
+        @Override
+        public boolean isPinned() {
+            return pinned;
+        }
+    };
     /** What the process before has left of the requests it died over. */
     DeadlyRequests deadly = DeadlyRequests.inMemory();
     private final UUID diskId;
@@ -70,9 +86,9 @@ final class ReplicaRig implements ViewListener {
         loop = new ThreadLoop("replica-" + serverId, (what, e) -> replica.fail(what, e));
         state = new StateMachine(new NothingStored(), new StateOptions(false, true, true, false, true, 1 << 20));
         MemberLog log = disk.open();
-        ReplicaOptions options = new ReplicaOptions(policy, 1 << 20, 1_000_000, Long.MAX_VALUE, 1 << 30, 10_000, zxidsPerView,
+        ReplicaOptions options = new ReplicaOptions(policy, 1 << 20, CHECKPOINT_MILLIS, Long.MAX_VALUE, 1 << 30, 10_000, zxidsPerView,
                 2 << 20, 3, 1000, false, 1 << 30);
-        replica = new Replica(loop, state, log, checkpoint -> checkpointCount.incrementAndGet(), Position.START,
+        replica = new Replica(loop, state, log, store, Position.START,
                 new ReplicaResources() {
             @Override
             public MemberLog openLog() {

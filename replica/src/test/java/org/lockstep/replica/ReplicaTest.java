@@ -253,4 +253,22 @@ class ReplicaTest {
         assertEquals(0, alone.onLoop(() -> alone.replica.outstandingCount()));
         assertFalse(answer.isDone());
     }
+
+    @Test
+    void manyChangesAreWrittenEarlyUnlessTheStateIsBeingRead() throws InterruptedException {
+        ReplicaRig rig = start(1, FsyncPolicy.DURABLE, ReplicaOptions.ZXIDS_PER_VIEW).get(0);
+        int before = rig.checkpointCount.get();
+        rig.pinned = true;
+        rig.loop.skippedNanos = TimeUnit.MILLISECONDS.toNanos(ReplicaRig.CHECKPOINT_MILLIS / 4);
+        for (int i = 0; i < 15; i++) {
+            write(rigs, "many" + i + "-", 1000);
+        }
+        assertEquals(before, rig.checkpointCount.get());
+        rig.pinned = false;
+        for (int i = 0; rig.checkpointCount.get() == before; i++) {
+            assertTrue(i < 2000, "no checkpoint has come");
+            write(rigs, "more" + i + "-", 1);
+            Thread.sleep(10);
+        }
+    }
 }

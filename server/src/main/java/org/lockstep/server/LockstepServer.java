@@ -222,7 +222,7 @@ public final class LockstepServer implements AutoCloseable {
             resources.requireStart(log.recovered(), applied);
             resources.lookAtLastDeath(log);
             found = resources.fitted(log, applied);
-            replica = new Replica(new NettyLoop(loop, idling), state, log, store::write, applied, resources, lostWrites,
+            replica = new Replica(new NettyLoop(loop, idling), state, log, new StoredCheckpoints(store), applied, resources, lostWrites,
                     ConfiguredOptions.replica(config, resources.options().slotBytesMax()), metrics,
                     new StateMending(resources, () -> startOver(0), this::failed));
         } catch (RuntimeException | StartException e) {

@@ -382,6 +382,13 @@ public final class LmdbState implements StateBase, AutoCloseable {
         List.copyOf(exports).forEach(StateExport::end);
     }
 
+    /** Whether a snapshot or an export is open: pages are not used again meanwhile. Any thread may ask. */
+    public boolean isPinned() {
+        synchronized (readLock) {
+            return !snapshots.isEmpty() || !exports.isEmpty();
+        }
+    }
+
     /**
      * The last checkpoint, to be copied to another server; null before the first. See {@link StateExport} for what it costs.
      *

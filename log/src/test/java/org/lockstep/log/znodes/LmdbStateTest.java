@@ -2,6 +2,7 @@ package org.lockstep.log.znodes;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -221,6 +222,22 @@ class LmdbStateTest {
             }
             assertThrows(IllegalStateException.class, () -> snapshot.find("/first"));
             snapshot.close();
+        }
+    }
+
+    @Test
+    void snapshotsAndExportsPinItWhileTheyAreOpen() {
+        try (DataDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+            state.write(new MapCheckpoint("m1").node("/a", node(1, null)));
+            assertFalse(state.isPinned());
+            LmdbState.Snapshot snapshot = state.snapshot(Long.MAX_VALUE);
+            assertTrue(state.isPinned());
+            snapshot.close();
+            assertFalse(state.isPinned());
+            StateExport export = state.export(4096, Long.MAX_VALUE);
+            assertTrue(state.isPinned());
+            export.close();
+            assertFalse(state.isPinned());
         }
     }
 

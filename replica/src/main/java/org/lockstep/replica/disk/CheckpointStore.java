@@ -6,4 +6,9 @@ import org.lockstep.state.Checkpoint;
 @FunctionalInterface
 public interface CheckpointStore {
     void write(Checkpoint checkpoint);
+
+    /** Whether somebody reads an earlier checkpoint, so that each further one makes the file grow. On the main event loop. */
+    default boolean isPinned() {
+        return false;
+    }
 }

@@ -23,6 +23,7 @@ public final class Checkpointer {
     private final Runnable done;
     private final FatalHandler fatal;
     private final ExecutorService thread;
+    private final EarlyCheckpoints early;
     private long bytesSinceLast;
     private long currentBytes;
     private Checkpoint current;
@@ -31,7 +32,8 @@ public final class Checkpointer {
     private Runnable next;
     private boolean ending;
 
-    public Checkpointer(String threadName, MainLoop loop, StateMachine state, CheckpointStore store,
+    /** @param checkpointMillis the usual time from one checkpoint to the next */
+    public Checkpointer(String threadName, MainLoop loop, StateMachine state, CheckpointStore store, long checkpointMillis,
             Consumer<Position> deleteBelow, Runnable done, FatalHandler fatal) {
         this.loop = loop;
         this.state = state;
@@ -40,6 +42,7 @@ public final class Checkpointer {
         this.done = done;
         this.fatal = fatal;
         this.thread = loop.newWorker(threadName, true);
+        this.early = new EarlyCheckpoints(loop::nanoTime, checkpointMillis);
     }
 
     /** Payload bytes applied since the last checkpoint began. */
@@ -71,6 +74,7 @@ public final class Checkpointer {
             currentBytes = 0;
             return;
         }
+        early.began();
         currentPosition = applied;
         onFlushed(flushed);
     }
@@ -99,6 +103,11 @@ public final class Checkpointer {
     /** Whether no checkpoint is under way. */
     public boolean isIdle() {
         return current == null;
+    }
+
+    /** Whether none is under way, and one should begin before its time: see {@link EarlyCheckpoints}. */
+    public boolean isDueEarly() {
+        return isIdle() && early.isDue(state.changedBytes()) && !store.isPinned();
     }
 
     /** Whether a checkpoint waits for the log to be flushed. */
@@ -133,6 +142,7 @@ public final class Checkpointer {
             fatal.onFatal("a checkpoint could not be closed", e);
             return;
         }
+        early.ended();
         deleteBelow.accept(currentPosition);
         current = null;
         currentBytes = 0;

@@ -202,7 +202,8 @@ public enum Setting {
         "A slower flush is logged, also while it has not ended"),
 
     CHECKPOINT_MILLIS(MEMORY, "checkpointMillis", number(1, 3_600_000), "1000", RESTART,
-        "How long changes stay in memory and log before they go to the state"),
+        "How long changes stay in memory and log before they go to the state. Many (4 MB of the heap) go after a quarter of it, if"
+            + " checkpoints keep up easily"),
     CHECKPOINT_BYTES(MEMORY, "checkpointBytes", bytes(1 << 16, 1L << 50), "16m", RESTART, "How much of them, likewise"),
     LOG_KEPT_BYTES(MEMORY, "logKeptBytes", bytes(1 << 16, 1L << 50), "1g", RESTART,
         "How much of the log, about, an ensemble keeps for servers that are away or slow. Who has missed more copies the whole"

@@ -1,0 +1,18 @@
+package org.lockstep.server;
+
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.replica.disk.CheckpointStore;
+import org.lockstep.state.Checkpoint;
+
+/** The state on the disk, as the replica writes to it. */
+record StoredCheckpoints(LmdbState state) implements CheckpointStore {
+    @Override
+    public void write(Checkpoint checkpoint) {
+        state.write(checkpoint);
+    }
+
+    @Override
+    public boolean isPinned() {
+        return state.isPinned();
+    }
+}
