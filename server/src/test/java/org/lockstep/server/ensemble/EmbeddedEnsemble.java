@@ -1,11 +1,20 @@
 package org.lockstep.server.ensemble;
 
 import java.io.IOException;
+import java.io.Writer;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -13,53 +22,73 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.lockstep.server.LockstepServer;
+import org.lockstep.server.config.ConfigFiles;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.serving.TestClient;
 import org.lockstep.wire.door.FreePorts;
 
-/** Servers of one ensemble in this process, over loopback and real disks; each can be stopped and started again. */
-final class EmbeddedEnsemble implements AutoCloseable {
+/**
+ * Servers of one ensemble in this process, over loopback and real disks; each can be stopped and started again. Each has its own
+ * zoo.cfg, which is written at every start and reload. Any id may be started, also one beyond the initial size.
+ */
+public final class EmbeddedEnsemble implements AutoCloseable {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
     /** One may have begun before the writes; and what one lets go, all members must have flushed, and the log must get to. */
     private static final int CHECKPOINTS_MIN = 4;
 
     /** What any server has reported as fatal. */
-    final List<String> failures = new CopyOnWriteArrayList<>();
+    public final List<String> failures = new CopyOnWriteArrayList<>();
     private final Path dir;
     private final String policy;
     private final int size;
-    private final List<Integer> ports;
-    private final LockstepServer[] servers;
+    private final Map<Integer, Integer> peerPorts = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> clientPorts = new ConcurrentHashMap<>();
+    private final Map<Integer, LockstepServer> servers = new ConcurrentSkipListMap<>();
     private final Properties more = new Properties();
+    /** Keys of single servers; a null value removes the key. */
+    private final Map<Integer, Map<String, String>> ownKeys = new HashMap<>();
+    private final Map<Integer, int[]> ownLists = new HashMap<>();
     private int observer;
 
-    EmbeddedEnsemble(Path dir, String policy, int size) throws IOException {
+    /** Every zoo.cfg lists the servers 1 to {@code size}, unless {@link #listing} says otherwise. */
+    public EmbeddedEnsemble(Path dir, String policy, int size) {
         this.dir = dir;
         this.policy = policy;
         this.size = size;
-        this.ports = IntStream.range(0, 2 * size).mapToObj(i -> FreePorts.next()).toList();
-        this.servers = new LockstepServer[size];
     }
 
     /** Sets a key of every server's configuration. */
-    EmbeddedEnsemble with(String key, String value) {
+    public EmbeddedEnsemble with(String key, String value) {
         more.setProperty(key, value);
         return this;
     }
 
+    /** Sets a key of one server's configuration, also a {@code server.N} line; null removes it. */
+    public EmbeddedEnsemble with(int id, String key, String value) {
+        ownKeys.computeIfAbsent(id, none -> new HashMap<>()).put(key, value);
+        return this;
+    }
+
+    /** The zoo.cfg of server {@code id} lists these servers; with none it is a standalone server. */
+    public EmbeddedEnsemble listing(int id, int... listedIds) {
+        ownLists.put(id, listedIds.clone());
+        return this;
+    }
+
     /** Nobody is voted out for standing still some seconds. Each change of view takes seconds then: for tests that have none. */
-    EmbeddedEnsemble patient() {
+    public EmbeddedEnsemble patient() {
         return with("failureTimeout", "6000");
     }
 
     /** This server is an observer, and no voter. */
-    EmbeddedEnsemble withObserver(int id) {
+    public EmbeddedEnsemble withObserver(int id) {
         observer = id;
         return this;
     }
 
-    /** Takes a stopped server's data away. */
-    void wipe(int id) throws IOException {
-        try (Stream<Path> files = Files.walk(dir.resolve("server" + id))) {
+    /** Takes a stopped server's data away; its configuration directory stays. */
+    public void wipe(int id) throws IOException {
+        try (Stream<Path> files = Files.walk(dataDir(id))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -67,15 +96,15 @@ final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /** Whether the server has put a copied state in the place of its own. */
-    boolean startedOver(int id) {
-        return servers[id - 1].startOverCount() > 0;
+    public boolean startedOver(int id) {
+        return server(id).startOverCount() > 0;
     }
 
     /**
      * Tells whether each of the servers {@code ids} has made several checkpoints since this call; a slow disk takes its time. It fails
      * when it is asked in vain for too long.
      */
-    BooleanSupplier checkpointsPassed(int... ids) {
+    public BooleanSupplier checkpointsPassed(int... ids) {
         long[] before = IntStream.of(ids).mapToLong(this::checkpointCount).toArray();
         long deadlineNanos = System.nanoTime() + CHECKPOINTS_MIN * PATIENCE_NANOS;
         return () -> {
@@ -91,14 +120,33 @@ final class EmbeddedEnsemble implements AutoCloseable {
         return server(id).metrics().getTimers().get("state.checkpoint").getCount();
     }
 
-    /** Starts server {@code id}, from 1 on. */
-    LockstepServer start(int id) throws Exception {
-        Path data = dir.resolve("server" + id);
+    public Path dataDir(int id) {
+        return dir.resolve("server" + id);
+    }
+
+    /** The server's zoo.cfg, in a directory of its own. */
+    public Path configFile(int id) {
+        return dir.resolve("conf" + id).resolve("zoo.cfg");
+    }
+
+    /** The value of a {@code server.N} line without role and client port. */
+    public String address(int id) {
+        return "127.0.0.1:" + peerPort(id) + ":1";
+    }
+
+    /** A whole line for a reconfig; {@code role} is participant or observer. */
+    public String line(int id, String role) {
+        return "server." + id + "=" + address(id) + ":" + role + ";127.0.0.1:" + clientPort(id);
+    }
+
+    /** Writes the server's myid and zoo.cfg, and reads them as a server does. */
+    public ServerConfig config(int id) throws Exception {
+        Path data = dataDir(id);
         Files.createDirectories(data);
         Files.writeString(data.resolve("myid"), id + "\n");
         Properties cfg = new Properties();
         cfg.setProperty("dataDir", data.toString());
-        cfg.setProperty("clientPort", String.valueOf(ports.get(size + id - 1)));
+        cfg.setProperty("clientPort", String.valueOf(clientPort(id)));
         cfg.setProperty("clientPortAddress", "127.0.0.1");
         cfg.setProperty("tickTime", "500");
         cfg.setProperty("initLimit", "10");
@@ -106,48 +154,109 @@ final class EmbeddedEnsemble implements AutoCloseable {
         cfg.setProperty("slowTimeout", "60000");
         cfg.setProperty("maxSessionTimeout", "600000");
         cfg.setProperty("maxClientCnxns", "0");
+        cfg.setProperty("4lw.commands.whitelist", "*");
         cfg.setProperty("fsyncPolicy", policy);
         more.forEach((key, value) -> cfg.setProperty((String) key, (String) value));
-        for (int peer = 1; peer <= size; peer++) {
-            cfg.setProperty("server." + peer, "127.0.0.1:" + ports.get(peer - 1) + ":1"
-                    + (peer == observer ? ":observer" : ""));
+        for (int peer : ownLists.getOrDefault(id, IntStream.rangeClosed(1, size).toArray())) {
+            cfg.setProperty("server." + peer, address(peer) + (peer == observer ? ":observer" : ""));
         }
-        servers[id - 1] = LockstepServer.start(ServerConfig.of(cfg), (what, cause) -> {
+        ownKeys.getOrDefault(id, Map.of()).forEach((key, value) -> cfg.compute(key, (same, before) -> value));
+        Files.createDirectories(configFile(id).getParent());
+        try (Writer out = Files.newBufferedWriter(configFile(id))) {
+            cfg.store(out, null);
+        }
+        return ConfigFiles.read(configFile(id));
+    }
+
+    /** Starts server {@code id}, from 1 on. */
+    public LockstepServer start(int id) throws Exception {
+        LockstepServer server = LockstepServer.start(config(id), (what, cause) -> {
             failures.add("server " + id + ": " + what + ": " + cause);
             if (cause != null) {
                 cause.printStackTrace();
             }
         });
-        return servers[id - 1];
+        servers.put(id, server);
+        return server;
     }
 
-    void startAll() throws Exception {
+    public LockstepServer restart(int id) throws Exception {
+        stop(id);
+        return start(id);
+    }
+
+    /** Has a running server read its configuration again, as {@code zkServer.sh reload} does. */
+    public void reload(int id) throws Exception {
+        server(id).reload(config(id));
+    }
+
+    public void startAll() throws Exception {
         for (int id = 1; id <= size; id++) {
             start(id);
         }
     }
 
     /** Starts all, and waits until servers 1, 2 and 3 are the first view. */
-    void form() throws Exception {
+    public void form() throws Exception {
         startAll();
         awaitView(1, 1, 2, 3);
     }
 
-    LockstepServer server(int id) {
-        return servers[id - 1];
+    public LockstepServer server(int id) {
+        return servers.get(id);
     }
 
-    int clientPort(int id) {
-        return ports.get(size + id - 1);
+    public int clientPort(int id) {
+        return clientPorts.computeIfAbsent(id, none -> FreePorts.next());
     }
 
-    void stop(int id) {
-        servers[id - 1].close();
-        servers[id - 1] = null;
+    public int peerPort(int id) {
+        return peerPorts.computeIfAbsent(id, none -> FreePorts.next());
+    }
+
+    public void stop(int id) {
+        servers.remove(id).close();
+    }
+
+    /** A new session at this server, as soon as it gives one. */
+    public TestClient client(int id) throws Exception {
+        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        while (true) {
+            try {
+                return new TestClient(clientPort(id));
+            } catch (IOException e) {
+                if (System.nanoTime() > deadline) {
+                    throw new AssertionError("server " + id + " takes no clients; failures " + failures, e);
+                }
+                Thread.sleep(10);
+            }
+        }
+    }
+
+    /** The server's answer to a four-letter word; empty while its client port is closed. */
+    public String word(int id, String word) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPort(id))) {
+            socket.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(PATIENCE_NANOS));
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** Waits until {@code condition} holds; {@code what} names it in the failure. */
+    public void await(String what, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        while (!condition.call()) {
+            if (System.nanoTime() > deadline) {
+                throw new AssertionError("timed out waiting until " + what + "; failures " + failures);
+            }
+            Thread.sleep(10);
+        }
     }
 
     /** Waits until the servers {@code ids} are in one view, {@code viewId} or a later one, and nobody else is. */
-    void awaitView(long viewId, Integer... ids) throws InterruptedException {
+    public void awaitView(long viewId, Integer... ids) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         while (!areInView(viewId, List.of(ids))) {
             if (System.nanoTime() > deadline) {
@@ -180,10 +289,6 @@ final class EmbeddedEnsemble implements AutoCloseable {
 
     @Override
     public void close() {
-        for (LockstepServer server : servers) {
-            if (server != null) {
-                server.close();
-            }
-        }
+        servers.values().forEach(LockstepServer::close);
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -39,21 +38,6 @@ class ObserverTest {
         return ensemble;
     }
 
-    /** An observer takes clients as soon as it is up to date. */
-    private static TestClient clientOfObserver(EmbeddedEnsemble ensemble) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
-        while (true) {
-            try {
-                return new TestClient(ensemble.clientPort(OBSERVER));
-            } catch (IOException e) {
-                if (System.nanoTime() > deadline) {
-                    throw new AssertionError("the observer takes no clients; " + ensemble.failures, e);
-                }
-                Thread.sleep(10);
-            }
-        }
-    }
-
     private static void create(TestClient client, String prefix, int count, int bytes) throws Exception {
         for (int i = 0; i < count; i++) {
             client.gather(OpCode.CREATE, TestClient.createBody("/" + prefix + i, "x".repeat(bytes)));
@@ -77,7 +61,7 @@ class ObserverTest {
             ensemble.with("maxUnsyncedBytes", "4096");
             ensemble.stop(OBSERVER);
             ensemble.start(OBSERVER);
-            try (TestClient here = clientOfObserver(ensemble); TestClient there = new TestClient(ensemble.clientPort(2))) {
+            try (TestClient here = ensemble.client(OBSERVER); TestClient there = new TestClient(ensemble.clientPort(2))) {
                 for (int round = 0; round < 10; round++) {
                     create(here, "here" + round + "-", 20, 1000);
                     create(there, "there" + round + "-", 20, 1000);
@@ -92,14 +76,14 @@ class ObserverTest {
     @Test
     void itServesAgainInTheViewThatItLeft() throws Exception {
         try (EmbeddedEnsemble ensemble = ensemble("durable")) {
-            try (TestClient there = new TestClient(ensemble.clientPort(1)); TestClient here = clientOfObserver(ensemble)) {
+            try (TestClient there = new TestClient(ensemble.clientPort(1)); TestClient here = ensemble.client(OBSERVER)) {
                 create(there, "before", 5, 10);
                 assertSees(here, "/before4");
             }
             long viewId = ensemble.server(1).viewId();
             ensemble.stop(OBSERVER);
             ensemble.start(OBSERVER);
-            try (TestClient here = clientOfObserver(ensemble)) {
+            try (TestClient here = ensemble.client(OBSERVER)) {
                 assertSees(here, "/before4");
                 create(here, "after", 5, 10);
             }
@@ -132,7 +116,7 @@ class ObserverTest {
             for (int attempt = 0; ; attempt++) {
                 letGo(ensemble, "attempt" + attempt + "-");
                 ensemble.start(OBSERVER);
-                clientOfObserver(ensemble).close();
+                ensemble.client(OBSERVER).close();
                 if (ensemble.startedOver(OBSERVER)) {
                     break;
                 }
@@ -176,7 +160,7 @@ class ObserverTest {
             ensemble.awaitView(1, 1, 2, 3);
             letGo(ensemble, "round");
             ensemble.start(OBSERVER);
-            try (TestClient here = clientOfObserver(ensemble); TestClient there = new TestClient(ensemble.clientPort(1))) {
+            try (TestClient here = ensemble.client(OBSERVER); TestClient there = new TestClient(ensemble.clientPort(1))) {
                 assertSees(here, "/round0-0");
                 assertSees(here, "/round7-99");
                 create(here, "own", 20, 10);
