@@ -1,0 +1,61 @@
+package org.lockstep.compat.formats;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.lockstep.ensemble.core.Ballot;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.Founding;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.znodes.LmdbState;
+import com.codahale.metrics.MetricRegistry;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.state.StateMachine;
+
+/** Fixed values for the golden files. Neighbouring fields differ, so that swapping two of them changes the bytes. */
+public final class Samples {
+    public static final StorageOptions STORAGE = new StorageOptions(64 << 20, 64 << 10, 256 << 20, 1 << 20);
+    public static final UUID ENSEMBLE = new UUID(0xe1, 0xe2);
+    public static final MemberId FIRST = new MemberId(1, new UUID(0xd1, 0xd2), 0x1111);
+    public static final MemberId SECOND = new MemberId(2, new UUID(0xd3, 0xd4), 0x2222);
+    public static final Ballot BALLOT = new Ballot(300, 2, 0x2222);
+    public static final Position POSITION = new Position(7, 200, 1);
+    public static final Trim TRIM = Trim.of(200, -1);
+    public static final List<MemberId> MEMBERS = List.of(FIRST, SECOND);
+    public static final List<Voter> VOTERS = List.of(new Voter(1, FIRST.diskId()), new Voter(2, SECOND.diskId()));
+    public static final Roster ROSTER =
+            new Roster(0x7_0000_0005L, List.of(1, 2), List.of(9), List.of(new PeerAddress(9, "nine.example", 2888)));
+    public static final ViewRecord FIRST_VIEW =
+            new ViewRecord(1, ENSEMBLE, MEMBERS, VOTERS, ViewRecord.Origin.BOOTSTRAP, null, Trim.nothing(0));
+    public static final ViewRecord VIEW =
+            new ViewRecord(8, ENSEMBLE, MEMBERS, VOTERS, ViewRecord.Origin.SURVIVORS, SECOND, TRIM, ROSTER);
+    public static final Slot SLOT = new Slot(new Position(8, 3, 1), utf8("payload"));
+
+    private Samples() {}
+
+    public static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Creates and opens a data directory with a fixed disk id and boot id. */
+    public static DataDirectory newDirectory(Path dataDir) {
+        DataDirectory.found(dataDir, dataDir, STORAGE, Founding.joining(FIRST.diskId()));
+        return DataDirectory.open(dataDir, STORAGE, "fixed-boot-id");
+    }
+
+    /** Opens the state of a new directory, and stores ZooKeeper's system znodes in it. */
+    public static LmdbState smallState(DataDirectory directory) {
+        LmdbState state = LmdbState.open(directory, STORAGE, new MetricRegistry());
+        state.write(new StateMachine(state, FixedLog.OPTIONS).freeze(Positions.toMark(POSITION)));
+        return state;
+    }
+}

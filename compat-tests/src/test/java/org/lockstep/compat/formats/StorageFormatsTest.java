@@ -1,0 +1,162 @@
+package org.lockstep.compat.formats;
+
+import static org.lockstep.compat.formats.Samples.STORAGE;
+import static org.lockstep.compat.formats.Samples.utf8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.Txn;
+import org.lockstep.ensemble.core.AcceptorRecord;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Report;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.files.LmdbEnv;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.log.znodes.StateExport;
+import com.codahale.metrics.MetricRegistry;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.state.StateMachine;
+
+/** The files of a data directory, as the real writers leave them, and the results of log entries. */
+class StorageFormatsTest {
+    private static final int BYTES_OF_TWO_CHUNKS = 2000;
+    private static final List<String> EXTENSIBLE_TABLES = List.of("records", "system", "meta");
+
+    @TempDir
+    Path dataDir;
+
+    @Test
+    void writeAheadFilesOfFormat3() throws IOException {
+        GoldenFile golden = GoldenFile.of("write-ahead", 3);
+        for (FsyncPolicy policy : List.of(FsyncPolicy.DURABLE, FsyncPolicy.NO_SYNC)) {
+            try (DataDirectory directory = Samples.newDirectory(dataDir.resolve(policy.name()));
+                    LmdbLog log = LmdbLog.open(directory, policy, STORAGE, new MetricRegistry())) {
+                log.install(Samples.FIRST_VIEW, Samples.FIRST, Effect.Base.EMPTY, Trim.nothing(0));
+                log.secure(List.of(slot(0, 0, utf8("first")), slot(0, 1, utf8("second"))));
+                log.sync();
+                log.secure(List.of(slot(2, 0, utf8("third"))));
+                log.sync();
+                for (String name : List.of("tail.0", "tail.1")) {
+                    addPages(golden, policy.name() + " " + name, Files.readAllBytes(directory.logPath().resolve(name)));
+                }
+            }
+        }
+        golden.verify();
+    }
+
+    @Test
+    void logDatabaseOfFormat3() throws IOException {
+        GoldenFile golden = GoldenFile.of("log-database", 3);
+        try (DataDirectory directory = Samples.newDirectory(dataDir)) {
+            golden.add(dataDir.toRealPath().relativize(directory.path()) + "/FORMAT");
+            Files.readAllLines(directory.path().resolve("FORMAT")).forEach(golden::add);
+            try (LmdbLog log = LmdbLog.open(directory, FsyncPolicy.NO_SYNC, STORAGE, new MetricRegistry())) {
+                log.install(Samples.FIRST_VIEW, Samples.FIRST, Effect.Base.EMPTY, Trim.nothing(0));
+                log.secure(List.of(slot(0, 0, utf8("first")), slot(0, 1, new byte[BYTES_OF_TWO_CHUNKS])));
+                log.flush(1, Order.of(0, 1));
+                log.store(AcceptorRecord.after(Samples.FIRST_VIEW).promise(Samples.BALLOT, Report.withoutBase(1)));
+                log.beginCopy(new Position(1, 0, 1));
+                ViewRecord next = new ViewRecord(2, Samples.ENSEMBLE, Samples.MEMBERS, Samples.VOTERS, ViewRecord.Origin.SURVIVORS, Samples.SECOND, Trim.of(2, 0));
+                log.copy(new LogRange(new Position(1, 0, 1), List.of(), List.of(slot(1, 0, utf8("copied")))));
+                log.stage(next, new LogRange(new Position(1, 1, 0), List.of(), List.of(slot(2, 0, utf8("staged")))), true);
+            }
+            addTables(golden, directory.logFile(), "records", "slots", "slots.b");
+        }
+        golden.verify();
+    }
+
+    @Test
+    void resultsAndStateOfFeatureLevel1() throws Exception {
+        GoldenFile results = GoldenFile.of("log-entries", 1);
+        GoldenFile chunks = GoldenFile.of("state-transfer", 1);
+        GoldenFile database = GoldenFile.of("state-database", 3);
+        try (DataDirectory directory = Samples.newDirectory(dataDir)) {
+            try (LmdbState state = LmdbState.open(directory, STORAGE, new MetricRegistry())) {
+                StateMachine machine = new StateMachine(state, FixedLog.OPTIONS);
+                FixedLog.apply(machine, results);
+                results.verify();
+                state.write(machine.freeze(Positions.toMark(Samples.POSITION)));
+            }
+            addTables(database, directory.stateFile(), "system", "nodes", "meta", "sessions", "ephemerals", "reapables", "quotas");
+        }
+        database.verify();
+
+        try (DataDirectory directory = Samples.newDirectory(dataDir.resolve("small"));
+                LmdbState state = Samples.smallState(directory);
+                StateExport export = state.export(1 << 16, 1 << 20)) {
+            for (byte[] chunk = export.header(); chunk != null; chunk = export.next()) {
+                chunks.add("chunk " + (char) chunk[1], chunk);
+            }
+        }
+        chunks.verify();
+    }
+
+    private static Slot slot(long index, int rank, byte[] payload) {
+        return new Slot(new Position(1, index, rank), payload);
+    }
+
+    /** Adds the pages of a file without their zero padding. */
+    private static void addPages(GoldenFile golden, String name, byte[] file) {
+        int pageBytes = 4096;
+        for (int start = 0; start < file.length; start += pageBytes) {
+            int end = Math.min(file.length, start + pageBytes);
+            while (end > start && file[end - 1] == 0) {
+                end--;
+            }
+            if (end > start) {
+                golden.add(name + " at " + start, Arrays.copyOfRange(file, start, end));
+            }
+        }
+    }
+
+    private static void addTables(GoldenFile golden, Path file, String... tables) throws IOException {
+        try (LmdbEnv env = LmdbEnv.open(file, 256 << 20)) {
+            for (String name : tables) {
+                Dbi<ByteBuffer> table = env.table(name);
+                try (Txn<ByteBuffer> txn = env.read();
+                        Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
+                    for (boolean more = cursor.first(); more; more = cursor.next()) {
+                        String sample = name + " " + printable(bytes(cursor.key()));
+                        if (EXTENSIBLE_TABLES.contains(name)) {
+                            golden.addExtensible(sample, bytes(cursor.val()));
+                        } else {
+                            golden.add(sample, bytes(cursor.val()));
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private static byte[] bytes(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(buffer.position(), bytes);
+        return bytes;
+    }
+
+    private static String printable(byte[] key) {
+        StringBuilder text = new StringBuilder();
+        for (byte each : key) {
+            text.append(each > ' ' && each <= '~' && each != '%' ? (char) each : "%" + HexFormat.of().toHexDigits(each));
+        }
+        return text.toString();
+    }
+}

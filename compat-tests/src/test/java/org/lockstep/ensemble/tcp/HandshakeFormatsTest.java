@@ -1,0 +1,47 @@
+package org.lockstep.ensemble.tcp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.lockstep.compat.formats.GoldenFile;
+import org.lockstep.compat.formats.Samples;
+import org.lockstep.ensemble.core.Message;
+
+/** The hello and the framing of peer connections. In this package because they are not public. */
+class HandshakeFormatsTest {
+    @Test
+    void protocolVersion2() throws Exception {
+        GoldenFile golden = GoldenFile.of("peer-handshake", 2);
+        for (Hello.Kind kind : List.of(Hello.Kind.ORDER, Hello.Kind.BULK, Hello.Kind.WELCOME, Hello.Kind.LIFELINE)) {
+            golden.add("hello " + kind, new Hello(kind, Samples.FIRST, 2, Samples.ENSEMBLE, null, null).encode());
+        }
+        golden.add("hello of a blank server", new Hello(Hello.Kind.ORDER, Samples.FIRST, 2, null, null, null).encode());
+        for (String reason : List.of("OTHER_ENSEMBLE","UNKNOWN_SERVER","WRONG_SERVER","DUPLICATE_ID","OTHER_VERSION","NOT_NEEDED","NO_STREAM","MALFORMED","UNPROVEN","NO_PROOFS")) {
+            golden.add("refusal " + reason + " has code " + Refusal.valueOf(reason).code());
+        }
+        golden.add("refusal", Hello.refused(Refusal.values()[0], "why").encode());
+
+        Frames frames = new Frames(UnpooledByteBufAllocator.DEFAULT, 1024, false);
+        golden.add("frame of a message", release(frames.of(new Message.Data(Samples.SLOT, 1))));
+        frames.forget();
+        golden.add("frame START", release(frames.of(Frames.START)));
+        golden.add("frame types " + List.of(Frames.PING, Frames.PONG, Frames.ENSEMBLE, Frames.SIDE));
+        golden.add("bulk frame types " + List.of(Frames.BULK_HEAD, Frames.BULK_CHUNK, Frames.BULK_ACK, Frames.BULK_END, Frames.BULK_DONE, Frames.BULK_ABORT));
+        golden.verify();
+
+        Hello read = Hello.decode(golden.stored("hello ORDER"));
+        assertEquals(Samples.FIRST, read.member());
+        assertEquals(2, read.peerId());
+        assertEquals(Samples.ENSEMBLE, read.ensembleId());
+    }
+
+    private static byte[] release(ByteBuf frame) {
+        byte[] bytes = ByteBufUtil.getBytes(frame);
+        frame.release();
+        return bytes;
+    }
+}
