@@ -152,7 +152,7 @@ public final class LockstepServer implements AutoCloseable {
     }
 
     private static StartException startException(Exception e) {
-        if (e instanceof ServerResources.PeerPortException && e.getCause() instanceof StartException why) {
+        if (e instanceof PeerPort.CannotOpenException && e.getCause() instanceof StartException why) {
             return why;
         }
         return e instanceof StartException known ? known : new StartException(exitCodeOf(e), e.getMessage(), e);
@@ -203,9 +203,11 @@ public final class LockstepServer implements AutoCloseable {
         loop = group.next();
         pulse = new Pulse(loop);
         DataDirectory directory = keep(ServerResources.openDirectory(config));
-        ServerResources resources = keep(new ServerResources(config, configured, directory,
-                new Transports(config.ensemble().transport(), loop, select, metrics), openPeerSecurity(), metrics, exclusions,
-                this::ensembleChanged, this::startOver));
+        PeerSecurity security = openPeerSecurity();
+        PeerPort port = keep(new PeerPort(new Transports(configured.transport(), loop, select, metrics), security, configured,
+                config.peerPortAttempts()));
+        ServerMembership membership = new ServerMembership(config, configured, port, this::ensembleChanged);
+        ServerResources resources = new ServerResources(config, membership, port, directory, metrics, exclusions, this::startOver);
         MemberLog log = resources.openLog();
         LostWrites lostWrites = LostWrites.decode(log.record(LostWrites.RECORD));
         Recovered found;
@@ -216,14 +218,14 @@ public final class LockstepServer implements AutoCloseable {
             room = keep(new DiskRoom(directory, () -> config.diskReserveBytes(), store::freeBytes, metrics));
             resources.setState(store, room);
             state = newStateMachine(store);
-            resources.takeMembership(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
+            membership.restore(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
             showMembership();
             Position applied = Positions.ofMark(state.mark());
             resources.requireStart(log.recovered(), applied);
             resources.lookAtLastDeath(log);
             found = resources.fitted(log, applied);
             replica = new Replica(new NettyLoop(loop, idling), state, log, new StoredCheckpoints(store), applied, resources, lostWrites,
-                    ConfiguredOptions.replica(config, resources.options().slotBytesMax()), metrics,
+                    ConfiguredOptions.replica(config, membership.options().slotBytesMax()), metrics,
                     new StateMending(resources, () -> startOver(0), this::failed));
         } catch (RuntimeException | StartException e) {
             log.close();
@@ -235,7 +237,7 @@ public final class LockstepServer implements AutoCloseable {
         Consumer<Throwable> stateFailed = failing(replica, loop, "the state cannot be read");
         room.setFlushWatch(replica.flushWatch());
         store.onDamage(stateFailed::accept);
-        begin(directory, store, found, lostWrites, resources);
+        begin(directory, store, found, lostWrites, membership);
         if (config.auditEnabled()) {
             AuditLog audit = keep(new AuditLog());
             onLoop(() -> {
@@ -380,7 +382,7 @@ public final class LockstepServer implements AutoCloseable {
      * Starts everything behind the door. A server that is alone needs nobody for its first view, so that is waited for; one of
      * several opens its door at once, and serves when there is a view.
      */
-    private void begin(DataDirectory directory, LmdbState store, Recovered found, LostWrites lostWrites, ServerResources resources) {
+    private void begin(DataDirectory directory, LmdbState store, Recovered found, LostWrites lostWrites, ServerMembership membership) {
         Future<?> reaping = onLoop(() -> {
             desk = new ClientDesk(loop, replica, ConfiguredOptions.desk(config), lostWrites, metrics);
             if (sasl != null) {
@@ -392,7 +394,7 @@ public final class LockstepServer implements AutoCloseable {
             if (config.reconfigEnabled() && !config.ensemble().standalone()) {
                 desk.offerReconfig(new Reconfig(() -> config.ensemble(), replica, config.standaloneEnabled() ? 2 : 1));
             }
-            if (resources.isObserver()) {
+            if (membership.follows()) {
                 desk.beginCutOff();
             }
             ServerFacts seen = new LiveServerFacts(() -> config, directory, room, store, replica, desk, metrics,
@@ -416,7 +418,7 @@ public final class LockstepServer implements AutoCloseable {
             desk.close();
             return null;
         }));
-        if (!resources.isAlone()) {
+        if (!membership.isAlone()) {
             started.complete(null);
         }
         try {

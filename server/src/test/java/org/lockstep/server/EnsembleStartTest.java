@@ -72,7 +72,7 @@ class EnsembleStartTest {
     /** As in a container whose name is known only a while after it has started. */
     @Test
     void whatHindersListeningMayPass() throws Exception {
-        Logger log = (Logger) LoggerFactory.getLogger(ServerResources.class);
+        Logger log = (Logger) LoggerFactory.getLogger(PeerPort.class);
         BlockingQueue<String> lines = new LinkedBlockingQueue<>();
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override

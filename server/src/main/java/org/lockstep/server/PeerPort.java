@@ -1,0 +1,163 @@
+package org.lockstep.server;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Transport;
+import org.lockstep.ensemble.core.TransportListener;
+import org.lockstep.ensemble.tcp.PeerSecurity;
+import org.lockstep.ensemble.tcp.TcpOptions;
+import org.lockstep.server.config.EnsembleConfig;
+import org.lockstep.server.config.EnsembleServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port on which this server talks to the others. It stays open across incarnations, and moves on a reconfig. */
+@NullMarked
+final class PeerPort implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
+    private static final int FRAME_BYTES_MIN = 16 << 20;
+    private static final int BIND_PAUSE_MILLIS = 1000;
+
+    private final Transports transports;
+    private final @Nullable PeerSecurity security;
+    private final EnsembleConfig configured;
+    private final int bindAttempts;
+    private final SecureRandom random = new SecureRandom();
+    private volatile @Nullable EnsembleServer movesTo;
+    private volatile @Nullable Transport transport;
+
+    /**
+     * @param security null for plain connections
+     * @param configured the ensemble as zoo.cfg lists it
+     * @param bindAttempts how often to try to listen; 0 is no limit
+     */
+    PeerPort(Transports transports, @Nullable PeerSecurity security, EnsembleConfig configured, int bindAttempts) {
+        this.transports = transports;
+        this.security = security;
+        this.configured = configured;
+        this.bindAttempts = bindAttempts;
+    }
+
+    /**
+     * Returns the connections of a new incarnation, and ends those of the previous one. The first call opens the port, and must not
+     * be made on the main event loop.
+     */
+    Transport connect(
+            ServerMembership membership, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
+        Transport before = transport;
+        Transport next = before == null
+                ? open(membership, self, ensembleId, listener)
+                : Transports.reincarnate(before, self, ensembleId, listener);
+        transport = next;
+        return next;
+    }
+
+    /** A reconfig may have given this server an address that it does not have. The others still accept its connections. */
+    private Transport open(
+            ServerMembership membership, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
+        EnsembleServer own = membership.ensemble().self();
+        EnsembleServer fallback = configured.self();
+        try {
+            return openAt(own, membership, self, ensembleId, listener);
+        } catch (CannotOpenException e) {
+            if (fallback.addresses().isEmpty() || fallback.addresses().equals(own.addresses())) {
+                throw e;
+            }
+            LOG.warn(
+                    "{}. Listening at {} instead, the address in this server's configuration file",
+                    e.getMessage(),
+                    fallback.address());
+            return openAt(fallback, membership, self, ensembleId, listener);
+        }
+    }
+
+    /** Retries, because in a container the server's own name may resolve only a while after the start. */
+    private Transport openAt(
+            EnsembleServer own,
+            ServerMembership membership,
+            MemberId self,
+            @Nullable UUID ensembleId,
+            TransportListener listener) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return transports.open(self, ensembleId, tcpOptions(own, membership), random, listener);
+            } catch (StartException e) {
+                throw new CannotOpenException(e);
+            } catch (IOException e) {
+                StartException why =
+                        PeerPortError.of(membership.ensemble(), e.getCause() instanceof IOException cause ? cause : e);
+                if (attempt == bindAttempts) {
+                    throw new CannotOpenException(why);
+                }
+                LOG.warn(
+                        "{}; retrying in {} ms (electionPortBindRetry={})",
+                        why.getMessage(),
+                        BIND_PAUSE_MILLIS,
+                        bindAttempts);
+                pause(why);
+            }
+        }
+    }
+
+    private static void pause(StartException why) {
+        try {
+            Thread.sleep(BIND_PAUSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CannotOpenException(why);
+        }
+    }
+
+    private TcpOptions tcpOptions(EnsembleServer own, ServerMembership membership) {
+        int frameBytes = Math.max(FRAME_BYTES_MIN, 2 * membership.options().slotBytesMax());
+        return TcpOptions.of(own.peerAddress(), membership.ensemble().peers())
+                .withListenOnAllIps(configured.listenOnAllIps())
+                .withBounds(frameBytes, 4L * frameBytes)
+                .withSecurity(security)
+                .withElsewhere(configured.peers());
+    }
+
+    /** Listens at another address from now on, if the port is open. Returns at once, because the name may have to be resolved. */
+    void move(EnsembleServer self) {
+        Transport opened = transport;
+        if (opened != null) {
+            movesTo = self;
+            new Thread(() -> moveToNewest(opened), "lockstep-move").start();
+        }
+    }
+
+    private synchronized void moveToNewest(Transport opened) {
+        EnsembleServer self = Objects.requireNonNull(movesTo);
+        try {
+            Transports.move(opened, self.peerAddress());
+            LOG.info("Now listening for the other servers at {}", self.address());
+        } catch (IOException e) {
+            LOG.warn(
+                    "A reconfig moved this server to {}, but it {}. It still listens at its old address: correct the server list, or restart this server once it can listen at the new one",
+                    self.address(),
+                    e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        Transport opened = transport;
+        if (opened != null) {
+            opened.close();
+        }
+    }
+
+    /** The port cannot be opened; the cause says why. */
+    static final class CannotOpenException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        CannotOpenException(StartException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+}

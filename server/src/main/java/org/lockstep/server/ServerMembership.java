@@ -1,0 +1,248 @@
+package org.lockstep.server;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.ensemble.core.member.LoneStart;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.server.config.EnsembleConfig;
+import org.lockstep.server.config.EnsembleServer;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.config.ServerList;
+import org.lockstep.state.Membership;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Which servers belong to the ensemble, and this server's role among them. The list in zoo.cfg counts until the replicated state has
+ * one. Used during the start, and then on the main event loop.
+ */
+@NullMarked
+final class ServerMembership {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerMembership.class);
+
+    private final ServerConfig config;
+    private final EnsembleConfig configured;
+    private final PeerPort port;
+    private final Consumer<EnsembleConfig> changed;
+    private EnsembleConfig ensemble;
+    private EnsembleOptions options;
+    private @Nullable Roster newest;
+    private long versionInForce;
+    private @Nullable ViewRecord decided;
+    private boolean follows;
+    private boolean alone;
+
+    /**
+     * @param configured the ensemble as zoo.cfg lists it; {@code config} may have a later list
+     * @param changed receives each new list
+     */
+    ServerMembership(ServerConfig config, EnsembleConfig configured, PeerPort port, Consumer<EnsembleConfig> changed) {
+        this.config = config;
+        this.configured = configured;
+        this.port = port;
+        this.changed = changed;
+        use(config.ensemble());
+        follows = ensemble.isObserver();
+    }
+
+    private void use(EnsembleConfig servers) {
+        ensemble = servers;
+        alone = servers.size() == 1;
+        options = servers.options(
+                        config.fsyncPolicy(),
+                        config.maxUnsyncedMillis(),
+                        config.juteMaxBufferBytes(),
+                        UUID.randomUUID())
+                .withObservers(servers.observerIds())
+                .withMinViewOfOthers(configured.isMajorityView() ? 0 : configured.minView());
+    }
+
+    EnsembleConfig ensemble() {
+        return ensemble;
+    }
+
+    EnsembleOptions options() {
+        return options;
+    }
+
+    /** Whether no other server belongs to the ensemble, so that none will ever help. */
+    boolean isAlone() {
+        return alone;
+    }
+
+    /** Whether this server runs as an observer. */
+    boolean follows() {
+        return follows;
+    }
+
+    /** Whether another server can supply the state. The only voter has no source, because observers feed nobody. */
+    boolean othersHaveState() {
+        return !alone && (ensemble.size() == 1 || !options.voterIds().equals(List.of(ensemble.myId())));
+    }
+
+    /**
+     * Takes the list from the state, if it has one. Called once, before the first incarnation.
+     *
+     * @param known the newest view that is known to be decided
+     */
+    void restore(Membership membership, @Nullable ViewRecord known) {
+        if (membership.version() > 0) {
+            adopt(membership);
+            follows = isToFollow(known);
+            if (!ensemble.servers().equals(config.ensemble().servers())) {
+                LOG.info(
+                        "The ensemble's membership was set by a reconfig, version {}: {}. The configuration file lists {}; update "
+                                + "it so that a server with a lost disk can find the others",
+                        Long.toHexString(membership.version()),
+                        ensemble.servers().stream().map(EnsembleServer::line).toList(),
+                        config.ensemble().servers().stream()
+                                .map(EnsembleServer::line)
+                                .toList());
+            }
+        }
+    }
+
+    /** Takes a new list from the state, and returns it in the form that the core needs. */
+    Roster adopt(Membership membership) {
+        EnsembleConfig next = configured.with(ServerList.readOrdered(membership.text()), membership.version());
+        Roster roster = next.roster(membership.version());
+        newest = roster;
+        versionInForce = membership.isPending() ? versionInForce : membership.version();
+        if (next.self() != null) {
+            EnsembleServer before = ensemble.self();
+            warnOfClientPort(next.self().clientPort());
+            use(next);
+            changed.accept(next);
+            if (!next.self().addresses().equals(before.addresses())) {
+                port.move(next.self());
+            }
+        } else {
+            LOG.warn(
+                    "Membership version {} does not include this server, so it serves no clients. If it is being added, a later "
+                            + "version will. If it is being removed, stop it once the reconfig has succeeded",
+                    Long.toHexString(membership.version()));
+        }
+        return roster;
+    }
+
+    private void warnOfClientPort(int listed) {
+        if (listed > 0 && config.clientPort() > 0 && listed != config.clientPort()) {
+            LOG.warn(
+                    "A reconfig lists client port {} for this server, but it listens on {}: change clientPort and restart it, or "
+                            + "correct the server list",
+                    listed,
+                    config.clientPort());
+        }
+    }
+
+    /** Whether this server runs as an observer but should vote by now, or the reverse. */
+    boolean hasOtherRole(@Nullable ViewRecord known) {
+        return isToFollow(known) != follows;
+    }
+
+    /** A voter of the last decided view stays one until the next view, which cannot be decided without it. */
+    private boolean isToFollow(@Nullable ViewRecord known) {
+        if (decided == null || known != null && known.viewId() > decided.viewId()) {
+            decided = known;
+        }
+        return ensemble.isObserver()
+                && (decided == null
+                        || decided.rosterVersion() < versionInForce
+                        || decided.voters().stream().noneMatch(voter -> voter.serverId() == ensemble.myId()));
+    }
+
+    /**
+     * Refuses a start that can never reach a view, because this server is alone and its data needs others.
+     *
+     * @param applied the position of the state
+     */
+    void requireStart(DataDirectory directory, MemberId self, Recovered found, Position applied) throws StartException {
+        alone &= !othersVote(found);
+        if (!alone) {
+            warnOfOtherVoters(found);
+            return;
+        }
+        LoneStart.Obstacle obstacle = LoneStart.of(self, found.withApplied(applied));
+        if (obstacle == null) {
+            return;
+        }
+        if (obstacle.damage()) {
+            throw new StartException(
+                    ExitCode.DATA_DAMAGED,
+                    directory.logFile() + " is damaged: " + obstacle.text()
+                            + "; nothing was changed: restore the data directory from a backup",
+                    null);
+        }
+        throw new StartException(
+                ExitCode.UNABLE_TO_ACCESS_DATADIR,
+                "dataDir " + config.dataDir()
+                        + " cannot be used by a standalone server: " + obstacle.text()
+                        + "; list the server.N lines that it was used with, "
+                        + "or use an empty directory",
+                null);
+    }
+
+    /**
+     * Whether other servers have a vote and can be found. The list may already be without them: a reconfig can be in the log before
+     * its view is decided, or be newer than the state.
+     */
+    private boolean othersVote(Recovered found) {
+        ViewRecord last = found.decided();
+        return last != null
+                && last.majority() > 1
+                && (configured.size() > 1 || last.rosterVersion() > 0 && !configured.standalone());
+    }
+
+    /** An operator who has edited the list may count on voters that the ensemble does not have. */
+    private void warnOfOtherVoters(Recovered found) {
+        List<Integer> voters = found.installed() == null
+                ? options.voterIds()
+                : found.installed().voters().stream().map(Voter::serverId).toList();
+        if (newest == null && !voters.equals(options.voterIds())) {
+            LOG.warn(
+                    "The configuration lists the voters {}, but those of this ensemble are {}, and only they count when a view is "
+                            + "decided. Use a reconfig to change them",
+                    options.voterIds(),
+                    voters);
+        }
+    }
+
+    /** The core of a new incarnation, which knows every server that this one does. */
+    EnsembleMember newCore(MemberId self, Recovered found) {
+        List<Integer> observerIds = options.observerIds().stream()
+                .filter(id -> follows || id != ensemble.myId())
+                .toList();
+        EnsembleMember core = new EnsembleMember(self, options.withObservers(observerIds), found);
+        if (!ensemble.standalone()) {
+            core.adopt(configured.roster(0));
+        }
+        if (newest != null) {
+            core.adopt(newest);
+        }
+        return core;
+    }
+
+    /** All other servers, including observers and the voters of {@code view} that are about to leave. */
+    Set<Integer> otherServerIds(@Nullable ViewRecord view) {
+        Set<Integer> others = new TreeSet<>(options.voterIds());
+        if (view != null) {
+            view.voters().forEach(voter -> others.add(voter.serverId()));
+        }
+        others.addAll(ensemble.observerIds());
+        others.remove(ensemble.myId());
+        return others;
+    }
+}
