@@ -17,7 +17,7 @@ class ArchitectureTest {
     void theCoreKnowsOnlyTheFsyncPolicyAndTheJdk() {
         noClasses().that().resideInAPackage("org.lockstep.ensemble.core..")
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.ensemble.core..",
-                        "org.lockstep.fsync..", "java..")
+                        "org.lockstep.fsync..", "java..", "org.jspecify..")
                 .check(classes);
     }
 

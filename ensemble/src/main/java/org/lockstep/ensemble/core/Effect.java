@@ -123,7 +123,7 @@ public sealed interface Effect {
     record OweRows() implements Effect {}
 
     /**
-     * These are the other servers from here on: connect to those that are new, and end what there is with those that are gone.
+     * These are the other servers from here on: connect to those that are new, and stop dialing those that are gone.
      *
      * @param addresses ascending by their ids; a server whose address no {@link Roster} has told is missing
      */
@@ -134,5 +134,5 @@ public sealed interface Effect {
     }
 
     /** Something for the log of the server. */
-    record Note(String text) implements Effect {}
+    record Note(String text, boolean isWarning) implements Effect {}
 }

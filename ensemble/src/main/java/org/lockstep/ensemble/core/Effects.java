@@ -45,7 +45,12 @@ public final class Effects {
     }
 
     public void note(String text) {
-        list.add(new Effect.Note(text));
+        list.add(new Effect.Note(text, false));
+    }
+
+    /** A note about something that an operator must correct. */
+    public void warn(String text) {
+        list.add(new Effect.Note(text, true));
     }
 
     /** Stores the voter's memory; returns the record number that what rests on it must wait for. */

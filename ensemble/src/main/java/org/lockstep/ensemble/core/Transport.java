@@ -11,9 +11,12 @@ import java.util.UUID;
  * of {@link TransportListener} never comes from within a call to the transport, but for {@link #close}, which calls back no more.
  */
 public interface Transport extends AutoCloseable {
+    /** The most guests that a server accepts at once. A guest is a server that is not among {@link #setPeers} and connects by itself. */
+    int GUESTS_MAX = 16;
+
     /**
-     * Queues {@code message}; {@link #flush} sends what is queued. To a server that is not connected, or none of the others ({@link
-     * #setPeers}), it is dropped without a word. A message is shared with the caller until it is sent and must not change.
+     * Queues {@code message}; {@link #flush} sends what is queued. To a server that is not connected
+     * it is dropped without a word. A message is shared with the caller until it is sent and must not change.
      *
      * <p>Of a row that is not on its way yet only the newest is kept, and it goes behind all data queued before it. When a peer
      * takes so little that the queue for it is full, its connection is closed: {@link TransportListener#onConnection} tells, and
@@ -28,8 +31,8 @@ public interface Transport extends AutoCloseable {
     void flush();
 
     /**
-     * These are the other servers from here on, in place of those that the transport was opened with. What was queued for one that is gone
-     * is sent before its connection ends; one whose address is another is found there from the next connection on.
+     * These are the other servers from here on, in place of those that the transport was opened with. One that is no longer listed
+     * keeps its connection, as a guest, and is not dialed again; one whose address is another is found there from the next connection on.
      */
     void setPeers(List<PeerAddress> peers);
 

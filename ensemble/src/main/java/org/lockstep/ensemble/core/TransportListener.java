@@ -1,5 +1,7 @@
 package org.lockstep.ensemble.core;
 
+import java.util.UUID;
+
 /** What a {@link Transport} tells its owner, on the transport's event loop. Nothing here may throw. */
 public interface TransportListener {
     /**
@@ -18,6 +20,12 @@ public interface TransportListener {
 
     /** Whoever gathers messages for a turn may take it now, and need not wait for the end of the event loop's round. */
     default void onPolled() {}
+
+    /**
+     * This server belongs to no ensemble yet, and an authenticated server of {@code ensembleId} has dialed it. It should join that
+     * ensemble instead of founding its own. Called before {@link #onConnection}, whether or not {@code member} is a listed peer.
+     */
+    default void onInvited(UUID ensembleId, PeerAddress member) {}
 
     /** The connection to a server was made or lost. The two alternate, for each server, beginning with true. */
     void onConnection(int serverId, boolean up);

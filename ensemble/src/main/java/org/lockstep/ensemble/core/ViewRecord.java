@@ -73,6 +73,12 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
         return null;
     }
 
+    /** The member with the server id and the disk of {@code process}, whatever its incarnation, or null. A cloned disk does not match. */
+    public MemberId memberOf(MemberId process) {
+        MemberId member = memberOn(process.serverId());
+        return member != null && member.diskId().equals(process.diskId()) ? member : null;
+    }
+
     /** Whether this disk may vote on the successor. */
     public boolean listsDisk(int serverId, UUID diskId) {
         return voters.contains(new Voter(serverId, diskId));

@@ -15,6 +15,7 @@ public final class Context {
     public final Effects out = new Effects();
     public final Electorate electorate;
     public final Peers peers;
+    public final Clones clones;
     public final Leases leases;
     public long now;
 
@@ -23,25 +24,26 @@ public final class Context {
         this.options = options;
         this.rules = rules;
         this.electorate = new Electorate(options);
-        this.peers = new Peers(self, options, electorate);
+        this.clones = new Clones(this);
+        this.peers = new Peers(self, options, electorate, clones);
         this.leases = new Leases(this);
     }
 
     /** The voters may have changed, or who else there is. */
     public void followElectorate() {
-        List<Integer> before = peers.serverIds();
+        List<Integer> before = peers.listedIds();
         peers.followElectorate();
         leases.followElectorate();
-        if (!peers.serverIds().equals(before)) {
+        if (!peers.listedIds().equals(before)) {
             tellPeers();
         }
     }
 
     public void tellPeers() {
-        out.add(new Effect.Peers(electorate.addressesOf(peers.serverIds())));
+        out.add(new Effect.Peers(electorate.addressesOf(peers.listedIds())));
     }
 
-    /** Sends to every other configured server. */
+    /** Sends to every other configured server, and to the guests. */
     public void broadcast(Message message) {
         for (int serverId : peers.serverIds()) {
             out.send(serverId, message);

@@ -117,8 +117,13 @@ public final class Electorate {
     }
 
     /** Whether this server votes, or is to. */
-    boolean isToVote(int serverId) {
-        return isVoter(serverId) || roster.voterIds().contains(serverId);
+    public boolean isToVote(int serverId) {
+        return isVoter(serverId) || isPending() && roster.voterIds().contains(serverId);
+    }
+
+    /** The newest decided view that is known, or null. */
+    ViewRecord decided() {
+        return decided;
     }
 
     /** Who lives in a view tells only those who belong to the ensemble; outside it may be any server that was ever heard of who helps. */

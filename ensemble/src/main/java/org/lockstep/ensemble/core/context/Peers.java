@@ -3,26 +3,34 @@ package org.lockstep.ensemble.core.context;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Transport;
 
 /**
  * What this process knows of the other configured servers, in a view or not: for liveness only, never for safety. Observers are
- * heard and told, and count for nothing.
+ * heard and told, and count for nothing. The same goes for guests: servers that are not in the roster, and that are known only while
+ * they keep sending messages.
  */
 public final class Peers {
     /** No server has this id. */
     public static final int NOBODY = -1;
     private static final int JOIN_FAILURES_MAX = 6;
+    private static final int GUEST_SILENCE_TIMEOUTS = 3;
 
     private final EnsembleOptions options;
     private final MemberId self;
     private final Electorate electorate;
+    private final Clones clones;
+    private List<Integer> listedIds;
     private List<Integer> serverIds;
+    /** The listed servers, followed by the guests. */
     private Peer[] peers = {};
 
-    Peers(MemberId self, EnsembleOptions options, Electorate electorate) {
+    Peers(MemberId self, EnsembleOptions options, Electorate electorate, Clones clones) {
+        this.clones = clones;
         this.self = self;
         this.options = options;
         this.electorate = electorate;
@@ -31,11 +39,56 @@ public final class Peers {
 
     /** Servers have come or gone: of the others everything is known as before. */
     void followElectorate() {
-        serverIds = electorate.serverIds().stream().filter(serverId -> serverId != self.serverId()).toList();
-        peers = serverIds.stream().map(serverId -> {
+        listedIds = electorate.serverIds().stream().filter(serverId -> serverId != self.serverId()).toList();
+        Stream<Peer> listed = listedIds.stream().map(serverId -> {
             Peer known = of(serverId);
             return known == null ? new Peer(serverId) : known;
-        }).toArray(Peer[]::new);
+        });
+        setPeers(Stream.concat(listed, Arrays.stream(peers).filter(peer -> peer.member != null && !isListed(peer.serverId))));
+    }
+
+    private void setPeers(Stream<Peer> all) {
+        peers = all.toArray(Peer[]::new);
+        serverIds = Arrays.stream(peers).map(peer -> peer.serverId).toList();
+    }
+
+    /** Adds a server that is not known yet as a guest. Returns false if there are too many guests already. */
+    public boolean addGuest(int serverId) {
+        boolean hasRoom = peers.length - listedIds.size() < Transport.GUESTS_MAX;
+        if (hasRoom) {
+            setPeers(Stream.concat(Arrays.stream(peers), Stream.of(new Peer(serverId))));
+        }
+        return hasRoom;
+    }
+
+    /** Forgets the guests that have been silent for a while. */
+    public void expireGuests(long now) {
+        for (int i = peers.length - 1; i >= listedIds.size(); i--) {
+            if (now - peers[i].heardAt > GUEST_SILENCE_TIMEOUTS * options.failureTimeoutNanos()) {
+                forgetIfGuest(peers[i].serverId);
+            }
+        }
+    }
+
+    public void forgetIfGuest(int serverId) {
+        if (!isListed(serverId)) {
+            setPeers(Arrays.stream(peers).filter(peer -> peer.serverId != serverId));
+        }
+    }
+
+    /** Whether this is another server of the ensemble, as opposed to a guest. */
+    public boolean isListed(int serverId) {
+        return listedIds.contains(serverId);
+    }
+
+    /** The other servers of the ensemble, ascending. */
+    List<Integer> listedIds() {
+        return listedIds;
+    }
+
+    /** The guests, ascending. */
+    public List<Integer> guestIds() {
+        return serverIds.stream().skip(listedIds.size()).sorted().toList();
     }
 
     public static final class Peer {
@@ -67,7 +120,7 @@ public final class Peers {
         return null;
     }
 
-    /** Of all other servers of the ensemble, ascending. */
+    /** Of all other servers of the ensemble, ascending, followed by the guests. */
     public List<Integer> serverIds() {
         return serverIds;
     }
@@ -149,9 +202,11 @@ public final class Peers {
         return says ? peer.status.liveViewId() : 0;
     }
 
-    /** The voters' processes outside any view that were heard of late, by server id. */
+    /** The voters' processes outside any view that were heard of late, by server id. Clones are left out. */
     public List<MemberId> outsiders(long now) {
-        return outside(voters(), now);
+        List<MemberId> found = outside(voters(), now);
+        found.removeIf(clones::isClone);
+        return found;
     }
 
     /** The same of those, too, that are to vote. */
@@ -177,6 +232,7 @@ public final class Peers {
                 found.add(peer.serverId);
             }
         }
+        found.sort(null);
         return found;
     }
 
@@ -231,7 +287,8 @@ public final class Peers {
     }
 
     private boolean asksToJoin(Peer peer, long viewId, long now) {
-        return electorate.isToVote(peer.serverId) && isFresh(peer.joinAt, now) && peer.joinViewId == viewId;
+        return electorate.isToVote(peer.serverId) && isFresh(peer.joinAt, now) && peer.joinViewId == viewId
+                && !clones.isClone(peer.member);
     }
 
     /** Whether this server asks to be admitted to the view after {@code viewId}, and was not tried in vain of late. */

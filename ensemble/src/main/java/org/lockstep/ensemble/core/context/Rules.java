@@ -53,6 +53,16 @@ public class Rules {
         return last.listsDisk(self.serverId(), self.diskId());
     }
 
+    /** A server whose data directory is a copy of another server's stays out of every view: see {@link Clones}. */
+    public boolean keepsClonesOut() {
+        return true;
+    }
+
+    /** A server that is not in the roster is heard: it may be a removed member that still believes in an old view. */
+    public boolean hearsGuests() {
+        return true;
+    }
+
     /** Why a value accepted in an earlier ballot is proposed again as it is: it may be decided already. */
     public boolean keepsAccepted() {
         return true;
@@ -166,7 +176,7 @@ public class Rules {
 
     public boolean isSource(ViewRecord last, Candidate candidate) {
         return candidate.report().holdsBase() && candidate.report().viewId() == last.viewId()
-                && last.memberOf(candidate.member().diskId()) != null;
+                && last.memberOf(candidate.member()) != null;
     }
 
     /** Where the log is cut at install: slots above the trim, own or not, will never be part of the order. */

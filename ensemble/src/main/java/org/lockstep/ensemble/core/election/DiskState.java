@@ -2,7 +2,6 @@ package org.lockstep.ensemble.core.election;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
@@ -17,7 +16,7 @@ import org.lockstep.ensemble.core.ViewRecord;
  * can tell of the last view when nobody who lived in it is left, and whether it can still install a view it learns of late.
  */
 public final class DiskState {
-    private final UUID diskId;
+    private final MemberId self;
     private ViewRecord installed;
     private MemberId installedAs;
     private Trim last;
@@ -26,8 +25,8 @@ public final class DiskState {
     private long flushedMark;
     private final List<ViewRecord> staged;
 
-    public DiskState(UUID diskId, Recovered found) {
-        this.diskId = diskId;
+    public DiskState(MemberId self, Recovered found) {
+        this.self = self;
         installed = found.installed();
         installedAs = found.installedAs();
         last = found.last();
@@ -91,7 +90,7 @@ public final class DiskState {
      * before installing it.
      */
     public Effect.Base baseFor(ViewRecord view) {
-        if (view.memberOf(diskId) == null) {
+        if (view.memberOf(self) == null) {
             return null;
         }
         if (holdsStaged(view)) {

@@ -105,7 +105,10 @@ public final class ViewChoice {
     }
 
     private Proposal first(List<Vote> votes) {
-        List<MemberId> members = votes.stream().map(Vote::from).sorted(Comparator.comparing(MemberId::serverId)).toList();
+        List<MemberId> members = context.clones.originals(votes.stream().map(Vote::from).toList());
+        if (members.size() < context.options.bootstrapExpect()) {
+            return null;
+        }
         return new Proposal(new ViewRecord(1, context.options.ensembleId(), members,
                 voters(List.of(), context.electorate.voterIds(), members), ViewRecord.Origin.BOOTSTRAP, null, Trim.nothing(0)),
                 List.of());
@@ -242,7 +245,7 @@ public final class ViewChoice {
             joiners.add(0, source);
         }
         List<Integer> voterIds = context.electorate.voterIds();
-        if (members.size() < context.electorate.minView(voterIds.size())) {
+        if (members.size() < context.electorate.minView(voterIds.size()) || context.clones.isClone(context.self)) {
             return null;
         }
         return new Proposal(new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
@@ -251,7 +254,7 @@ public final class ViewChoice {
 
     private boolean allReported(List<Vote> votes) {
         return previous.members().stream()
-                .allMatch(member -> votes.stream().anyMatch(vote -> vote.from().diskId().equals(member.diskId())));
+                .allMatch(member -> votes.stream().anyMatch(vote -> member.equals(previous.memberOf(vote.from()))));
     }
 
     /**

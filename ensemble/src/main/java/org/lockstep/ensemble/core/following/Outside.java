@@ -14,7 +14,8 @@ import org.lockstep.ensemble.core.election.BackOff;
 
 /**
  * A process that is not a live member of any view: it says so, and depending on whom it hears follows a live view, helps to
- * restart the last one, or to form the first. An observer only ever follows.
+ * restart the last one, or to form the first. An observer only ever follows, and so does a guest until a roster
+ * names it as a voter.
  */
 public final class Outside {
     /** What to do now besides waiting. */
@@ -28,6 +29,7 @@ public final class Outside {
     private final DiskProbe probe;
     private final BackOff afterFailures;
     private final LongWait wait;
+    private final FirstViewWait firstView;
     private final Consumer<Slot> deliver = this::deliver;
     private long statusAt = Long.MIN_VALUE / 2;
     private long aloneSince;
@@ -37,7 +39,7 @@ public final class Outside {
     private boolean serves;
 
     /** {@code applied}: where the state machine stands. */
-    public Outside(Context context, Position applied, Links links) {
+    public Outside(Context context, Position applied, Links links, long firstViewDelayNanos) {
         this.context = context;
         this.links = links;
         observer = context.options.isObserver(context.self.serverId());
@@ -46,6 +48,7 @@ public final class Outside {
         probe = new DiskProbe(context);
         afterFailures = new BackOff(context.options, null);
         wait = new LongWait(context);
+        firstView = new FirstViewWait(context, firstViewDelayNanos);
         aloneSince = context.now;
         attemptAt = context.now;
     }
@@ -55,7 +58,7 @@ public final class Outside {
         return aloneSince;
     }
 
-    /** An observer, or a voter that a broken link keeps out, that has caught up, and hears its feeder: it serves clients. */
+    /** An observer, a guest, or a voter that a broken link keeps out, that has caught up, and hears its feeder: it serves clients. */
     public boolean serves() {
         return serves;
     }
@@ -108,18 +111,19 @@ public final class Outside {
     public Wish tick(Message.Status status, ViewRecord decided) {
         long decidedViewId = status.decidedViewId();
         if (greet(status)) {
+            context.clones.report(context.self);
             askToJoin(decided);
         }
         long before = follower.stream();
         follower.tick(decidedViewId);
         pauseIfChanged(before);
-        if (observer || serves || links.keepOut() && probe.answers()) {
+        if (onlyFollows() || serves || links.keepOut() && probe.answers()) {
             serveIfNear(decided);
         }
         if (serves) {
             wait.end();
         } else {
-            wait.goOn(this::awaited);
+            wait.goOn(() -> awaited(status));
         }
         if (observer) {
             return Wish.NOTHING;
@@ -128,16 +132,29 @@ public final class Outside {
             aloneSince = context.now;
             return Wish.NOTHING;
         }
+        if (awaitsFirstView(status)) {
+            firstView.tick();
+        }
         return mayCoordinate(decidedViewId, status.blank()) ? Wish.COORDINATE : Wish.NOTHING;
     }
 
-    private String awaited() {
+    private boolean awaitsFirstView(Message.Status status) {
+        return status.blank() && !onlyFollows() && context.peers.newestDecided(context.now) == 0;
+    }
+
+    private String awaited(Message.Status status) {
+        if (!onlyFollows() && context.clones.isClone(context.self)) {
+            return "it " + context.clones.problem(context.self);
+        }
+        if (awaitsFirstView(status) && firstView.lacksVoters()) {
+            return firstView.reason();
+        }
         if (follower.feederId() == Peers.NOBODY) {
             return "it cannot reach any server that has a view; the other voters it can reach are "
                     + context.electorate.voterIds().stream()
                             .filter(serverId -> serverId != context.self.serverId() && context.peers.hears(serverId, context.now)).toList();
         }
-        if (observer || !follower.isNear()) {
+        if (onlyFollows() || !follower.isNear()) {
             return "it is catching up with server " + follower.feederId() + " and is at " + follower.applied();
         }
         return probe.answers() ? "it has caught up and is asking to be admitted; the members log their attempts to admit it"
@@ -156,7 +173,7 @@ public final class Outside {
 
     /** A learner that has nearly caught up, and whose disk answers, asks to be admitted; at once, if the members hear it. */
     private void askToJoin(ViewRecord decided) {
-        if (observer || decided == null || !follower.isNear()) {
+        if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !follower.isNear()) {
             return;
         }
         probe.tick();
@@ -214,9 +231,9 @@ public final class Outside {
         context.out.add(new Effect.Deliver(slot, forwards.takeDelivered(slot)));
     }
 
-    /** Whether this process only ever follows. */
-    public boolean isObserver() {
-        return observer;
+    /** Whether this process is an observer or a guest. */
+    public boolean onlyFollows() {
+        return observer || !context.electorate.isToVote(context.self.serverId());
     }
 
     public int feederId() {
@@ -253,9 +270,9 @@ public final class Outside {
         List<MemberId> others = context.peers.outsiders(context.now);
         int around = others.size() + 1;
         int needed = decidedViewId == 0 ? context.options.bootstrapExpect() : context.electorate.majority();
-        boolean firstView = decidedViewId == 0 && blank && context.peers.allBlank(context.now);
-        if (!context.electorate.isVoter(context.self.serverId()) || around < needed
-                || context.peers.newestDecided(context.now) > decidedViewId || decidedViewId == 0 && !firstView) {
+        boolean mayFound = decidedViewId == 0 && blank && context.peers.allBlank(context.now) && firstView.isDelayOver();
+        if (!context.electorate.isVoter(context.self.serverId()) || around < needed || context.clones.isClone(context.self)
+                || context.peers.newestDecided(context.now) > decidedViewId || decidedViewId == 0 && !mayFound) {
             attemptAt = Math.max(attemptAt, context.now + 2 * context.options.resendNanos());
             gathering = true;
             return false;

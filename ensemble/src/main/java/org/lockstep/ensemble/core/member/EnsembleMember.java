@@ -48,7 +48,7 @@ public final class EnsembleMember {
 
     EnsembleMember(MemberId self, EnsembleOptions options, Recovered found, Rules rules) {
         context = new Context(self, options, rules);
-        DiskState disk = new DiskState(self.diskId(), found);
+        DiskState disk = new DiskState(self, found);
         election = new Election(context, new Acceptor(context, disk, found.acceptor(), found.decided()));
         joining = new Joining(context, disk);
         news = new News(context);
@@ -66,6 +66,24 @@ public final class EnsembleMember {
     /** What {@link #setExclusions} is to be told when this process gives way to another, with a state that was copied. */
     public int exclusions() {
         return lifecycle.exclusions();
+    }
+
+    /**
+     * Keeps a blank server from founding an ensemble for this long after its first tick, so that an existing ensemble that lists it
+     * has time to connect. Call it before the first tick.
+     */
+    public void delayFirstView(long nanos) {
+        lifecycle.delayFirstView(nanos);
+    }
+
+    /** Whether this server follows an ensemble in which it is neither a voter, about to become one, nor a listed observer. */
+    public boolean isGuest() {
+        return !observer && !context.electorate.isToVote(context.self.serverId()) && lifecycle.decided() != null;
+    }
+
+    /** The servers outside the roster that are connected to this one, ascending. */
+    public List<Integer> guestIds() {
+        return context.peers.guestIds();
     }
 
     /** What the last inputs ask the driver to do. */
@@ -153,6 +171,7 @@ public final class EnsembleMember {
             diskWatch.forgive();
             lifecycle.forgive(gap);
         }
+        context.peers.expireGuests(context.now);
         election.tick();
         afterElection();
         if (lifecycle.active() != null && diskWatch.isStuck()) {
@@ -203,7 +222,7 @@ public final class EnsembleMember {
             return;
         }
         if (from.serverId() != context.self.serverId()) {
-            if (context.peers.of(from.serverId()) == null) {
+            if (context.peers.of(from.serverId()) == null && !(context.rules.hearsGuests() && context.peers.addGuest(from.serverId()))) {
                 return;
             }
             context.peers.heard(from, context.now);
@@ -290,7 +309,7 @@ public final class EnsembleMember {
     }
 
     private void onElection(MemberId from, Message message) {
-        if (observer) {
+        if (observer || isGuestFounding(from)) {
             return;
         }
         if (message instanceof Message.Prepare prepare) {
@@ -310,6 +329,11 @@ public final class EnsembleMember {
             election.onAnswer(from, message);
             afterElection();
         }
+    }
+
+    /** The first view is formed among the configured servers only: a guest's configuration has other majorities. */
+    private boolean isGuestFounding(MemberId from) {
+        return lifecycle.decided() == null && !from.equals(context.self) && !context.peers.isListed(from.serverId());
     }
 
     private void attemptOfOther(MemberId from) {
@@ -457,6 +481,9 @@ public final class EnsembleMember {
     public void connection(int serverId, boolean up) {
         if (lifecycle.isExcluded() || !started) {
             return;
+        }
+        if (!up) {
+            context.peers.forgetIfGuest(serverId);
         }
         if (lifecycle.active() != null) {
             lifecycle.duties().onConnection(serverId, up);

@@ -41,6 +41,7 @@ final class Lifecycle {
     private boolean excluded;
     private int exclusions;
     private long liveSince;
+    private long firstViewDelayNanos;
 
     Lifecycle(Context context, DiskState disk, Election election, OwnSlots own, Recovered found) {
         this.context = context;
@@ -59,6 +60,10 @@ final class Lifecycle {
 
     void setExclusions(int count) {
         exclusions = count;
+    }
+
+    void delayFirstView(long nanos) {
+        firstViewDelayNanos = nanos;
     }
 
     /** The view that this process is a live member of, or null. */
@@ -88,7 +93,7 @@ final class Lifecycle {
 
     /** What this process says of itself. */
     Message.Status status() {
-        boolean idleObserver = outside != null && outside.isObserver() && !outside.serves();
+        boolean idleObserver = outside != null && outside.onlyFollows() && !outside.serves();
         return new Message.Status(active == null ? 0 : active.record().viewId(), decidedViewId(), isBlank(),
                 active != null && active.isCutOff() || idleObserver);
     }
@@ -147,7 +152,7 @@ final class Lifecycle {
     }
 
     void start() {
-        outside = new Outside(context, applied, new Links(context, exclusions));
+        outside = new Outside(context, applied, new Links(context, exclusions), firstViewDelayNanos);
         if (decided != null && !disk.hasInstalled(decided)) {
             installOnDisk(decided);
         }
@@ -185,7 +190,7 @@ final class Lifecycle {
         if (base == null) {
             return;
         }
-        MemberId as = view.memberOf(context.self.diskId());
+        MemberId as = view.memberOf(context.self);
         if (!as.equals(context.self)) {
             // First, as the next process would find a view installed, nothing lost since, and take that for all there ever was.
             election.freeze(new Report(view.viewId(), as, Trim.nothing(view.members().size()), keptOfPast(), Order.NONE));
@@ -206,7 +211,7 @@ final class Lifecycle {
             return;
         }
         installing = 0;
-        MemberId as = decided.memberOf(context.self.diskId());
+        MemberId as = decided.memberOf(context.self);
         boolean lives = context.self.equals(as);
         disk.installed(decided, as, lives ? Kept.ALL : keptOfPast());
         if (lives) {

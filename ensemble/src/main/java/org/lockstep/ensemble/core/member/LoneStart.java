@@ -34,11 +34,11 @@ public final class LoneStart {
             return new Obstacle(false, "it belongs to an ensemble of the servers " + voters
                     + ", and one of them cannot continue alone");
         }
-        if (!decided.listsDisk(self.serverId(), self.diskId()) || decided.memberOf(self.diskId()) == null) {
+        if (!decided.listsDisk(self.serverId(), self.diskId()) || decided.memberOf(self) == null) {
             return new Obstacle(false, "it belongs to an ensemble whose voter is server " + voters.get(0) + ", not server "
                     + self.serverId() + " with this disk");
         }
-        DiskState disk = new DiskState(self.diskId(), found);
+        DiskState disk = new DiskState(self, found);
         if (!disk.hasInstalled(decided) && disk.baseFor(decided) == null) {
             return new Obstacle(true, "it records view " + decided.viewId() + " as decided, but holds "
                     + (found.installed() == null ? "none" : "view " + found.installed().viewId()));

@@ -30,6 +30,7 @@ final class News {
         peer.status = status;
         peer.statusAt = context.now;
         peer.answeredMeAt = status.answers() ? context.now : peer.answeredMeAt;
+        context.clones.report(from);
         compare(from, status.decidedViewId(), decided, own);
         if (own.liveViewId() != 0 && status.liveViewId() == 0) {
             context.out.send(from.serverId(), own.asAnswer());

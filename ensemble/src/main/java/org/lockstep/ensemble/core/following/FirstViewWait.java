@@ -1,0 +1,50 @@
+package org.lockstep.ensemble.core.following;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.context.Context;
+
+/** A blank voter's wait for the first view of a new ensemble: how long it must last, and what to log about it. */
+@NullMarked
+final class FirstViewWait {
+    private final Context context;
+    private final long startedAt;
+    private final long delayNanos;
+    private boolean logged;
+
+    FirstViewWait(Context context, long delayNanos) {
+        this.context = context;
+        this.delayNanos = delayNanos;
+        startedAt = context.now;
+    }
+
+    /** Whether an existing ensemble has had its time to connect to this server. */
+    boolean isDelayOver() {
+        return context.now - startedAt >= delayNanos;
+    }
+
+    /** Logs the reason once, as soon as the servers that are running have had time to answer. */
+    void tick() {
+        if (!logged && context.now - startedAt >= 2 * context.options.resendNanos() && lacksVoters()) {
+            logged = true;
+            context.out.note("is waiting for the first view: " + reason());
+        }
+    }
+
+    boolean lacksVoters() {
+        return context.peers.outsiders(context.now).size() + 1 < context.options.bootstrapExpect();
+    }
+
+    String reason() {
+        List<Integer> present = context.peers.outsiders(context.now).stream().map(MemberId::serverId).toList();
+        List<Integer> missing = context.electorate.voterIds().stream()
+                .filter(serverId -> serverId != context.self.serverId() && !present.contains(serverId))
+                .toList();
+        int expected = context.options.bootstrapExpect();
+        int majority = context.electorate.majority();
+        return "a new ensemble starts once bootstrap.expect=" + expected + " voters are connected, and servers " + missing
+                + " are missing"
+                + (expected > majority ? ". To start with a majority, set bootstrap.expect=" + majority + " on every server" : "");
+    }
+}
