@@ -77,7 +77,7 @@ public final class Peers {
     }
 
     /** Whether this is another server of the ensemble, as opposed to a guest. */
-    public boolean isListed(int serverId) {
+    private boolean isListed(int serverId) {
         return listedIds.contains(serverId);
     }
 

@@ -5,23 +5,16 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.context.Context;
 
-/** A blank voter's wait for the first view of a new ensemble: how long it must last, and what to log about it. */
+/** Tells the operator what a blank voter needs for the first view of a new ensemble. */
 @NullMarked
 final class FirstViewWait {
     private final Context context;
     private final long startedAt;
-    private final long delayNanos;
     private boolean logged;
 
-    FirstViewWait(Context context, long delayNanos) {
+    FirstViewWait(Context context) {
         this.context = context;
-        this.delayNanos = delayNanos;
         startedAt = context.now;
-    }
-
-    /** Whether an existing ensemble has had its time to connect to this server. */
-    boolean isDelayOver() {
-        return context.now - startedAt >= delayNanos;
     }
 
     /** Logs the reason once, as soon as the servers that are running have had time to answer. */

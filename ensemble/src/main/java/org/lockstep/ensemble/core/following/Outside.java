@@ -39,7 +39,7 @@ public final class Outside {
     private boolean serves;
 
     /** {@code applied}: where the state machine stands. */
-    public Outside(Context context, Position applied, Links links, long firstViewDelayNanos) {
+    public Outside(Context context, Position applied, Links links) {
         this.context = context;
         this.links = links;
         observer = context.options.isObserver(context.self.serverId());
@@ -48,7 +48,7 @@ public final class Outside {
         probe = new DiskProbe(context);
         afterFailures = new BackOff(context.options, null);
         wait = new LongWait(context);
-        firstView = new FirstViewWait(context, firstViewDelayNanos);
+        firstView = new FirstViewWait(context);
         aloneSince = context.now;
         attemptAt = context.now;
     }
@@ -270,7 +270,7 @@ public final class Outside {
         List<MemberId> others = context.peers.outsiders(context.now);
         int around = others.size() + 1;
         int needed = decidedViewId == 0 ? context.options.bootstrapExpect() : context.electorate.majority();
-        boolean mayFound = decidedViewId == 0 && blank && context.peers.allBlank(context.now) && firstView.isDelayOver();
+        boolean mayFound = decidedViewId == 0 && blank && context.peers.allBlank(context.now);
         if (!context.electorate.isVoter(context.self.serverId()) || around < needed || context.clones.isClone(context.self)
                 || context.peers.newestDecided(context.now) > decidedViewId || decidedViewId == 0 && !mayFound) {
             attemptAt = Math.max(attemptAt, context.now + 2 * context.options.resendNanos());

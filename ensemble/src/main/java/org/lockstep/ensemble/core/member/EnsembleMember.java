@@ -41,6 +41,7 @@ public final class EnsembleMember {
     private final Lifecycle lifecycle;
     private final boolean observer;
     private boolean started;
+    private boolean firstViewHeld;
 
     public EnsembleMember(MemberId self, EnsembleOptions options, Recovered found) {
         this(self, options, found, new Rules());
@@ -69,11 +70,10 @@ public final class EnsembleMember {
     }
 
     /**
-     * Keeps a blank server from founding an ensemble for this long after its first tick, so that an existing ensemble that lists it
-     * has time to connect. Call it before the first tick.
+     * While {@code held}, a blank server takes no part in founding an ensemble. It still joins an existing one that connects to it.
      */
-    public void delayFirstView(long nanos) {
-        lifecycle.delayFirstView(nanos);
+    public void holdFirstView(boolean held) {
+        firstViewHeld = held;
     }
 
     /** Whether this server follows an ensemble in which it is neither a voter, about to become one, nor a listed observer. */
@@ -197,7 +197,7 @@ public final class EnsembleMember {
 
     private void tickOutside() {
         Outside.Wish wish = lifecycle.outside().tick(lifecycle.status(), lifecycle.decided());
-        if (wish == Outside.Wish.COORDINATE && !election.coordinates()) {
+        if (wish == Outside.Wish.COORDINATE && !election.coordinates() && !ignoresFounder(context.self)) {
             lifecycle.outside().backOff();
             election.coordinate(lifecycle.decided(),
                     new ViewChoice(context, lifecycle.decided(), null, null, lifecycle.outside().aloneSince()));
@@ -309,7 +309,7 @@ public final class EnsembleMember {
     }
 
     private void onElection(MemberId from, Message message) {
-        if (observer || isGuestFounding(from)) {
+        if (observer || ignoresFounder(from)) {
             return;
         }
         if (message instanceof Message.Prepare prepare) {
@@ -331,9 +331,9 @@ public final class EnsembleMember {
         }
     }
 
-    /** The first view is formed among the configured servers only: a guest's configuration has other majorities. */
-    private boolean isGuestFounding(MemberId from) {
-        return lifecycle.decided() == null && !from.equals(context.self) && !context.peers.isListed(from.serverId());
+    /** The first view is formed among the configured voters only: a guest's configuration has other majorities. */
+    private boolean ignoresFounder(MemberId from) {
+        return lifecycle.decided() == null && (firstViewHeld || !context.electorate.isVoter(from.serverId()));
     }
 
     private void attemptOfOther(MemberId from) {

@@ -41,7 +41,6 @@ final class Lifecycle {
     private boolean excluded;
     private int exclusions;
     private long liveSince;
-    private long firstViewDelayNanos;
 
     Lifecycle(Context context, DiskState disk, Election election, OwnSlots own, Recovered found) {
         this.context = context;
@@ -60,10 +59,6 @@ final class Lifecycle {
 
     void setExclusions(int count) {
         exclusions = count;
-    }
-
-    void delayFirstView(long nanos) {
-        firstViewDelayNanos = nanos;
     }
 
     /** The view that this process is a live member of, or null. */
@@ -152,7 +147,7 @@ final class Lifecycle {
     }
 
     void start() {
-        outside = new Outside(context, applied, new Links(context, exclusions), firstViewDelayNanos);
+        outside = new Outside(context, applied, new Links(context, exclusions));
         if (decided != null && !disk.hasInstalled(decided)) {
             installOnDisk(decided);
         }
