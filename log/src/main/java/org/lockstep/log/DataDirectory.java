@@ -5,6 +5,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.log.files.Damage;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DataDirectoryException.Kind;
@@ -12,6 +13,7 @@ import org.lockstep.log.files.DataFiles;
 import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.DirectoryLock;
 import org.lockstep.log.files.DurableFiles;
+import org.lockstep.log.files.FeatureLevelMark;
 import org.lockstep.log.files.MetaPages;
 import org.lockstep.log.files.SetAside;
 import org.lockstep.log.files.StorageOptions;
@@ -46,6 +48,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private final String bootId;
     private String diskId;
     private volatile boolean stateOpen;
+    private volatile boolean marked;
 
     private DataDirectory(DirectoryLock lock, DirectoryLock logLock, String bootId) {
         this.lock = lock;
@@ -259,6 +262,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     }
 
     private void format(StorageOptions options) throws IOException {
+        marked = false;
         new DirectoryMaker(held, logLock.directory(), bootId, options).make(Founding.blank());
     }
 
@@ -294,6 +298,22 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     @Override
     public String bootId() {
         return bootId;
+    }
+
+    @Override
+    public void markFeatureLevel(int level) {
+        if (level >= SharedSettings.LEVEL_REPLICATED && !marked) {
+            writeMark();
+        }
+    }
+
+    private synchronized void writeMark() {
+        try {
+            FeatureLevelMark.write(held);
+            marked = true;
+        } catch (IOException e) {
+            throw unusable("cannot record the new format in " + held, e);
+        }
     }
 
     @Override

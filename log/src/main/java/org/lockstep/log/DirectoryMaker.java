@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DataDirectoryException.Kind;
 import org.lockstep.log.files.DataFiles;
 import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.DurableFiles;
+import org.lockstep.log.files.FeatureLevelMark;
 import org.lockstep.log.files.SetAside;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.order.DiskLog;
@@ -74,6 +76,11 @@ final class DirectoryMaker {
         if (founding.joins() || SetAside.count(held, DirectoryFormat.NAME) > 0) {
             DurableFiles.write(draft.resolve(REPLACEMENT_MARK), "remove this file, with the server stopped, to let this server"
                     + " take part in the first view of a new ensemble\n");
+        }
+        if (founding.view() != null && founding.view().featureLevel() >= SharedSettings.LEVEL_REPLICATED) {
+            FeatureLevelMark.write(held);
+        } else {
+            FeatureLevelMark.remove(held);
         }
         Files.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(held);

@@ -70,7 +70,7 @@ final class Applier implements AppliedRequest {
             lostWrites.add(state.lastZxid(), zxid);
             lossesFound.run();
         }
-        state.beginView(view.viewId(), view.rosterVersion());
+        StateViews.begin(state, view);
     }
 
     /** Applies a slot that the log hands out, for which nobody here waits. */

@@ -172,6 +172,9 @@ final class Incarnation implements TransportListener {
             return;
         }
         try {
+            if (transport != null && core.decided() != null) {
+                transport.setFeatureLevel(core.decided().featureLevel());
+            }
             core.tick(loop.nanoTime());
             turn();
         } catch (Throwable e) {

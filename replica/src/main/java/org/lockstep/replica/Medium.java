@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FlushPlan;
+import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.disk.Checkpointer;
 import org.lockstep.replica.disk.LogRetention;
@@ -38,7 +39,8 @@ final class Medium {
     private final long unwrittenBytesMax;
     private final long changedBytesMax;
     private final Checkpointer checkpointer;
-    private final FlushPlan<Position> flushes;
+    private FsyncPolicy policy;
+    private FlushPlan<Position> flushes;
     private final List<Position> holds = new ArrayList<>();
     private Position flushed = Position.START;
     private final LogRetention retention;
@@ -67,8 +69,13 @@ final class Medium {
                 this::makeRoom, fatal);
         this.changedBytesMax = options.heapBytes() / CHANGES_HEAP_PARTS;
         this.unflushedBytesMax = backlogMax(options.maxUnsyncedBytes(), options.heapBytes());
-        this.flushes = new FlushPlan<>(options.policy(), Math.min(options.maxUnsyncedBytes(), unflushedBytesMax / 2));
+        usePolicy(options.policy());
         this.unwrittenBytesMax = backlogMax(options.checkpointBytes(), options.heapBytes());
+    }
+
+    private void usePolicy(FsyncPolicy next) {
+        policy = next;
+        flushes = new FlushPlan<>(next, Math.min(options.maxUnsyncedBytes(), unflushedBytesMax / 2));
     }
 
     private static long backlogMax(long workedOffBytes, long heapBytes) {
@@ -80,7 +87,7 @@ final class Medium {
     void setIncarnation(Incarnation incarnation, ViewRecord inView) {
         this.incarnation = incarnation;
         view = inView;
-        flushes.allFlushed(); // a view begins on the medium, and so does an incarnation
+        usePolicy(ViewRecord.policyOf(inView, options.policy())); // a view begins on the medium, and so does an incarnation
     }
 
     /** As {@link Replica#setRoomIsScarce}. */
@@ -123,14 +130,14 @@ final class Medium {
 
     /** {@code durable}: slots have got to the medium; a checkpoint may wait for that. */
     void logMoved() {
-        if (!options.policy().isLazy() && checkpointer.isWaiting()) {
+        if (!policy.isLazy() && checkpointer.isWaiting()) {
             checkpointer.onFlushed(flushedHere());
         }
     }
 
     /** The place up to which this log has flushed all that is applied. */
     private Position flushedHere() {
-        Position here = options.policy().isLazy() ? flushed : incarnation.core().flushedUpTo();
+        Position here = policy.isLazy() ? flushed : incarnation.core().flushedUpTo();
         return here.compareTo(flushed) > 0 ? here : flushed;
     }
 
@@ -157,7 +164,7 @@ final class Medium {
         Position here = flushedHere();
         boolean atOnce = view == null || applied.compareTo(here) <= 0;
         checkpointer.begin(applied, atOnce ? applied : here);
-        if (!atOnce && options.policy().isLazy()) {
+        if (!atOnce && policy.isLazy()) {
             incarnation.requestFlush(applied);
             incarnation.scheduleTurn();
         }

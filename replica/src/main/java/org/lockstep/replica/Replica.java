@@ -12,6 +12,8 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Row;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Transport;
@@ -78,6 +80,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private final CurrentView view;
     private final long outstandingBytesMax;
     private final Notes notes = new Notes();
+    private final ReplicaSettings settings;
     private final ArrayDeque<Runnable> awaitingWhole = new ArrayDeque<>();
     private Incarnation incarnation;
     private FollowedCopy followed;
@@ -104,6 +107,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.resources = resources;
         this.lostWrites = lostWrites;
         this.options = options;
+        this.settings = new ReplicaSettings(options.policy());
         this.outstandingBytesMax = Math.min(OUTSTANDING_BYTES_MAX, options.heapBytes() / OUTSTANDING_HEAP_PARTS);
         this.fatal = new FailStop(loop, end, this::abandon);
         this.metrics = new ReplicaMetrics(registry);
@@ -144,11 +148,18 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private Incarnation newIncarnation(Recovered found) {
         Position applied = applier.applied();
         incarnation = new Incarnation(loop, resources.begin(found.withApplied(applied)), this, fatal);
+        settings.setCore(incarnation.core());
+        settings.enter(found.decided());
+        usePolicyOf(found.installed());
         followed = new FollowedCopy(log, medium::durableState, applied, this::checkpoint);
         medium.setIncarnation(incarnation, null);
         replay.end();
         own.nameOrigin(incarnation.core().self().incarnation());
         return incarnation;
+    }
+
+    private void usePolicyOf(ViewRecord installed) {
+        log.setLazy(ViewRecord.policyOf(installed, options.policy()).isLazy());
     }
 
     private void begin(Incarnation begun, Transport connections) {
@@ -157,7 +168,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             begun.scheduleTurn();
         });
         begun.start(connections, new BaseTransfers(loop, begun.core(), log, followed::readyToStage, options.slotBytesMax(),
-                options.policy().isLazy(), states, held, notes, begun::scheduleTurn));
+                options.policy(), states, held, notes, begun::scheduleTurn));
     }
 
     // ---- for those who serve clients
@@ -175,6 +186,26 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     /** Tells another server something for people who watch over it. It may be lost; at most {@value Notes#BYTES_MAX} bytes. */
     public void tell(int serverId, byte[] note) {
         notes.send(serverId, note);
+    }
+
+    /** Sets what this server's configuration asks for. To be called before {@link #start}, and again when it changes. */
+    public void configure(SharedSettings wanted, ServerSettings.Activation activation) {
+        settings.configure(wanted, activation);
+    }
+
+    /** Sets an entry of the {@link ServerSettings#details} that the other servers receive. */
+    public void announce(String key, String value) {
+        settings.announce(key, value);
+    }
+
+    /** What the configuration of a server, or of this one, asks for; null if it is unreachable or an older release. */
+    public ServerSettings announced(int serverId) {
+        return incarnation.core().settingsOf(serverId);
+    }
+
+    /** The settings in force for the requests that are applied now; at feature level 1, this server's own. */
+    public SharedSettings settings() {
+        return settings.inForce();
     }
 
     /** While {@code value} holds no log is kept for servers that are away: they copy a state instead. */
@@ -325,7 +356,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
 
     @Override
     public boolean awaitFlush(Runnable released) {
-        if (!options.policy().syncFlushes()) {
+        if (!settings().fsyncPolicy().syncFlushes()) {
             return false;
         }
         barriers.add(applier.applied(), released);
@@ -373,12 +404,15 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     @Override
     public void perform(Effect effect) {
         if (effect instanceof Effect.BeginView begin) {
+            settings.enter(begin.view());
             view.begin(begin.view(), incarnation.core().self());
             medium.setIncarnation(incarnation, begin.view());
             followed.drop();
         } else if (effect instanceof Effect.FollowView follow) {
+            settings.enter(follow.view());
             follow(follow.view());
         } else if (effect instanceof Effect.StandsIn standsIn) {
+            settings.enter(standsIn.view());
             view.standsIn(standsIn.view(), incarnation.core().self(), resources.isObserver());
         } else if (effect instanceof Effect.FetchState) {
             own.drop(); // what of it is in the state to be copied, nobody can tell
@@ -441,7 +475,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
 
     private void delivered(Slot slot) {
         freshReads.applied(slot.position());
-        if (applier.sawSync() && options.policy().syncFlushes()) {
+        if (applier.sawSync() && settings().fsyncPolicy().syncFlushes()) {
             incarnation.barrier(slot.position());
         }
         medium.applied(slot.payload().length);
@@ -570,6 +604,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             medium.flushed(Position.of(flush.viewId(), flush.upTo()));
         } else if (effect instanceof Effect.Install install) {
             medium.flushed(CurrentView.endOf(install.view().viewId() - 1));
+            usePolicyOf(install.view());
             followed.installed();
         }
     }

@@ -5,7 +5,7 @@ import org.lockstep.fsync.FsyncPolicy;
 /**
  * How a replica trades safety, latency and background work.
  *
- * @param policy when a slot counts as secured
+ * @param policy the fsync policy of views that carry no settings
  * @param maxUnsyncedBytes lazy policies: the most payload bytes that stay off the medium
  * @param checkpointMillis the longest an applied change stays out of the state environment
  * @param checkpointBytes log bytes applied after which a checkpoint is made early

@@ -18,6 +18,7 @@ import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Following;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.admin.ServerStats;
+import org.lockstep.server.admin.SettingsStatus;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.desk.ClientDesk;
 import org.lockstep.server.traffic.TrafficCounts;
@@ -87,6 +88,11 @@ final class LiveServerFacts implements ServerFacts {
                 members.contains(config.get().serverId()) ? EnsembleStatus.Role.MEMBER : EnsembleStatus.Role.OBSERVER;
         return new EnsembleStatus(config.get().serverId(), role, standing.view().viewId(), members, standing.suspected(),
                 standing.learners(), standing.observers(), standing.feederId());
+    }
+
+    @Override
+    public SettingsStatus settings() {
+        return SettingsWatch.status(config(), replica);
     }
 
     @Override

@@ -115,6 +115,7 @@ public final class LockstepServer implements AutoCloseable {
     private volatile ServerFacts facts;
     private volatile BiConsumer<Integer, byte[]> noteListener = (serverId, note) -> { };
     private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final long startNanos = System.nanoTime();
     private long startMillis;
     private boolean closed;
     private volatile int startOverCount;
@@ -411,10 +412,14 @@ public final class LockstepServer implements AutoCloseable {
             return new Reaper(loop, replica, desk::isInCharge, config.containerCheckIntervalMillis(), config.containerMaxPerMinute(),
                     config.containerMaxNeverUsedIntervalMillis()).start();
         });
+        SettingsWatch settings = new SettingsWatch(() -> config, replica, startNanos, directory::markFeatureLevel);
         keep(replica::stop);
         replica.start(found);
+        Future<?> watching = loop.scheduleWithFixedDelay(settings::check, SettingsWatch.INTERVAL_MILLIS,
+                SettingsWatch.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         keep(() -> onLoop(() -> {
             reaping.cancel(false);
+            watching.cancel(false);
             desk.close();
             return null;
         }));

@@ -20,22 +20,26 @@ final class AccessControl {
     private static final int SHORT_LIST = 16;
     private static final int REMEMBERED_BYTES_MAX = 4 << 20;
 
-    private final boolean skipAcl;
+    private boolean skipAcl;
     private final Map<String, AuthScheme> schemes = new HashMap<>();
     private final PluggedSchemes plugged = new PluggedSchemes();
     /** From an encoded list to one that nodes share. Large lists are not shared: they cost what their senders sent. */
     private final BytesCache<AclList> shared = new BytesCache<>(512, CACHED_BYTES_MAX);
     /** From an ACL as sent to the fixed-up list, for those that do not depend on who sends them. */
-    private final BytesCache<AclList> bySentBytes = new BytesCache<>(256, CACHED_BYTES_MAX);
+    private BytesCache<AclList> bySentBytes;
     /** What the holder of {@link #rememberedFor} is granted by long lists. */
     private final Map<AclList, Integer> remembered = new IdentityHashMap<>();
     private Identities rememberedFor;
     private long rememberedBytes;
 
-    AccessControl(boolean skipAcl, List<AuthScheme> schemes) {
-        this.skipAcl = skipAcl;
-        for (AuthScheme scheme : schemes) {
-            this.schemes.put(scheme.name(), scheme);
+    /** Sets the rules, and forgets what was derived from the previous ones. */
+    void configure(boolean skip, List<AuthScheme> known) {
+        skipAcl = skip;
+        bySentBytes = new BytesCache<>(256, CACHED_BYTES_MAX);
+        rememberedFor = null;
+        schemes.clear();
+        for (AuthScheme scheme : known) {
+            schemes.put(scheme.name(), scheme);
         }
     }
 

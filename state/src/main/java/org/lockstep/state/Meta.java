@@ -6,12 +6,14 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 
 /** The single values of a checkpoint: how far it goes and what it counts. */
-record Meta(long lastZxid, long nodeCount, long dataBytes, long digest, MigrationStatus migration, Membership membership) {
+record Meta(long lastZxid, long nodeCount, long dataBytes, long digest, MigrationStatus migration, Membership membership,
+        byte[] options) {
     private static final int FORMAT = 1;
     private static final String COUNTERS = "counters";
     private static final String MARK = "mark";
     private static final String MIGRATION = "migration";
     private static final String MEMBERSHIP = "membership";
+    private static final String OPTIONS = "options";
 
     void writeTo(Checkpoint.Sink sink, byte[] mark) {
         byte[] value = new JuteWriter().writeInt(FORMAT).writeLong(lastZxid).writeLong(nodeCount).writeLong(dataBytes)
@@ -22,6 +24,7 @@ record Meta(long lastZxid, long nodeCount, long dataBytes, long digest, Migratio
                 migration.copyId() == 0 ? null : migration.writeTo(new JuteWriter()).toByteArray());
         sink.entry(StateBase.Table.META, MEMBERSHIP.getBytes(StandardCharsets.US_ASCII),
                 membership.version() == 0 ? null : membership.encode());
+        sink.entry(StateBase.Table.META, OPTIONS.getBytes(StandardCharsets.US_ASCII), options);
     }
 
     static boolean isCounters(byte[] key) {
@@ -40,6 +43,10 @@ record Meta(long lastZxid, long nodeCount, long dataBytes, long digest, Migratio
         return MEMBERSHIP.equals(new String(key, StandardCharsets.US_ASCII));
     }
 
+    static boolean isOptions(byte[] key) {
+        return OPTIONS.equals(new String(key, StandardCharsets.US_ASCII));
+    }
+
     /** The counters; the rest has entries of its own. */
     static Meta read(byte[] value) throws MalformedRecordException {
         JuteReader in = new JuteReader(value);
@@ -49,6 +56,6 @@ record Meta(long lastZxid, long nodeCount, long dataBytes, long digest, Migratio
                     + FORMAT);
         }
         return new Meta(in.readLong(), in.readLong(), in.readLong(), in.readLong(), MigrationStatus.NONE,
-                Membership.CONFIGURED);
+                Membership.CONFIGURED, null);
     }
 }

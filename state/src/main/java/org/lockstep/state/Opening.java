@@ -10,13 +10,15 @@ final class Opening {
 
     private final StateBase base;
     private final NodeStore store;
+    private final OptionsInForce options;
     private Meta meta;
     private MigrationStatus migration = MigrationStatus.NONE;
     private Membership membership = Membership.CONFIGURED;
     private byte[] mark;
 
-    Opening(StateBase base, NodeStore store) {
+    Opening(StateBase base, NodeStore store, OptionsInForce options) {
         this.base = base;
+        this.options = options;
         this.store = store;
     }
 
@@ -68,6 +70,8 @@ final class Opening {
                 migration = MigrationStatus.read(new JuteReader(value));
             } else if (Meta.isMembership(key)) {
                 membership = Membership.read(value);
+            } else if (Meta.isOptions(key)) {
+                options.restore(value);
             }
         } catch (MalformedRecordException e) {
             throw damage("the counters cannot be read", e);

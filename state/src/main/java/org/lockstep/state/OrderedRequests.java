@@ -19,7 +19,7 @@ final class OrderedRequests {
     /** The last that was given out, be its request finished or not. */
     long lastZxid;
 
-    private final StateOptions options;
+    private final OptionsInForce options;
     private final Tree tree;
     private final NodeStore store;
     private final PathDecoder paths;
@@ -33,7 +33,7 @@ final class OrderedRequests {
     /** Of the request that is half applied only events are left. */
     private boolean firing;
 
-    OrderedRequests(Tree tree, AccessControl access, PathDecoder paths, StateOptions options) {
+    OrderedRequests(Tree tree, AccessControl access, PathDecoder paths, OptionsInForce options) {
         this.options = options;
         this.tree = tree;
         this.store = tree.store;
@@ -218,7 +218,7 @@ final class OrderedRequests {
         in.skipBuffer();
         in.readLong();
         lastZxid++;
-        if (!options.reconfigEnabled()) {
+        if (!options.get().reconfigEnabled()) {
             return ErrorCode.RECONFIG_DISABLED;
         }
         int err = sessionWrites.check(sessionId, attach);

@@ -8,15 +8,15 @@ import org.lockstep.wire.ErrorCode;
  */
 final class Quotas {
     private final NodeStore store;
-    private final boolean enforce;
+    private final OptionsInForce options;
     private QuotaExcess excess;
     /** What is below the quota that is about to be made. */
     private QuotaRecord measured;
     private Subtree measuring;
 
-    Quotas(NodeStore store, boolean enforce) {
+    Quotas(NodeStore store, OptionsInForce options) {
         this.store = store;
-        this.enforce = enforce;
+        this.options = options;
     }
 
     /**
@@ -48,8 +48,8 @@ final class Quotas {
         if (limit <= -1 || wanted <= limit) {
             return false;
         }
-        excess = new QuotaExcess(prefix, ofBytes, hard, hard && enforce, wanted, limit);
-        return hard && enforce;
+        excess = new QuotaExcess(prefix, ofBytes, hard, hard && options.get().enforceQuota(), wanted, limit);
+        return hard && options.get().enforceQuota();
     }
 
     /** What the checks since the last call found exceeded, the last of it; null when nothing was. */

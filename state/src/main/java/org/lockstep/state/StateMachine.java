@@ -25,7 +25,8 @@ public final class StateMachine {
 
     private static final int TRIM_STEPS_PER_FREEZE = 16_384;
 
-    private final StateOptions options;
+    private final OptionsInForce options;
+    private final AccessControl access = new AccessControl();
     private final Overlay overlay;
     private final NodeStore store;
     private final Watches watches;
@@ -52,13 +53,12 @@ public final class StateMachine {
     }
 
     /** Opens the state that {@code base} holds; an empty base becomes a fresh tree with ZooKeeper's system nodes. */
-    public StateMachine(StateBase base, StateOptions options) {
-        this.options = options;
-        AccessControl access = new AccessControl(options.skipAcl(), schemes(options.digestAuth()));
-        overlay = new Overlay(base, options.cacheBytesMax());
+    public StateMachine(StateBase base, StateOptions configured) {
+        options = new OptionsInForce(configured);
+        overlay = new Overlay(base, configured.cacheBytesMax());
         store = new NodeStore(overlay);
         watches = new Watches(access);
-        Tree tree = new Tree(store, new Quotas(store, options.enforceQuota()), new Events(watches));
+        Tree tree = new Tree(store, new Quotas(store, options), new Events(watches));
         PathDecoder paths = new PathDecoder();
         ordered = new OrderedRequests(tree, access, paths, options);
         plugged = access.plugged();
@@ -68,8 +68,9 @@ public final class StateMachine {
         reapCandidates = new ReapCandidates(store);
         migration = ordered.migration;
         membership = ordered.membership;
-        Opening opening = new Opening(base, store);
+        Opening opening = new Opening(base, store, options);
         opening.run();
+        configureAccess();
         migration.restore(opening.migration());
         membership.restore(opening.membership());
         ordered.lastZxid = opening.lastZxid();
@@ -111,6 +112,25 @@ public final class StateMachine {
     public void beginView(long viewId, long membershipVersion) {
         ordered.lastZxid = Math.max(ordered.lastZxid, baseOf(viewId));
         membership.viewBegan(membershipVersion);
+    }
+
+    /**
+     * The requests that follow are applied at this feature level.
+     *
+     * @param replicated the options of the whole ensemble; null at level 1, where those that this state was opened with apply
+     */
+    public void useOptions(int featureLevel, StateOptions replicated) {
+        options.set(featureLevel, replicated);
+        configureAccess();
+    }
+
+    private void configureAccess() {
+        access.configure(options.get().skipAcl(), schemes(options.get().digestAuth()));
+    }
+
+    /** The feature level at the applied position. */
+    public int featureLevel() {
+        return options.featureLevel();
     }
 
     /** Who belongs to the ensemble, as far as requests have changed it. Another object after each change. */
@@ -264,9 +284,9 @@ public final class StateMachine {
         return reads.allows(path, perms, identities);
     }
 
-    /** What it was made with. */
+    /** The options in force at the applied position. */
     public StateOptions options() {
-        return options;
+        return options.get();
     }
 
     /** Ends all watches of a connection that is gone; false when they are so many that {@link #dropEndedWatches} is to follow. */
@@ -297,7 +317,7 @@ public final class StateMachine {
         int generation = overlay.freeze();
         frozenZxid = ordered.lastZxid;
         Meta meta = new Meta(ordered.lastZxid, store.nodeCount, store.dataBytes, store.digest.value(), migration.status(),
-                membership.membership());
+                membership.membership(), options.encode());
         outstanding = new OverlayCheckpoint(generation, overlay.frozen(), store.takeChanges(), meta, newMark);
         return outstanding;
     }

@@ -1,7 +1,7 @@
 package org.lockstep.state;
 
 /**
- * What an operator may choose of the state machine's behaviour. Every member of an ensemble must run with the same.
+ * What an operator may choose of the state machine's behaviour. From feature level 2 on, the log overrides all but the cache size.
  *
  * @param skipAcl {@code skipACL=yes}: no ACL is checked
  * @param extendedTypes {@code extendedTypesEnabled}: TTL nodes exist

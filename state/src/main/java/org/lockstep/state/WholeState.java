@@ -69,6 +69,6 @@ public final class WholeState implements Checkpoint {
     @Override
     public void writeTo(Sink sink) {
         changes.writeTo(sink);
-        new Meta(lastZxid, nodeCount, dataBytes, 0, MigrationStatus.NONE, Membership.CONFIGURED).writeTo(sink, mark);
+        new Meta(lastZxid, nodeCount, dataBytes, 0, MigrationStatus.NONE, Membership.CONFIGURED, null).writeTo(sink, mark);
     }
 }

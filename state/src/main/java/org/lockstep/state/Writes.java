@@ -16,14 +16,14 @@ final class Writes {
     private final Tree tree;
     private final NodeStore store;
     private final AccessControl access;
-    private final StateOptions options;
+    private final OptionsInForce options;
     private final Caller caller;
 
     private long zxid;
     private long timeMillis;
     private long sessionId;
 
-    Writes(Tree tree, AccessControl access, StateOptions options, Caller caller) {
+    Writes(Tree tree, AccessControl access, OptionsInForce options, Caller caller) {
         this.tree = tree;
         this.store = tree.store;
         this.access = access;
@@ -98,7 +98,7 @@ final class Writes {
             return ErrorCode.BAD_ARGUMENTS;
         }
         boolean ttl = CreateFlags.isTtl(request.flags);
-        if (ttl && !options.extendedTypes()) {
+        if (ttl && !options.get().extendedTypes()) {
             return ErrorCode.UNIMPLEMENTED;
         }
         // A createTTL whose flags ask for no TTL would stop ZooKeeper when it is applied; here it is refused.

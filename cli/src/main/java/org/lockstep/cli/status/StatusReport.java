@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.server.http.RestartAdvice;
@@ -74,6 +75,8 @@ public final class StatusReport {
         if (servers.stream().anyMatch(server -> server.field("Disk").startsWith("nearly full"))) {
             lines.add("A disk is nearly full: writes that add data are refused. Free some space, or delete znodes.");
         }
+        distinct("Feature level").forEach(level -> lines.add("Feature level " + level + ": see docs/upgrading.md."));
+        distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
         if (list.voters() != 1) {
             lines.add(servingVoters() + " of " + list.voters() + " voters are serving: "
                     + (oneMayBeRestarted()
@@ -81,6 +84,13 @@ public final class StatusReport {
                             : "do not restart a running server, or writes may stop."));
         }
         return lines;
+    }
+
+    private Stream<String> distinct(String field) {
+        return servers.stream()
+                .map(server -> server.field(field))
+                .filter(text -> !text.isEmpty())
+                .distinct();
     }
 
     private static String row(Object... cells) {

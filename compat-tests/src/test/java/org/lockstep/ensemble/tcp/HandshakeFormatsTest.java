@@ -23,7 +23,7 @@ class HandshakeFormatsTest {
         for (String reason : List.of("OTHER_ENSEMBLE","UNKNOWN_SERVER","WRONG_SERVER","DUPLICATE_ID","OTHER_VERSION","NOT_NEEDED","NO_STREAM","MALFORMED","UNPROVEN","NO_PROOFS")) {
             golden.add("refusal " + reason + " has code " + Refusal.valueOf(reason).code());
         }
-        golden.add("refusal", Hello.refused(Refusal.values()[0], "why").encode());
+        golden.add("refusal", new Hello(Hello.Kind.REFUSED, null, 0, null, Refusal.values()[0], "why").encode());
 
         Frames frames = new Frames(UnpooledByteBufAllocator.DEFAULT, 1024, false);
         golden.add("frame of a message", release(frames.of(new Message.Data(Samples.SLOT, 1))));

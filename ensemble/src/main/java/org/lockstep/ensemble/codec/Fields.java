@@ -33,6 +33,8 @@ final class Fields {
     private static final int ALL_FLUSHED = 0x80;
     /** With the origin of a view: its voters are those of a roster that was ordered, which comes last. */
     private static final int LATER_ROSTER = 0x80;
+    /** With the origin of a view: it has settings, which follow the roster. */
+    private static final int HAS_SETTINGS = 0x40;
     private static final int HOST_BYTES_MAX = 1024;
     /** What Java makes of bytes that are no text. */
     private static final char NO_LETTER = '\uFFFD';
@@ -128,7 +130,7 @@ final class Fields {
             out.putUnsigned(voter.serverId());
             out.putUuid(voter.diskId());
         }
-        out.putByte(code(view.origin()) | (view.roster() == null ? 0 : LATER_ROSTER));
+        out.putByte(code(view.origin()) | (view.roster() == null ? 0 : LATER_ROSTER) | (view.settings() == null ? 0 : HAS_SETTINGS));
         out.putFlag(view.source() != null);
         if (view.source() != null) {
             writeMember(out, view.source());
@@ -136,6 +138,9 @@ final class Fields {
         writeTrim(out, view.trim());
         if (view.roster() != null) {
             writeRoster(out, view.roster());
+        }
+        if (view.settings() != null) {
+            SettingsCodec.write(out, view.settings());
         }
     }
 
@@ -187,13 +192,14 @@ final class Fields {
         requireDistinct(members.stream().map(MemberId::serverId).toList(), "members");
         requireDistinct(voters.stream().map(Voter::serverId).toList(), "voters");
         int originCode = in.readByte("view's origin");
-        ViewRecord.Origin origin = origin(originCode & ~LATER_ROSTER);
+        ViewRecord.Origin origin = origin(originCode & ~(LATER_ROSTER | HAS_SETTINGS));
         MemberId source = in.readFlag("view has a source") ? readMember(in, "view's source") : null;
         if (viewId == 0 || members.isEmpty()) {
             throw new MalformedMessageException("view " + viewId + " has an invalid number of members: " + members.size());
         }
         return new ViewRecord(viewId, ensembleId, members, voters, origin, source, readTrim(in),
-                (originCode & LATER_ROSTER) == 0 ? null : readRoster(in, voters));
+                (originCode & LATER_ROSTER) == 0 ? null : readRoster(in, voters),
+            (originCode & HAS_SETTINGS) == 0 ? null : SettingsCodec.readOfView(in));
     }
 
     private static void requireDistinct(List<Integer> serverIds, String what) throws MalformedMessageException {

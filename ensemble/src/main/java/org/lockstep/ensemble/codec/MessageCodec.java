@@ -35,6 +35,9 @@ public final class MessageCodec {
     private static final int JOIN_READY = 14;
     private static final int LACKING = 23;
     private static final int LEASE = 24; // those between are in FollowingCodec
+    private static final int TIMED_LEASE = 25;
+    private static final int SETTINGS = 26;
+    private static final long LEASE_NANOS_MAX = 3_600_000_000_000L;
 
     private MessageCodec() {}
 
@@ -62,10 +65,16 @@ public final class MessageCodec {
             out.putFlag(status.cutOff());
             out.putFlag(status.answers());
         } else if (message instanceof Message.Lease lease) {
-            out.putByte(LEASE);
+            out.putByte(lease.nanos() == 0 ? LEASE : TIMED_LEASE);
             out.putUnsigned(lease.asked());
             out.putUnsigned(lease.granted());
             out.putLong(lease.grantedTo());
+            if (lease.nanos() != 0) {
+                out.putUnsigned(lease.nanos() - 1);
+            }
+        } else if (message instanceof Message.Settings sent) {
+            out.putByte(SETTINGS);
+            SettingsCodec.write(out, sent.settings());
         } else if (message instanceof Message.Decided decided) {
             out.putByte(DECIDED);
             Fields.writeView(out, decided.view());
@@ -165,8 +174,10 @@ public final class MessageCodec {
                     in.readFlag("requests a resume in return"));
             case STATUS -> new Message.Status(Fields.readViewId(in), Fields.readViewId(in), in.readFlag("is blank"),
                     in.readFlag("has lost the majority"), in.readFlag("answers"));
-            case LEASE -> new Message.Lease(in.readUnsigned(Long.MAX_VALUE, "lease request time"),
-                    in.readUnsigned(Long.MAX_VALUE, "lease grant time"), in.readLong("lease requester"));
+            case LEASE, TIMED_LEASE -> new Message.Lease(in.readUnsigned(Long.MAX_VALUE, "lease request time"),
+                    in.readUnsigned(Long.MAX_VALUE, "lease grant time"), in.readLong("lease requester"),
+                type == LEASE ? 0 : in.readUnsigned(LEASE_NANOS_MAX, "lease duration") + 1);
+            case SETTINGS -> new Message.Settings(SettingsCodec.readOfServer(in));
             case PREPARE -> new Message.Prepare(Fields.readViewId(in), Fields.readBallot(in),
                     Fields.readViewOrNone(in, "prepare carries the previous view"));
             case PROMISE -> decodePromise(in);

@@ -3,6 +3,7 @@ package org.lockstep.ensemble.codec;
 import java.nio.ByteBuffer;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -14,15 +15,17 @@ import org.lockstep.ensemble.core.ViewRecord;
  * IllegalArgumentException} for a view of more than 64 members.
  */
 public final class RecordCodec {
-    /** Of every record written here; raised when a field changes. */
+    /** Of records that every release can read. */
     public static final byte FORMAT = 1;
+    /** Of records that hold a view with settings. */
+    public static final byte FORMAT_WITH_SETTINGS = 2;
 
     private enum Kind { VIEW, ACCEPTOR, MEMBER, TRIM }
 
     private RecordCodec() {}
 
     public static byte[] encode(ViewRecord view) {
-        WireWriter out = begin(Kind.VIEW);
+        WireWriter out = begin(Kind.VIEW, formatAt(view.featureLevel()));
         Fields.writeView(out, view);
         return out.toByteArray();
     }
@@ -31,11 +34,12 @@ public final class RecordCodec {
         WireReader in = begin(bytes, Kind.VIEW, "view record");
         ViewRecord view = Fields.readView(in);
         in.end("a view record");
+        requireFormat(bytes, formatAt(view.featureLevel()));
         return view;
     }
 
     public static byte[] encode(AcceptorRecord acceptor) {
-        WireWriter out = begin(Kind.ACCEPTOR);
+        WireWriter out = begin(Kind.ACCEPTOR, formatAt(acceptor.featureLevel()));
         Fields.writeAcceptor(out, acceptor);
         return out.toByteArray();
     }
@@ -44,11 +48,12 @@ public final class RecordCodec {
         WireReader in = begin(bytes, Kind.ACCEPTOR, "acceptor record");
         AcceptorRecord acceptor = Fields.readAcceptor(in);
         in.end("an acceptor record");
+        requireFormat(bytes, formatAt(acceptor.featureLevel()));
         return acceptor;
     }
 
     public static byte[] encode(MemberId member) {
-        WireWriter out = begin(Kind.MEMBER);
+        WireWriter out = begin(Kind.MEMBER, FORMAT);
         Fields.writeMember(out, member);
         return out.toByteArray();
     }
@@ -57,11 +62,12 @@ public final class RecordCodec {
         WireReader in = begin(bytes, Kind.MEMBER, "member record");
         MemberId member = Fields.readMember(in, "member");
         in.end("a member record");
+        requireFormat(bytes, FORMAT);
         return member;
     }
 
     public static byte[] encode(Trim trim) {
-        WireWriter out = begin(Kind.TRIM);
+        WireWriter out = begin(Kind.TRIM, FORMAT);
         Fields.writeTrim(out, trim);
         return out.toByteArray();
     }
@@ -70,6 +76,7 @@ public final class RecordCodec {
         WireReader in = begin(bytes, Kind.TRIM, "trim record");
         Trim trim = Fields.readTrim(in);
         in.end("a trim record");
+        requireFormat(bytes, FORMAT);
         return trim;
     }
 
@@ -82,9 +89,19 @@ public final class RecordCodec {
         };
     }
 
-    private static WireWriter begin(Kind kind) {
+    private static byte formatAt(int featureLevel) {
+        return featureLevel >= SharedSettings.LEVEL_REPLICATED ? FORMAT_WITH_SETTINGS : FORMAT;
+    }
+
+    private static void requireFormat(ByteBuffer bytes, byte format) throws MalformedMessageException {
+        if (bytes.get(bytes.position()) != format) {
+            throw new MalformedMessageException("a record's content does not match its format " + bytes.get(bytes.position()));
+        }
+    }
+
+    private static WireWriter begin(Kind kind, byte format) {
         WireWriter out = new WireWriter();
-        out.putByte(FORMAT);
+        out.putByte(format);
         out.putByte(code(kind));
         return out;
     }
@@ -92,8 +109,9 @@ public final class RecordCodec {
     private static WireReader begin(ByteBuffer bytes, Kind kind, String what) throws MalformedMessageException {
         WireReader in = new WireReader(bytes.slice());
         int format = in.readByte(what + "'s format");
-        if (format != FORMAT) {
-            throw new MalformedMessageException(what + " has format " + format + ", but this release supports format " + FORMAT);
+        if (format != FORMAT && format != FORMAT_WITH_SETTINGS) {
+            throw new MalformedMessageException(what + " has format " + format + ", but this release supports formats up to "
+                + FORMAT_WITH_SETTINGS);
         }
         int found = in.readByte(what + "'s kind");
         if (found != code(kind)) {

@@ -30,4 +30,10 @@ public record AcceptorRecord(long viewId, ViewRecord previous, Ballot promised, 
     public AcceptorRecord accept(Ballot ballot, ViewRecord value) {
         return new AcceptorRecord(viewId, previous, ballot, ballot, value, report);
     }
+
+    /** The highest feature level of the views in it. */
+    public int featureLevel() {
+        ViewRecord newest = accepted == null ? previous : accepted;
+        return newest == null ? SharedSettings.LEVEL_MIN : newest.featureLevel();
+    }
 }

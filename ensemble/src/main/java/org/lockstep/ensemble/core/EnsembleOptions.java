@@ -8,7 +8,7 @@ import org.lockstep.fsync.FsyncPolicy;
  * What the configuration says to the core. Times in nanoseconds.
  *
  * @param voterIds the configured voters' server ids, in ascending order: those of the first {@link Roster}
- * @param policy when a slot counts as secured
+ * @param policy the fsync policy of views that carry no settings
  * @param heartbeatNanos how often a member raises its heartbeat
  * @param failureTimeoutNanos without heartbeat for so long a member is suspected
  * @param slowTimeoutNanos who holds back stability for so long is voted out

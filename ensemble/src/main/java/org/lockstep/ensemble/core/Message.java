@@ -62,15 +62,23 @@ public sealed interface Message {
     record Decided(ViewRecord view) implements Message {}
 
     /**
-     * "At the time {@code asked} of my clock I was alive; what you asked at {@code granted} of yours I grant": {@code Leases}.
+     * Requests a read lease, grants one, or both: {@code Leases}.
      *
-     * @param asked above 0 and rising, for one process; 0: the sender holds no lease, whatever it was granted before
+     * @param asked when the requested lease ends by the sender's clock, above 0; 0: the sender holds no lease, whatever it was
+     *     granted before
      * @param granted the newest {@code asked} of the receiver; 0 when nothing is granted
-     * @param grantedTo the incarnation that asked: what its successor on that server asks by another clock is another thing; 0
-     * when
-     *     nothing is granted
+     * @param grantedTo the incarnation that asked, whose clock {@code granted} is from; 0 when nothing is granted
+     * @param nanos how long from now the sender relies on any lease, this one or an earlier one; 0 if it does not say
      */
-    record Lease(long asked, long granted, long grantedTo) implements Message {}
+    record Lease(long asked, long granted, long grantedTo, long nanos) implements Message {
+        /** Without a duration, as in protocol version 2. */
+        public Lease(long asked, long granted, long grantedTo) {
+            this(asked, granted, grantedTo, 0);
+        }
+    }
+
+    /** What the sender's configuration asks for. */
+    record Settings(ServerSettings settings) implements Message {}
 
     /**
      * A learner that has nearly caught up asks to be admitted.

@@ -39,6 +39,9 @@ public interface Transport extends AutoCloseable {
     /** The ensemble's id is known from here on: it is checked on every connection, those that stand included. */
     void setEnsembleId(UUID ensembleId);
 
+    /** The ensemble has reached this feature level: servers that cannot take part in it are refused from here on. */
+    default void setFeatureLevel(int level) {}
+
     /**
      * This process is a live member of {@code view} from here on: what it sends to the other members in it may take a quicker
      * way, as long as it comes as {@link #send} promises, but that rows may overtake data. Told again with each view.

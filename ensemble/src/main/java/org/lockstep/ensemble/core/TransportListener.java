@@ -31,7 +31,7 @@ public interface TransportListener {
     void onConnection(int serverId, boolean up);
 
     /**
-     * The process {@code member} is dead, for certain: nobody waits for what it might do. Told once at most, after
+     * The process {@code member} has probably exited; a proxy can make it look so too. Told once at most, after
      * {@code onConnection(false)}.
      */
     void onProcessGone(MemberId member);

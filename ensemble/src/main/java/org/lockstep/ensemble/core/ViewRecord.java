@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core;
 
 import java.util.List;
 import java.util.UUID;
+import org.lockstep.fsync.FsyncPolicy;
 
 /**
  * A view of an ensemble as it is proposed, accepted and decided: views form a chain, each has exactly one successor.
@@ -14,9 +15,10 @@ import java.util.UUID;
  * @param source the member whose log is the base: the coordinator among survivors, the restart source, or null for the first view
  * @param trim where the predecessor ends; the base of this view is the predecessor's base and its final sequence by this trim
  * @param roster the one that the voters are from; null for that of the configuration
+ * @param settings what all servers use for the slots of this view; null at feature level 1, where each uses its own
  */
 public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, List<Voter> voters, Origin origin,
-        MemberId source, Trim trim, Roster roster) {
+        MemberId source, Trim trim, Roster roster, SharedSettings settings) {
     /** Views are the high half of a zxid, which clients read as a signed number. */
     public static final long VIEW_ID_MAX = Integer.MAX_VALUE;
 
@@ -37,10 +39,26 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
         voters = List.copyOf(voters);
     }
 
+    /** At feature level 1. */
+    public ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, List<Voter> voters, Origin origin,
+            MemberId source, Trim trim, Roster roster) {
+        this(viewId, ensembleId, members, voters, origin, source, trim, roster, null);
+    }
+
     /** With the voters that the ensemble began with. */
     public ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, List<Voter> voters, Origin origin, MemberId source,
             Trim trim) {
         this(viewId, ensembleId, members, voters, origin, source, trim, null);
+    }
+
+    /** Which formats and rules the servers may use in this view. */
+    public int featureLevel() {
+        return settings == null ? SharedSettings.LEVEL_MIN : settings.featureLevel();
+    }
+
+    /** The fsync policy of {@code view}, which may be null, on a server that started with {@code configured}. */
+    public static FsyncPolicy policyOf(ViewRecord view, FsyncPolicy configured) {
+        return view == null || view.settings == null ? configured : view.settings.fsyncPolicy();
     }
 
     /** The version of the roster that the voters are from. */

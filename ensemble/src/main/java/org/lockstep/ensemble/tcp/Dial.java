@@ -10,6 +10,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.PeerAddress;
 
 /** One attempt to connect to a server: looks its name up, connects, says hello, and waits for the answer. On the event loop. */
@@ -32,6 +33,8 @@ final class Dial {
     private final Outcome outcome;
     private final int attempt;
     private Channel channel;
+    private int version;
+    private InetAddress dialed;
     private boolean connected;
     private boolean helloSent;
     private boolean over;
@@ -43,6 +46,8 @@ final class Dial {
         this.kind = kind;
         this.attempt = attempt;
         this.outcome = outcome;
+        PeerConnection standing = kind == Hello.Kind.ORDER ? null : transport.peer(address.serverId()).connection();
+        version = standing == null ? ProtocolVersions.NEWEST : standing.version();
     }
 
     void start() {
@@ -91,6 +96,7 @@ final class Dial {
         if (over) {
             return;
         }
+        dialed = host;
         Bootstrap bootstrap = new Bootstrap().group(transport.loop()).channel(Sockets.streamType(transport.loop()))
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
@@ -125,7 +131,7 @@ final class Dial {
         } else {
             connected = true;
             // Who guards the connection may hold it back until the other end is known to be the right one.
-            channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(kind, address.serverId()).encode()))
+            channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(kind, address.serverId(), version).encode()))
                     .addListener(sent -> helloSent = sent.isSuccess());
         }
     }
@@ -160,6 +166,15 @@ final class Dial {
         void onHello(Channel answered, Hello hello) {
             if (over) {
                 answered.close();
+                return;
+            }
+            if (hello.refusal() == Refusal.OTHER_VERSION && hello.newest() < version && transport.versionObjection(hello) == null) {
+                // An older release accepts only its own version. Remembering that would outlast its upgrade.
+                version = hello.newest();
+                connected = false;
+                helloSent = false;
+                answered.close();
+                connect(dialed);
                 return;
             }
             String objection = hello.kind() == Hello.Kind.REFUSED ? null : transport.objection(hello, address);

@@ -87,7 +87,7 @@ abstract class HelloReader extends ByteToMessageDecoder {
         int rest = in.getUnsignedShort(start + Hello.PREFIX_BYTES - Short.BYTES);
         int version = in.getUnsignedShort(start + Long.BYTES);
         if (rest > Hello.REST_BYTES_MAX) {
-            bad(ctx, in, Refusal.OTHER_VERSION, versions(version) + ", in a hello of " + rest + " bytes");
+            bad(ctx, in, Refusal.OTHER_VERSION, Hello.mismatch(version, version) + ", in a hello of " + rest + " bytes");
         } else if (in.readableBytes() >= Hello.PREFIX_BYTES + rest) {
             byte[] whole = new byte[Hello.PREFIX_BYTES + rest];
             in.readBytes(whole);
@@ -102,14 +102,10 @@ abstract class HelloReader extends ByteToMessageDecoder {
                 onHello(ctx.channel(), hello);
             }
         } catch (MalformedMessageException e) {
-            boolean otherVersion = version != Hello.VERSION;
+            boolean otherVersion = !Hello.isKnown(version);
             bad(ctx, in, otherVersion ? Refusal.OTHER_VERSION : Refusal.MALFORMED,
-                    otherVersion ? versions(version) : e.getMessage());
+                    otherVersion ? Hello.mismatch(version, version) : e.getMessage());
         }
-    }
-
-    private static String versions(int version) {
-        return "it speaks version " + version + " of the protocol, this server version " + Hello.VERSION;
     }
 
     private void bad(ChannelHandlerContext ctx, ByteBuf in, Refusal refusal, String what) {

@@ -10,8 +10,8 @@ import org.lockstep.ensemble.core.MemberId;
 
 /**
  * A connection between two processes on which nothing is said. When one of them dies, the kernel ends it in order, as nothing
- * unread is left; so the other knows at once, and for certain, that the process is dead. No other sign is as good: connections
- * break for many reasons, and a firewall may reset them, and refuse new ones, in the name of a process that lives.
+ * unread is left; so the other can suspect it at once. That is no proof, since a proxy may close the connection in the
+ * same way. Resets are ignored, because firewalls send them in the name of a process that lives.
  *
  * <p>The side that has dialed says one word when it has the other's answer: before that, it may have given up. Who lives and ends
  * the connection says another one, and resets it.

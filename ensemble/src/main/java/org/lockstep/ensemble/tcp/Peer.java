@@ -202,7 +202,7 @@ final class Peer implements Dial.Outcome {
         current = new PeerConnection(transport, this, channel, hello);
         dialed = false;
         takeOver(channel, reader, current);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId()).encode()));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId(), hello.version()).encode()));
     }
 
     private void makeWait(Channel channel, HelloReader reader, Hello hello) {
@@ -329,13 +329,13 @@ final class Peer implements Dial.Outcome {
         }
     }
 
-    void acceptLifeline(Channel channel, HelloReader reader, MemberId member) {
+    void acceptLifeline(Channel channel, HelloReader reader, Hello hello) {
         if (lifelines.size() >= LIFELINES_MAX) {
             HelloReader.refuse(channel, Refusal.NOT_NEEDED, "too many lifeline connections");
             return;
         }
-        hold(new Lifeline(this, channel, member, false), channel, reader);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId()).encode()));
+        hold(new Lifeline(this, channel, hello.member(), false), channel, reader);
+        channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId(), hello.version()).encode()));
     }
 
     private Lifeline hold(Lifeline lifeline, Channel channel, HelloReader reader) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.codec.MessageCodec;
+import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.codec.WireReader;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -27,6 +28,7 @@ final class PeerConnection extends FrameReader {
     private final Channel channel;
     private final MemberId member;
     private final String remote;
+    private final int version;
     private final ChannelFutureListener rowWritten = done -> onRowWritten();
     private UUID peerEnsembleId;
     private boolean started;
@@ -44,6 +46,7 @@ final class PeerConnection extends FrameReader {
         this.peer = peer;
         this.channel = channel;
         this.member = hello.member();
+        this.version = hello.version();
         this.peerEnsembleId = hello.ensembleId();
         this.remote = Sockets.remote(channel);
         this.heardAt = transport.nanoTime();
@@ -51,6 +54,11 @@ final class PeerConnection extends FrameReader {
 
     MemberId member() {
         return member;
+    }
+
+    /** The protocol version that both sides use. */
+    int version() {
+        return version;
     }
 
     Channel channel() {
@@ -81,8 +89,9 @@ final class PeerConnection extends FrameReader {
     }
 
     /** Queues; {@link #flush} writes. */
-    void send(Message message) {
-        if (isOver()) {
+    void send(Message given) {
+        Message message = ProtocolVersions.translate(given, version);
+        if (isOver() || message == null) {
             return;
         }
         if (message instanceof Message.RowUpdate update) {

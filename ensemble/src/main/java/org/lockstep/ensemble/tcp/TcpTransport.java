@@ -16,10 +16,12 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.slf4j.Logger;
@@ -47,6 +49,7 @@ public final class TcpTransport implements Transport {
     private Peer[] peerList;
     private final Set<Channel> arrivals = new HashSet<>();
     private UUID ensembleId;
+    private int featureLevel = SharedSettings.LEVEL_MIN;
     private PeerConnection heardLast;
     private ScheduledFuture<?> ticker;
     private long tickedAt;
@@ -102,6 +105,7 @@ public final class TcpTransport implements Transport {
     public TcpTransport reincarnate(MemberId newSelf, UUID newEnsembleId, TransportListener newListener) {
         closeConnections(true);
         TcpTransport next = new TcpTransport(loop, door, newSelf, newEnsembleId, options, random, newListener);
+        next.featureLevel = featureLevel;
         next.begin();
         return next;
     }
@@ -233,6 +237,32 @@ public final class TcpTransport implements Transport {
         }
     }
 
+    @Override
+    public void setFeatureLevel(int level) {
+        if (level <= featureLevel) {
+            return;
+        }
+        featureLevel = level;
+        for (Peer peer : peerList) {
+            PeerConnection connection = peer.current();
+            if (connection != null && connection.version() < ProtocolVersions.neededAt(level)) {
+                connection.end(tooOld(connection.version()));
+            }
+        }
+    }
+
+    /** Why no version suits both this server and the speaker of {@code hello}; null if one does. */
+    String versionObjection(Hello hello) {
+        if (hello.oldest() > ProtocolVersions.NEWEST || hello.newest() < ProtocolVersions.OLDEST) {
+            return Hello.mismatch(hello.oldest(), hello.newest());
+        }
+        return hello.newest() < ProtocolVersions.neededAt(featureLevel) ? tooOld(hello.newest()) : null;
+    }
+
+    private String tooOld(int version) {
+        return "protocol version " + version + " is too old for feature level " + featureLevel + ": upgrade the older server";
+    }
+
     void tellEnsemble(PeerConnection connection) {
         if (ensembleId != null) {
             frames.begin(Frames.ENSEMBLE).putUuid(ensembleId);
@@ -296,13 +326,15 @@ public final class TcpTransport implements Transport {
         } else if (isForeign(hello.ensembleId())) {
             refuse(channel, Refusal.OTHER_ENSEMBLE, "server " + id + " belongs to ensemble " + hello.ensembleId() + ", server "
                     + self.serverId() + " to " + ensembleId);
+        } else if (versionObjection(hello) != null) {
+            refuse(channel, Refusal.OTHER_VERSION, versionObjection(hello));
         } else if (hello.peerId() != self.serverId()) {
             refuse(channel, Refusal.WRONG_SERVER, "server " + id + " tried to connect to server " + hello.peerId()
                     + " but reached server " + self.serverId());
         } else if (hello.kind() == Hello.Kind.BULK) {
             acceptBulk(channel, reader, hello);
         } else if (hello.kind() == Hello.Kind.LIFELINE) {
-            peers.get(id).acceptLifeline(channel, reader, hello.member());
+            peers.get(id).acceptLifeline(channel, reader, hello);
         } else {
             peers.get(id).onArrival(channel, reader, hello);
         }
@@ -325,7 +357,7 @@ public final class TcpTransport implements Transport {
         Sockets.makeBulk(channel);
         channel.pipeline().addLast(stream);
         channel.pipeline().remove(reader);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(hello(Hello.Kind.WELCOME, peer.serverId()).encode()));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(hello(Hello.Kind.WELCOME, peer.serverId(), hello.version()).encode()));
     }
 
     /** Says no to whoever has come, and logs it. */
@@ -350,11 +382,12 @@ public final class TcpTransport implements Transport {
         if (isForeign(welcome.ensembleId())) {
             return "it belongs to ensemble " + welcome.ensembleId() + ", this server to " + ensembleId;
         }
-        return null;
+        return versionObjection(welcome);
     }
 
-    Hello hello(Hello.Kind kind, int peerId) {
-        return new Hello(kind, self, peerId, ensembleId, null, null);
+    Hello hello(Hello.Kind kind, int peerId, int version) {
+        return new Hello(kind, self, peerId, ensembleId, null, null, Math.min(version, ProtocolVersions.neededAt(featureLevel)),
+            version, options.self());
     }
 
     private void tick() {

@@ -30,6 +30,9 @@ public interface DataFiles {
     /** Throws while the state is open: two environments of one name in a process would share a lock file. */
     void requireStateClosed();
 
+    /** Makes older releases refuse this directory if they cannot read data of this feature level. Comes before such data. */
+    void markFeatureLevel(int level);
+
     /** The disk's id in short, for records that carry it. */
     default long shortDiskId() {
         return UUID.fromString(diskId()).getMostSignificantBits();

@@ -45,7 +45,7 @@ public final class DirectoryFormat {
     public static boolean isIn(Path held) {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(held, PREFIX + "[0-9]*")) {
             for (Path each : found) {
-                if (each.getFileName().toString().matches(PREFIX + "[0-9]+")) {
+                if (each.getFileName().toString().matches(PREFIX + "[0-9]+") && !FeatureLevelMark.is(each)) {
                     return true;
                 }
             }
@@ -62,7 +62,7 @@ public final class DirectoryFormat {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(held, PREFIX + "[0-9]*")) {
             for (Path each : found) {
                 String name = each.getFileName().toString();
-                if (!name.equals(NAME) && name.matches(PREFIX + "[0-9]+")) {
+                if (!name.equals(NAME) && name.matches(PREFIX + "[0-9]+") && !FeatureLevelMark.is(each)) {
                     throw new DataDirectoryException(Kind.FOREIGN_FORMAT, each + " was written by another version of Lockstep, and "
                             + "this one supports only format " + FORMAT + ": run the version that wrote it, or set dataDir to "
                             + "another directory");

@@ -22,6 +22,7 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.files.LogMetrics;
 import org.lockstep.log.files.StorageOptions;
 
@@ -40,7 +41,9 @@ import org.lockstep.log.files.StorageOptions;
 public final class LmdbLog implements MemberLog {
     private static final Comparator<Slot> BY_PLACE = Comparator.comparing(Slot::position);
 
-    private final FsyncPolicy policy;
+    private final FsyncPolicy configured;
+    private final DataFiles directory;
+    private final StorageOptions options;
     private final String bootId;
     private final DiskLog disk;
     private final LogMetrics metrics;
@@ -49,19 +52,23 @@ public final class LmdbLog implements MemberLog {
     private final OrderReader reader;
     private Recovered recovered;
 
-    private LmdbLog(FsyncPolicy policy, DiskLog disk, LogMetrics metrics, String bootId, TailMedium medium) {
-        this.policy = policy;
-        this.bootId = bootId;
+    private LmdbLog(FsyncPolicy configured, DiskLog disk, LogMetrics metrics, DataFiles directory, StorageOptions options,
+            TailMedium medium) {
+        this.configured = configured;
+        this.directory = directory;
+        this.options = options;
+        this.bootId = directory.bootId();
         this.disk = disk;
         this.metrics = metrics;
         this.copy = new LogCopy(disk);
-        this.unfolded = new UnfoldedSlots(policy, disk, metrics, medium);
+        this.unfolded = new UnfoldedSlots(ViewRecord.policyOf(disk.member().installed(), configured), disk, metrics, medium);
         this.reader = new OrderReader(disk, unfolded.slots());
     }
 
     /**
      * Opens the log of {@code directory} and checks every slot in it. A tail left by a lazy policy is taken over when the machine
-     * has not rebooted since, whatever {@code policy} is now, and discarded otherwise.
+     * has not rebooted since, whatever {@code policy} is now, and discarded otherwise. If the installed view has
+     * settings, their policy applies instead of {@code policy}.
      *
      * @throws DataDirectoryException when a file is missing or foreign, a page is damaged, or the disk is full
      * @throws LogDamagedException when a slot fails its checks
@@ -89,10 +96,11 @@ public final class LmdbLog implements MemberLog {
             TailMedium medium, boolean toleratesDamage) {
         LogMetrics metrics = new LogMetrics(registry);
         DiskLog disk = DiskLog.open(directory.logFile(), directory.diskId(), options, toleratesDamage, metrics);
-        LmdbLog log = new LmdbLog(policy, disk, metrics, directory.bootId(), medium);
+        LmdbLog log = new LmdbLog(policy, disk, metrics, directory, options, medium);
         try {
             log.unfolded.open(directory, options, toleratesDamage);
             log.recovered = log.recover();
+            log.mark(log.recovered.decided());
             return log;
         } catch (IOException e) {
             log.close();
@@ -173,7 +181,7 @@ public final class LmdbLog implements MemberLog {
 
     @Override
     public void sync() {
-        if (!policy.isLazy()) {
+        if (!unfolded.policy().isLazy()) {
             unfolded.sync();
         }
     }
@@ -181,7 +189,7 @@ public final class LmdbLog implements MemberLog {
     @Override
     public void flush(long viewId, long upTo) {
         synchronized (disk) {
-            if (!policy.isLazy() || viewId != disk.member().installedId() || upTo == Order.NONE) {
+            if (!unfolded.policy().isLazy() || viewId != disk.member().installedId() || upTo == Order.NONE) {
                 return;
             }
             Position end = new Position(viewId, Order.index(upTo), Order.rank(upTo));
@@ -199,7 +207,7 @@ public final class LmdbLog implements MemberLog {
 
     @Override
     public void flushAll() {
-        if (policy.isLazy()) {
+        if (unfolded.policy().isLazy()) {
             unfolded.foldAll();
         } else {
             unfolded.sync();
@@ -213,6 +221,7 @@ public final class LmdbLog implements MemberLog {
 
     @Override
     public void store(AcceptorRecord value) {
+        directory.markFeatureLevel(value.featureLevel());
         synchronized (disk) {
             disk.change("store a promise in", disk.member().changes().promise(value), txn -> { });
         }
@@ -220,6 +229,7 @@ public final class LmdbLog implements MemberLog {
 
     @Override
     public void install(ViewRecord view, MemberId as, Effect.Base base, Trim cut) {
+        mark(view);
         synchronized (disk) {
             List<Slot> secured = new ArrayList<>();
             if (base == Effect.Base.LOG) {
@@ -234,6 +244,17 @@ public final class LmdbLog implements MemberLog {
             }
             new Installation(disk, view, as, cut, bootId).run(base, secured);
             unfolded.installed();
+            try {
+                unfolded.changePolicy(ViewRecord.policyOf(view, configured), directory, options);
+            } catch (IOException e) {
+                throw LmdbEnv.failed(directory.tailFile(0), "change the fsync policy of", e);
+            }
+        }
+    }
+
+    private void mark(ViewRecord view) {
+        if (view != null) {
+            directory.markFeatureLevel(view.featureLevel());
         }
     }
 
@@ -256,6 +277,7 @@ public final class LmdbLog implements MemberLog {
 
     @Override
     public void copy(LogRange range) {
+        range.views().forEach(this::mark);
         synchronized (disk) {
             copy.append(range);
         }
@@ -263,6 +285,7 @@ public final class LmdbLog implements MemberLog {
 
     @Override
     public void stage(ViewRecord value, LogRange range, boolean whole) {
+        mark(value);
         synchronized (disk) {
             copy.stage(value, range, whole);
         }

@@ -31,7 +31,7 @@ final class UnfoldedSlots implements AutoCloseable {
     /** A start takes no more of a tail into the heap than this; with the slots before, the main log goes on. */
     private static final long FOUND_BYTES_MAX = 8 << 20;
 
-    private final FsyncPolicy policy;
+    private volatile FsyncPolicy policy;
     private final DiskLog disk;
     private final LogMetrics metrics;
     /** Of views before the installed one, what is here came too late and is void. */
@@ -54,6 +54,10 @@ final class UnfoldedSlots implements AutoCloseable {
         this.metrics = metrics;
         this.medium = medium;
         this.folder = new TailFolder(() -> foldAll(medium.newFoldPace()), medium.newFoldThread());
+    }
+
+    FsyncPolicy policy() {
+        return policy;
     }
 
     /** By place; for any thread, changing while others look. */
@@ -233,6 +237,20 @@ final class UnfoldedSlots implements AutoCloseable {
         }
         tail.letGo(records);
         metrics.tailSlots = 0;
+    }
+
+    /**
+     * Switches the tail between fsynced and unsynced records. Only right after {@link #installed}: the tail holds nothing of
+     * use then, and no slot is appended before the view has begun. A crash on the way is repaired by {@link #open}.
+     */
+    void changePolicy(FsyncPolicy next, DataFiles directory, StorageOptions options) throws IOException {
+        boolean sameRecords = next.isLazy() == policy.isLazy();
+        policy = next;
+        if (!sameRecords) {
+            tail.empty(true);
+            tail.close();
+            open(directory, options, false);
+        }
     }
 
     @Override

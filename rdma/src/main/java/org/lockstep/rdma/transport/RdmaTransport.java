@@ -175,6 +175,11 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
     }
 
     @Override
+    public void setFeatureLevel(int level) {
+        tcp.setFeatureLevel(level);
+    }
+
+    @Override
     public void setEnsembleId(UUID ensembleId) {
         tcp.setEnsembleId(ensembleId);
     }

@@ -11,7 +11,9 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Transport;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.loop.MainLoop;
 import org.slf4j.Logger;
@@ -35,7 +37,7 @@ public final class BaseTransfers {
     private final LogSide log;
     private final Supplier<Position> durableState;
     private final int slotBytesMax;
-    private final boolean lazy;
+    private final FsyncPolicy configured;
     private final StateTransfers states;
     private final LeftOutRequests leftOut;
     private final Notes notes;
@@ -60,13 +62,13 @@ public final class BaseTransfers {
      * @param turn to be called when the core was told something
      */
     public BaseTransfers(MainLoop loop, EnsembleMember core, LogSide log, Supplier<Position> durableState, int slotBytesMax,
-            boolean lazy, StateTransfers states, LeftOutRequests leftOut, Notes notes, Runnable turn) {
+            FsyncPolicy configured, StateTransfers states, LeftOutRequests leftOut, Notes notes, Runnable turn) {
         this.loop = loop;
         this.core = core;
         this.log = log;
         this.durableState = durableState;
         this.slotBytesMax = slotBytesMax;
-        this.lazy = lazy;
+        this.configured = configured;
         this.states = states;
         this.leftOut = leftOut;
         this.notes = notes;
@@ -244,7 +246,8 @@ public final class BaseTransfers {
     }
 
     private boolean maySource() {
-        return lazy && core.decided() != null && core.decided().memberOf(core.self().diskId()) != null;
+        return core.decided() != null && ViewRecord.policyOf(core.decided(), configured).isLazy()
+                && core.decided().memberOf(core.self().diskId()) != null;
     }
 
     private boolean isRefusedLong() {

@@ -4,6 +4,7 @@ import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 
 /** Whether the log and the state of a server that starts belong together. */
@@ -27,11 +28,13 @@ public final class LogFit {
      * of them was damaged, or is an older copy.
      *
      * @param applied where the state stands
-     * @param lazy whether a restart may forget a tail
+     * @param configuredLazy whether a restart may forget a tail, unless the installed view has a policy of its own
      * @return null when the log is the older one, and so has forgotten what it promised: it must not be used
      */
-    public static Recovered of(MemberLog log, Position applied, boolean lazy) {
+    public static Recovered of(MemberLog log, Position applied, boolean configuredLazy) {
         Recovered found = log.recovered();
+        SharedSettings settings = found.installed() == null ? null : found.installed().settings();
+        boolean lazy = settings == null ? configuredLazy : settings.fsyncPolicy().isLazy();
         boolean isEmpty = found.installed() == null && found.staged().isEmpty();
         if (found.damaged() || isEmpty) {
             return found;

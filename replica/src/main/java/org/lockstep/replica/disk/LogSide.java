@@ -38,7 +38,7 @@ public final class LogSide implements LogThread.Listener {
     private final Listener listener;
     private final FlushWatch watch;
     private final FatalHandler fatal;
-    private final boolean lazy;
+    private boolean lazy;
     private final List<Slot> securing = new ArrayList<>();
     private final ArrayDeque<Effect> heldBack = new ArrayDeque<>();
     private BooleanSupplier isBehind = () -> false;
@@ -64,6 +64,11 @@ public final class LogSide implements LogThread.Listener {
         this.listener = listener;
         this.watch = watch;
         this.fatal = fatal;
+    }
+
+    /** Sets whether appended slots go without an fsync: as the policy of the view that the log has installed says. */
+    public void setLazy(boolean value) {
+        lazy = value;
     }
 
     public void start() {

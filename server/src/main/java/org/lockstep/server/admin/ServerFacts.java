@@ -35,6 +35,9 @@ public interface ServerFacts {
         return status == null ? "standalone" : status.mode();
     }
 
+    /** The replicated settings in force, which may differ from {@link #config}. */
+    SettingsStatus settings();
+
     /** The running ZooKeeper that this ensemble copies; null when it has the say itself. */
     Following following();
 

@@ -2,6 +2,7 @@ package org.lockstep.server.admin;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.ConnectionStats;
@@ -64,7 +65,15 @@ final class StatText {
         if (server.isDiskLow()) {
             text.append("Disk: nearly full, here or at another server; what adds to the data is refused\n");
         }
-        policy(server.config(), text);
+        SettingsStatus settings = server.settings();
+        policy(settings.inForce().fsyncPolicy(), server.config(), text);
+        if (settings.inForce().featureLevel() < SharedSettings.LEVEL_MAX) {
+            text.append("Feature level: ").append(settings.inForce().featureLevel()).append(" of ").append(SharedSettings.LEVEL_MAX)
+                .append('\n');
+        }
+        if (!settings.differences().isEmpty()) {
+            text.append("Settings differ: ").append(String.join("; ", settings.differences())).append('\n');
+        }
     }
 
     /** {@code View: 7 (members 1,2,3; rank 0; suspected 3)}. */
@@ -95,8 +104,7 @@ final class StatText {
         return servers.stream().map(id -> Integer.toString(id)).collect(Collectors.joining(","));
     }
 
-    private static void policy(ServerConfig config, StringBuilder text) {
-        FsyncPolicy policy = config.fsyncPolicy();
+    private static void policy(FsyncPolicy policy, ServerConfig config, StringBuilder text) {
         if (!policy.isLazy()) {
             return;
         }

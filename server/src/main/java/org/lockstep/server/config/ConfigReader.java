@@ -128,6 +128,8 @@ final class ConfigReader {
         readSessions();
         readMemory();
         source.keep(Setting.FSYNC_POLICY, source.attempt(this::fsyncPolicy, FsyncPolicy.DURABLE));
+        source.keep(Setting.BARRIER_PATHS, source.attempt(() -> BarrierPaths.read(source), List.of()));
+        source.keep(Setting.FEATURE_LEVEL, source.attempt(() -> FeatureLevelConfig.read(source), FeatureLevelConfig.AUTO));
         new TlsReader(source).readForAdmin();
         source.keep(Setting.SESSION_SECRET_FILE, source.attempt(this::sessionSecret, null));
         readDigest();

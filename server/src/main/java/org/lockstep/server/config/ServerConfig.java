@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -411,7 +412,18 @@ public final class ServerConfig {
         return (Boolean) values.get(Setting.RECONFIG_ENABLED);
     }
 
-    /** What a reply promises about the medium. */
+    /** When the ensemble may move to a higher feature level. */
+    public FeatureLevelConfig featureLevel() {
+        return FeatureLevelConfig.of(values);
+    }
+
+    /** The values that this server asks the ensemble to use; those in force may be stricter. */
+    public SharedSettings sharedSettings() {
+        return new SharedSettings(featureLevel().highest(), fsyncPolicy(), texts(Setting.BARRIER_PATHS), skipAcl(), enforceQuota(),
+                extendedTypesEnabled(), digestAuthEnabled(), reconfigEnabled());
+    }
+
+    /** The fsync policy that this server asks for. */
     public FsyncPolicy fsyncPolicy() {
         return (FsyncPolicy) values.get(Setting.FSYNC_POLICY);
     }

@@ -180,12 +180,20 @@ public enum Setting {
     MAX_SESSION_TIMEOUT(TIME, "maxSessionTimeout", number(-1, Integer.MAX_VALUE), "20 ticks", AT_ONCE,
         "Longest session timeout granted (ms)"),
 
-    FSYNC_POLICY(SAFETY, "fsyncPolicy", text("durable, no-sync, write-barrier"), "durable", RESTART,
+    FSYNC_POLICY(SAFETY, "fsyncPolicy", text("durable, no-sync, write-barrier"), "durable", AT_ONCE,
         "What an acknowledged write [survives](fsync-policy.md). `durable`: a power loss. `no-sync`: `kill -9`; a power"
             + " loss can lose the last `maxUnsyncedMillis`. `write-barrier`: like `no-sync`, but a client's `sync` makes all"
-            + " earlier writes durable. Must be equal on all servers"),
-    FORCE_SYNC(SAFETY, "forceSync", isNotNo(), "yes", RESTART,
+            + " earlier writes durable. [Replicated](operations.md#replicated-settings)"),
+    FORCE_SYNC(SAFETY, "forceSync", isNotNo(), "yes", AT_ONCE,
         "`no` means `fsyncPolicy=no-sync`. Any other value means yes. Contradicting `fsyncPolicy` is an error"),
+    BARRIER_PATHS(SAFETY, "barrierPaths", text("comma-separated paths"), "–", AT_ONCE,
+        "Under the non-durable policies, a write at or below these paths is answered only once every member has fsynced it."
+            + " [Replicated](operations.md#replicated-settings)"),
+    FEATURE_LEVEL(SAFETY, "featureLevel", text("auto, 1, 2"), "auto", AT_ONCE,
+        "`1` holds the ensemble at [feature level](upgrading.md#feature-levels) 1, so that you can go back to the previous release."
+            + " `2` activates level 2 as soon as all voters support it. `auto` does so after `featureLevelDelay`"),
+    FEATURE_LEVEL_DELAY(SAFETY, "featureLevelDelay", number(0, Integer.MAX_VALUE), "3600000", AT_ONCE,
+        "How long (ms) every voter must have been running before `featureLevel=auto` activates a new level"),
     MAX_UNSYNCED_MILLIS(SAFETY, "maxUnsyncedMillis", number(1, 60_000), "100", RESTART,
         "How far (ms) fsyncs may lag behind replies under a non-durable policy"),
     MAX_UNSYNCED_BYTES(SAFETY, "maxUnsyncedBytes", bytes(1 << 12, 1L << 32), "32m", RESTART,
@@ -212,15 +220,16 @@ public enum Setting {
             + " use three quarters. Otherwise like `watchBytes`"),
 
     SKIP_ACL(RIGHTS, "skipACL", isYes(), "no", RESTART, "`yes` disables all ACL checks. Any other value, even `true`, means no"
-        + ". Must be equal on all servers"),
+        + ". [Replicated](operations.md#replicated-settings)"),
     ENFORCE_QUOTA(RIGHTS, "enforceQuota", isTrue(), "false", RESTART,
-        "Reject requests that exceed a hard quota. Exceeded quotas are logged either way. Must be equal on all servers"),
-    EXTENDED_TYPES(RIGHTS, "extendedTypesEnabled", isTrue(), "false", RESTART, "Enable TTL nodes. Must be equal on all servers"),
+        "Reject requests that exceed a hard quota. Exceeded quotas are logged either way. [Replicated](operations.md#replicated-settings)"),
+    EXTENDED_TYPES(RIGHTS, "extendedTypesEnabled", isTrue(), "false", RESTART, "Enable TTL nodes. [Replicated](operations.md#replicated-settings)"),
     SUPER_DIGEST(RIGHTS, "DigestAuthenticationProvider.superDigest", text("super:base64"), "–", AT_ONCE,
         "The super user: `super:` followed by base64(SHA1(\"super:password\")). An authenticated connection keeps its"
             + " rights until it closes"),
     DIGEST_ENABLED(RIGHTS, "DigestAuthenticationProvider.enabled", isTrue(), "true", RESTART,
-        "Enable the `digest` scheme. If disabled, new ACLs cannot use it and existing entries match nobody"),
+        "Enable the `digest` scheme. If disabled, new ACLs cannot use it and existing entries match nobody."
+            + " [Replicated](operations.md#replicated-settings)"),
     DIGEST_ALGORITHM(RIGHTS, "DigestAuthenticationProvider.digestAlg", text("a MessageDigest algorithm"), "SHA1", RESTART,
         "Hash of the `digest` scheme"),
     AUTH_PROVIDERS(RIGHTS, "authProvider.N", text("a class"), "–", RESTART,
@@ -311,7 +320,8 @@ public enum Setting {
             + " `/zookeeper/config`"),
     STANDALONE_ENABLED(ENSEMBLE, "standaloneEnabled", either("true", "false"), "true", RESTART,
         "`false` runs a single server as an ensemble of one (`Mode: leader`)"),
-    RECONFIG_ENABLED(ENSEMBLE, "reconfigEnabled", either("true", "false"), "false", RESTART, "Allow the reconfig operation"),
+    RECONFIG_ENABLED(ENSEMBLE, "reconfigEnabled", either("true", "false"), "false", RESTART,
+        "Allow the reconfig operation. [Replicated](operations.md#replicated-settings)"),
     LISTEN_ON_ALL_IPS(ENSEMBLE, "quorumListenOnAllIPs", either("true", "false"), "false", RESTART,
         "Listen for other servers on all addresses, not only the one in `server.N`"),
     PEER_PORT_ATTEMPTS(ENSEMBLE, "electionPortBindRetry", number(0, Integer.MAX_VALUE), "3", RESTART,
@@ -325,7 +335,7 @@ public enum Setting {
         "Shown by `conf`, otherwise unused. See `slowTimeout`"),
     FAILURE_TIMEOUT(ENSEMBLE, "failureTimeout", number(100, 600_000), "1000", RESTART,
         "A server that shows no progress for this long (ms) is removed from the view. Must be at least 8 times"
-            + " `heartbeatMillis`, or elections would interrupt each other. Must be equal on all servers"),
+            + " `heartbeatMillis`, or elections would interrupt each other. [Replicated](operations.md#replicated-settings)"),
     HEARTBEAT_MILLIS(ENSEMBLE, "heartbeatMillis", number(25, 60_000), "50", RESTART, "Interval (ms) between heartbeats"),
     SLOW_TIMEOUT(ENSEMBLE, "slowTimeout", number(100, 3_600_000), "5000", RESTART,
         "A server whose log delays the others this long (ms) is removed from the view. Under `write-barrier`, so is one"

@@ -42,8 +42,10 @@ final class Glance {
         data.put("restart", advice.toMap());
         data.put("migration", self.following() == null ? null : self.following().fields());
         data.put("client_port", self.clientPort());
-        data.put("fsync_policy", self.config().fsyncPolicy().key());
-        data.put("fsync_policy_unsafe", self.config().fsyncPolicy().isLazy());
+        data.put("fsync_policy", self.settings().inForce().fsyncPolicy().key());
+        data.put("fsync_policy_unsafe", self.settings().inForce().fsyncPolicy().isLazy());
+        data.put("feature_level", self.settings().inForce().featureLevel());
+        data.put("settings_differences", self.settings().differences());
         data.put("uptime", self.uptimeMillis());
         data.put("last_zxid", "0x" + Long.toHexString(self.lastZxid()));
         data.put("connections", self.connectionCount());

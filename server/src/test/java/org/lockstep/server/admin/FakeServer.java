@@ -62,6 +62,11 @@ public final class FakeServer implements ServerFacts {
     }
 
     @Override
+    public SettingsStatus settings() {
+        return new SettingsStatus(config().sharedSettings(), List.of());
+    }
+
+    @Override
     public Following following() {
         return following;
     }

@@ -17,6 +17,7 @@ public final class Context {
     public final Peers peers;
     public final Clones clones;
     public final Leases leases;
+    public final SettingsExchange settings;
     public long now;
 
     public Context(MemberId self, EnsembleOptions options, Rules rules) {
@@ -27,6 +28,7 @@ public final class Context {
         this.clones = new Clones(this);
         this.peers = new Peers(self, options, electorate, clones);
         this.leases = new Leases(this);
+        this.settings = new SettingsExchange(this);
     }
 
     /** The voters may have changed, or who else there is. */

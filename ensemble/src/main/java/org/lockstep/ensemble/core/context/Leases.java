@@ -10,22 +10,23 @@ import org.lockstep.ensemble.core.ViewRecord;
  * Who may answer reads: only a member that certainly is in the view still, since whoever was voted out without knowing it would
  * answer from the past.
  *
- * <p>Each heartbeat a member asks the voters for a lease, with the time of its own clock; a voter grants it with its next
- * heartbeat, as long as it has not promised to elect another view. The member is a voter, too: it asks for no more once it has
- * promised. With a majority, itself included, it may read until {@link #holdNanos} after the time at which it asked. A voter
- * accepts a view that leaves out a member to whom it has granted a lease only {@link #grantNanos} after the grant, which is
- * later. The majority that a view needs has a voter in common with the one that granted, so no view without the member is
- * decided, and answers anything, while the member may read. The clocks need not agree, only go equally fast, but for an
- * eighth.
+ * <p>A member regularly asks the voters for a lease and states how long it will rely on it. A voter grants it as long as it has
+ * not promised to elect another view. The member is a voter, too: it asks for no more once it has promised. With a majority,
+ * itself included, it may read until the lease ends. A voter accepts a view that leaves out a member only when the stated time,
+ * plus an eighth, has passed since its last grant. The majority that a view needs has a voter in common with the one that
+ * granted, so no view without the member is decided while the member may read. Clocks need not agree, but their rates must
+ * differ by less than an eighth.
  *
- * <p>That costs a fail-over nothing. Who is voted out for his silence was granted nothing for the whole failure timeout, which is
- * longer; a process that is known to be dead reads nothing; and a member that hears that it is to be left out gives its leases
- * back.
- * What a voter granted in an earlier incarnation it does not know, so in the first moments of the next it leaves nobody out who may
- * live.
+ * <p>A voter skips the wait in two cases only: the member has returned its lease, or another process has taken over its data
+ * directory, which is locked while the first one lives. Leases are therefore short, because a fail-over waits for one. They grow
+ * when grants arrive late. A restarted voter does not know what it granted before, and assumes the longest possible lease until
+ * the member states its own.
  */
 public final class Leases {
     private static final long NEVER = Long.MIN_VALUE / 2;
+    /** No setting may raise this: a restarted voter relies on it, whatever the settings were before. */
+    private static final long HOLD_NANOS_MAX = 800_000_000;
+    private static final int REQUESTS_PER_LEASE = 4;
 
     private final Context context;
     private Other[] others = {};
@@ -37,6 +38,8 @@ public final class Leases {
     /** Time as it passed here for certain: a clock that leaps, or a process that slept, counts for one long tick. */
     private long passed;
     private long sentAt = NEVER;
+    private long holdNanos;
+    private long lastAsked;
     private long ignoredUpTo;
     private long readsUntil = NEVER;
 
@@ -46,19 +49,22 @@ public final class Leases {
         MemberId member;
         /** What it asked last, not answered yet; 0: nothing. */
         long asked;
-        /** When it was granted a lease last, by {@link #passed}; an earlier incarnation may have done so at its end. */
-        long grantedAt;
+        /** How long it relies on what it asked for last. */
+        long askedNanos;
+        /** Until when, by {@link #passed}, it may read by a grant of this voter or an earlier incarnation of it. */
+        long boundUntil;
         /** What it granted last, by the own clock. */
         long granted;
-        boolean gone;
 
-        Other(int serverId) {
+        Other(int serverId, long boundUntil) {
             this.serverId = serverId;
+            this.boundUntil = boundUntil;
         }
     }
 
     Leases(Context context) {
         this.context = context;
+        holdNanos = holdNanosMin(context.options);
         followElectorate();
     }
 
@@ -66,18 +72,32 @@ public final class Leases {
     void followElectorate() {
         others = context.electorate.voterIds().stream().filter(serverId -> serverId != context.self.serverId()).map(serverId -> {
             Other known = of(serverId);
-            return known == null ? new Other(serverId) : known;
+            return known == null ? new Other(serverId, withMargin(unstatedNanos())) : known;
         }).toArray(Other[]::new);
     }
 
-    /** How long a member may read after it has asked. */
-    static long holdNanos(EnsembleOptions options) {
-        return options.failureTimeoutNanos() * 8 / 10;
+    /** How long a member may read after it has asked, as long as grants arrive promptly. */
+    static long holdNanosMin(EnsembleOptions options) {
+        long nanos = Math.max(options.failureTimeoutNanos() / 4, REQUESTS_PER_LEASE * options.heartbeatNanos());
+        return Math.min(nanos, holdNanosMax(options));
     }
 
-    /** How long a voter that has granted a lease leaves nobody out. */
-    static long grantNanos(EnsembleOptions options) {
-        return options.failureTimeoutNanos() * 9 / 10;
+    /** Voters that speak protocol version 2 wait for 0.9 failure timeouts, whatever is stated. */
+    static long holdNanosMax(EnsembleOptions options) {
+        return Math.min(HOLD_NANOS_MAX, options.failureTimeoutNanos() * 8 / 10);
+    }
+
+    /** The longest that a member may rely on a lease whose duration is not known here. */
+    private long unstatedNanos() {
+        return Math.max(HOLD_NANOS_MAX, context.options.failureTimeoutNanos() * 8 / 10);
+    }
+
+    private static long withMargin(long nanos) {
+        return nanos + nanos / 8;
+    }
+
+    private long intervalNanos() {
+        return Math.min(context.options.heartbeatNanos(), HOLD_NANOS_MAX / (2 * REQUESTS_PER_LEASE));
     }
 
     private Other of(int serverId) {
@@ -101,14 +121,15 @@ public final class Leases {
             startedAt = context.now - 1;
             lastTick = startedAt;
         }
-        if (context.now == lastTick) {
+        boolean frozen = context.now == lastTick;
+        if (frozen) {
             forget(); // the clock ran back: what was asked from here on until it has caught up says nothing
         }
         passed += Math.min(context.now - lastTick, context.options.failureTimeoutNanos() / 4);
         lastTick = context.now;
         decided = newest;
         mayGrant = unpromised && newest != null;
-        if (!isMember() && context.now - sentAt >= context.options.heartbeatNanos()) {
+        if (!frozen && context.now - sentAt >= intervalNanos()) {
             beat();
         }
     }
@@ -117,18 +138,20 @@ public final class Leases {
         return decided != null && decided.rankOf(context.self) >= 0;
     }
 
-    /** Asks and grants. A live member does so with its heartbeat. */
-    public void beat() {
+    /** Asks and grants. The end of the requested lease never moves back, so each request covers all earlier ones. */
+    private void beat() {
         sentAt = context.now;
         boolean asks = isMember() && mayGrant;
+        lastAsked = asks ? Math.max(lastAsked, time() + holdNanos) : lastAsked;
         for (Other other : others) {
             boolean grants = mayGrant && other.asked > 0 && decided.rankOf(other.member) >= 0;
-            if (grants) {
-                other.grantedAt = passed;
+            if (other.asked > 0) {
+                long until = passed + withMargin(other.askedNanos);
+                other.boundUntil = grants ? until : Math.min(other.boundUntil, until);
             }
             if (asks || grants) {
-                context.out.send(other.serverId, new Message.Lease(asks ? time() : 0, grants ? other.asked : 0,
-                        grants ? other.member.incarnation() : 0));
+                context.out.send(other.serverId, new Message.Lease(asks ? lastAsked : 0, grants ? other.asked : 0,
+                        grants ? other.member.incarnation() : 0, asks ? lastAsked - time() : 0));
             }
             other.asked = 0;
         }
@@ -144,15 +167,15 @@ public final class Leases {
             return;
         }
         if (!from.equals(other.member)) {
-            // Whoever comes after one that was heard here began after this process.
-            other.grantedAt = other.member == null ? other.grantedAt : NEVER;
             other.member = from;
             other.granted = 0;
-            other.gone = false;
         }
-        other.asked = lease.asked();
-        if (lease.asked() == 0) {
-            other.grantedAt = NEVER;
+        other.asked = 0;
+        if (decided != null && decided.rankOf(from) >= 0) { // another process on that server says nothing about the member's lease
+            other.asked = lease.asked();
+            other.askedNanos = lease.nanos() == 0 ? unstatedNanos()
+                : context.rules.leaseNanos(lease.nanos(), context.options.failureTimeoutNanos());
+            other.boundUntil = lease.asked() == 0 && lease.granted() == 0 ? NEVER : other.boundUntil;
         }
         boolean forThis = lease.granted() > ignoredUpTo && lease.grantedTo() == context.self.incarnation();
         if (forThis && decided != null && decided.listsDisk(from.serverId(), from.diskId())) {
@@ -165,8 +188,11 @@ public final class Leases {
     private void renew(int needed) {
         long[] granted = Arrays.stream(others).mapToLong(other -> other.granted).sorted().toArray();
         long asked = needed > granted.length || needed == 0 ? 0 : granted[granted.length - needed];
-        if (asked > 0) {
-            readsUntil = startedAt + asked + holdNanos(context.options);
+        if (asked > 0 && startedAt + asked > readsUntil) {
+            readsUntil = startedAt + asked;
+            boolean late = readsUntil - context.now < 2 * intervalNanos();
+            holdNanos = late ? Math.min(holdNanos + holdNanos / 4, holdNanosMax(context.options))
+                : Math.max(holdNanos - holdNanos / 128, holdNanosMin(context.options));
         }
     }
 
@@ -184,19 +210,18 @@ public final class Leases {
     }
 
     private void forget() {
-        ignoredUpTo = time();
+        ignoredUpTo = lastAsked;
         readsUntil = NEVER;
         for (Other other : others) {
             other.granted = 0;
         }
     }
 
-    /** This process is known to be dead. */
-    public void gone(MemberId member) {
+    /** Stops waiting for the lease of {@code member}; safe only if it cannot read any more. */
+    public void revoke(MemberId member) {
         Other other = of(member.serverId());
-        if (other != null && (other.member == null || other.member.equals(member))) {
-            other.member = member;
-            other.gone = true;
+        if (other != null) {
+            other.boundUntil = NEVER;
         }
     }
 
@@ -206,7 +231,7 @@ public final class Leases {
             return false;
         }
         for (MemberId member : previous.members()) {
-            if (next.memberOn(member.serverId()) == null && isBoundTo(member)) {
+            if (next.memberOf(member.diskId()) == null && isBoundTo(member)) {
                 return true;
             }
         }
@@ -216,10 +241,11 @@ public final class Leases {
     private boolean isBoundTo(MemberId member) {
         Other other = of(member.serverId());
         Peers.Peer peer = context.peers.of(member.serverId());
-        boolean replaced = peer != null && peer.member != null && !peer.member.equals(member);
-        if (other == null || replaced || other.gone && other.member.equals(member)) {
+        boolean replaced = peer != null && peer.member != null && !peer.member.equals(member)
+            && peer.member.diskId().equals(member.diskId());
+        if (other == null || replaced) {
             return false; // this process itself, or one that is dead
         }
-        return passed - other.grantedAt < grantNanos(context.options);
+        return passed < other.boundUntil;
     }
 }

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.Transport;
 
 /**
@@ -95,6 +96,7 @@ public final class Peers {
         final int serverId;
         public MemberId member;
         public Message.Status status;
+        public ServerSettings settings;
         public long heardAt = Long.MIN_VALUE / 2;
         public long statusAt = Long.MIN_VALUE / 2;
         long joinAt = Long.MIN_VALUE / 2;
@@ -134,6 +136,7 @@ public final class Peers {
         if (!from.equals(peer.member)) {
             peer.member = from;
             peer.status = null;
+            peer.settings = null;
             peer.answeredMeAt = Long.MIN_VALUE / 2;
             peer.joinAt = Long.MIN_VALUE / 2;
             peer.joinFailures = 0;

@@ -9,6 +9,7 @@ import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.fsync.FsyncPolicy;
 
 /**
  * The decisions that safety hangs on, each with its argument, in one place. A test may replace one by a wrong one to show
@@ -193,6 +194,21 @@ public class Rules {
             }
         }
         return above;
+    }
+
+    /** All members use the view's policy: one that fsynced less than the others count on would lose their writes. */
+    public FsyncPolicy fsyncPolicy(ViewRecord view, FsyncPolicy configured) {
+        return ViewRecord.policyOf(view, configured);
+    }
+
+    /** A voter waits as long as the holder says that it relies on a lease: its own timeouts may be shorter. */
+    public long leaseNanos(long statedNanos, long ownFailureTimeoutNanos) {
+        return statedNanos;
+    }
+
+    /** A closed connection does not end a lease: a proxy closes connections too, in the name of a process that still reads. */
+    public boolean disconnectEndsLease() {
+        return false;
     }
 
     /** Who may have been voted out without knowing it must not read: {@link Leases}. */

@@ -140,6 +140,7 @@ public final class Acceptor {
     }
 
     private void answer(int from) {
+        context.settings.sendTo(from, recordNumber); // the coordinator chooses as soon as it has the promise
         context.out.sendAfter(recordNumber, from, new Message.Promise(record.viewId(), record.promised(), record.report(),
                 record.acceptedBallot(), record.accepted()));
     }

@@ -46,7 +46,8 @@ public final class Succession {
     }
 
     public boolean isDue() {
-        boolean wanted = planned || suspicion.any() || view.isWedged() || isSettled() && (canAdmit() || canChangeVoters());
+        boolean wanted = planned || suspicion.any() || view.isWedged() || isSettled() && (canAdmit() || canChangeVoters()
+            || context.settings.isChangeDue(view.record()));
         if (!wanted) {
             wantedSince = NEVER;
             return false;

@@ -73,7 +73,7 @@ public final class Suspicion {
 
     /** Somebody waits until the medium of every member has reached {@code order}. */
     public void barrier(long order) {
-        barrier = context.options.policy().isLazy() ? order : Order.NONE;
+        barrier = view.policy().isLazy() ? order : Order.NONE;
     }
 
     /** This member slept for {@code gapNanos}: nobody's silence meanwhile means anything. */
@@ -255,7 +255,7 @@ public final class Suspicion {
      * write waits for it while enough others flush, but what it has not flushed fills its memory.
      */
     private long unflushed() {
-        long wanted = context.options.policy().isLazy() ? barrier : view.sequencer().delivered();
+        long wanted = view.policy().isLazy() ? barrier : view.sequencer().delivered();
         long mask = 0;
         for (int k = 0; k < ranks; k++) {
             long mark = view.table().flushedMarks()[k];

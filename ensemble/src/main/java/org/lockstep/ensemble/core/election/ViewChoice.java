@@ -110,8 +110,8 @@ public final class ViewChoice {
             return null;
         }
         return new Proposal(new ViewRecord(1, context.options.ensembleId(), members,
-                voters(List.of(), context.electorate.voterIds(), members), ViewRecord.Origin.BOOTSTRAP, null, Trim.nothing(0)),
-                List.of());
+                voters(List.of(), context.electorate.voterIds(), members), ViewRecord.Origin.BOOTSTRAP, null, Trim.nothing(0), null,
+            context.settings.next(null, members.stream().map(MemberId::serverId).toList())), List.of());
     }
 
     /** With the voters that are to be, if those who are there can decide it; else with the same as before. */
@@ -156,7 +156,7 @@ public final class ViewChoice {
         }
         ViewRecord value = new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
                 voters(previous.voters(), voterIds, members), ViewRecord.Origin.SURVIVORS, context.self,
-                context.rules.trim(reports, rows), roster);
+                context.rules.trim(reports, rows), roster, context.settings.next(previous, voterIds));
         return new Proposal(value, joiners);
     }
 
@@ -249,7 +249,8 @@ public final class ViewChoice {
             return null;
         }
         return new Proposal(new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
-                voters(previous.voters(), voterIds, members), origin, source, end, previous.roster()), List.copyOf(joiners));
+                voters(previous.voters(), voterIds, members), origin, source, end, previous.roster(),
+            context.settings.next(previous, voterIds)), List.copyOf(joiners));
     }
 
     private boolean allReported(List<Vote> votes) {
@@ -272,7 +273,7 @@ public final class ViewChoice {
     ViewRecord without(ViewRecord value, List<MemberId> members, List<Vote> votes) {
         List<Integer> voterIds = value.voters().stream().map(Voter::serverId).toList();
         ViewRecord fewer = new ViewRecord(value.viewId(), value.ensembleId(), members, voters(previous.voters(), voterIds, members),
-                value.origin(), value.source(), value.trim(), value.roster());
+                value.origin(), value.source(), value.trim(), value.roster(), value.settings());
         boolean enough = members.size() >= context.electorate.minView(voterIds.size());
         return enough && isDecidable(fewer, votes) ? fewer : null;
     }

@@ -9,6 +9,7 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -84,6 +85,16 @@ public final class EnsembleMember {
     /** The servers outside the roster that are connected to this one, ascending. */
     public List<Integer> guestIds() {
         return context.peers.guestIds();
+    }
+
+    /** Sets what this server's configuration asks for; until then it holds the ensemble at feature level 1. */
+    public void configure(ServerSettings settings) {
+        context.settings.configure(settings);
+    }
+
+    /** What the configuration of this server, or of another one, asks for; null if it is unreachable or has not said. */
+    public ServerSettings settingsOf(int serverId) {
+        return context.settings.of(serverId);
     }
 
     /** What the last inputs ask the driver to do. */
@@ -172,6 +183,7 @@ public final class EnsembleMember {
             lifecycle.forgive(gap);
         }
         context.peers.expireGuests(context.now);
+        context.settings.tick(lifecycle.active() != null);
         election.tick();
         afterElection();
         if (lifecycle.active() != null && diskWatch.isStuck()) {
@@ -270,6 +282,8 @@ public final class EnsembleMember {
         }
         if (message instanceof Message.Status status) {
             news.onStatus(from, status, lifecycle.decided(), lifecycle.status());
+        } else if (message instanceof Message.Settings sent) {
+            context.peers.of(from.serverId()).settings = sent.settings();
         } else if (message instanceof Message.JoinRequest request) {
             context.peers.asksToJoin(from.serverId(), request, context.now);
         } else if (message instanceof Message.Decided news) {
@@ -484,6 +498,8 @@ public final class EnsembleMember {
         }
         if (!up) {
             context.peers.forgetIfGuest(serverId);
+        } else {
+            context.settings.sendTo(serverId, 0);
         }
         if (lifecycle.active() != null) {
             lifecycle.duties().onConnection(serverId, up);
@@ -492,9 +508,11 @@ public final class EnsembleMember {
         }
     }
 
-    /** The process {@code member} is known to be dead: its machine refuses connections. */
+    /** The process {@code member} has probably exited: it is suspected at once, but its lease is waited out. */
     public void processGone(MemberId member) {
-        context.leases.gone(member);
+        if (context.rules.disconnectEndsLease()) {
+            context.leases.revoke(member);
+        }
         if (lifecycle.active() != null && !lifecycle.isExcluded() && lifecycle.active().record().rankOf(member) >= 0) {
             lifecycle.duties().suspicion().gone(lifecycle.active().record().rankOf(member));
         }

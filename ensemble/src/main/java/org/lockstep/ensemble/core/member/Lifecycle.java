@@ -220,7 +220,7 @@ final class Lifecycle {
      * would pass for whole: so this disk vouches for no more than one that has lost its power.
      */
     private Kept keptOfPast() {
-        return context.options.policy().isLazy() ? Kept.STABLE : Kept.FLUSHED;
+        return context.rules.fsyncPolicy(decided, context.options.policy()).isLazy() ? Kept.STABLE : Kept.FLUSHED;
     }
 
     /** Everything asked for up to the flush {@code token} is on the medium. */

@@ -53,12 +53,11 @@ final class MemberDuties {
         if (context.now - beatAt >= context.options.heartbeatNanos()) {
             beatAt = context.now;
             view.onHeartbeat();
-            context.leases.beat();
             feeder.onHeartbeat();
             greetOthers(status);
         }
         suspicion.tick();
-        if (context.options.policy().isFlushDue(context.now - flushedAt, context.options.flushIntervalNanos())) {
+        if (view.policy().isFlushDue(context.now - flushedAt, context.options.flushIntervalNanos())) {
             flushedAt = context.now;
             view.requestFlush(view.sequencer().delivered());
         }

@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.fsync.FsyncPolicy;
 
 /**
  * The steady state of a view at one live member: slots go out in own places of the round robin, come in, are secured, become
@@ -21,6 +22,7 @@ import org.lockstep.ensemble.core.context.Context;
 public final class ActiveView {
     private final Context context;
     private final ViewRecord record;
+    private final FsyncPolicy policy;
     private final int me;
     private final int ranks;
     private final SharedTable table;
@@ -52,8 +54,8 @@ public final class ActiveView {
         this.feeder = feeder;
         me = record.rankOf(context.self);
         ranks = record.members().size();
-        boolean lazy = context.options.policy().isLazy();
-        table = new SharedTable(ranks, lazy ? 0 : context.rules.flushesNeeded(ranks, record.majority()));
+        policy = context.rules.fsyncPolicy(record, context.options.policy());
+        table = new SharedTable(ranks, policy.isLazy() ? 0 : context.rules.flushesNeeded(ranks, record.majority()));
         sequencer = new Sequencer(ranks);
         row = new OwnRow(ranks, me);
         linked = new boolean[ranks];
@@ -83,6 +85,10 @@ public final class ActiveView {
 
     public ViewRecord record() {
         return record;
+    }
+
+    public FsyncPolicy policy() {
+        return policy;
     }
 
     public int me() {
@@ -148,7 +154,7 @@ public final class ActiveView {
     }
 
     private boolean awaitsLog() {
-        long[] reported = !context.options.policy().isLazy() && row.joinsNews() ? flushedHere : securedHere;
+        long[] reported = !policy.isLazy() && row.joinsNews() ? flushedHere : securedHere;
         for (int k = 0; k < ranks; k++) {
             if (reported[k] < sequencer.received(k)) {
                 return true;
@@ -200,7 +206,7 @@ public final class ActiveView {
         securedHere[rank] = Math.max(securedHere[rank], index);
         if (context.rules.receives(wedged)) {
             table.raiseSecured(me, rank, index);
-            if (context.options.policy().isLazy()) {
+            if (policy.isLazy()) {
                 table.raiseFlushed(me, rank, index);
                 row.hasNews();
             } else {
@@ -236,7 +242,7 @@ public final class ActiveView {
                 row.changed();
             }
         }
-        if (!context.options.policy().isLazy()) {
+        if (!policy.isLazy()) {
             table.raiseFlushed(me, flushedOrder());
         }
         noteFlushedEverywhere();
@@ -270,7 +276,7 @@ public final class ActiveView {
     }
 
     private void noteFlushedEverywhere() {
-        long least = context.options.policy().isLazy()
+        long least = policy.isLazy()
                 ? context.rules.flushedEverywhere(table.flushedMarks()) : sequencer.delivered();
         if (least > flushedEverywhere) {
             flushedEverywhere = least;
@@ -284,7 +290,7 @@ public final class ActiveView {
      * along.
      */
     public void requestFlush(long upTo) {
-        if (context.options.policy().isLazy() && upTo <= sequencer.delivered()) {
+        if (policy.isLazy() && upTo <= sequencer.delivered()) {
             flushWantedUpTo = Math.max(flushWantedUpTo, upTo);
             flushIfWanted();
         }

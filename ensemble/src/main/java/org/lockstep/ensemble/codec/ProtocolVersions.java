@@ -1,0 +1,54 @@
+package org.lockstep.ensemble.codec;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+
+/**
+ * The versions of the peer protocol that this build speaks, and what may be sent in each. Version 3 adds servers' settings,
+ * views with settings, and the duration of a lease.
+ */
+@NullMarked
+public final class ProtocolVersions {
+    public static final int OLDEST = 2;
+    public static final int NEWEST = 3;
+
+    private ProtocolVersions() {}
+
+    /** The oldest version in which a server can take part in an ensemble at this feature level. */
+    public static int neededAt(int featureLevel) {
+        return featureLevel >= SharedSettings.LEVEL_REPLICATED ? NEWEST : OLDEST;
+    }
+
+    /** What to send in place of {@code message} on a connection of this version; null if it has no equivalent there. */
+    public static @Nullable Message translate(Message message, int version) {
+        if (version >= NEWEST) {
+            return message;
+        }
+        if (message instanceof Message.Lease lease) {
+            return new Message.Lease(lease.asked(), lease.granted(), lease.grantedTo());
+        }
+        ViewRecord view = newestView(message);
+        boolean tooNew = message instanceof Message.Settings || view != null && neededAt(view.featureLevel()) > version;
+        return tooNew ? null : message;
+    }
+
+    private static @Nullable ViewRecord newestView(Message message) {
+        if (message instanceof Message.Prepare prepare) {
+            return prepare.previous();
+        } else if (message instanceof Message.Promise promise) {
+            return promise.accepted();
+        } else if (message instanceof Message.Accept accept) {
+            return accept.value();
+        } else if (message instanceof Message.Decided decided) {
+            return decided.view();
+        } else if (message instanceof Message.TransferRequest request) {
+            return request.value();
+        } else if (message instanceof Message.Feed feed && !feed.views().isEmpty()) {
+            return feed.views().get(feed.views().size() - 1);
+        }
+        return null;
+    }
+}

@@ -1,0 +1,28 @@
+package org.lockstep.ensemble.core;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What one server's configuration asks for. Servers send it to each other, and the coordinator of a view derives the view's
+ * {@link SharedSettings} from it.
+ *
+ * @param wanted the configured values; their feature level is the highest that this server allows
+ * @param activation how far this server is in asking for that level
+ * @param details whatever else the driver wants other servers to know; the core only carries it
+ */
+@NullMarked
+public record ServerSettings(SharedSettings wanted, Activation activation, Map<String, String> details) {
+    /** A level is activated once all voters allow it, and either one requests it or none is waiting. */
+    public enum Activation {
+        WAITING,
+        READY,
+        REQUESTED
+    }
+
+    public ServerSettings {
+        details = Collections.unmodifiableMap(new TreeMap<>(details));
+    }
+}

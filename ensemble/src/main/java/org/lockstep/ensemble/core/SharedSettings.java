@@ -1,0 +1,92 @@
+package org.lockstep.ensemble.core;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.fsync.FsyncPolicy;
+
+/**
+ * The settings that decide the result of a request or the meaning of an acknowledgement. From feature level 2 on they are
+ * part of each {@link ViewRecord}, so every server uses the same values for the same slot.
+ *
+ * @param featureLevel which formats and rules the servers may use
+ * @param barrierPaths normalized absolute paths; kept sorted, without paths that another one covers
+ */
+@NullMarked
+public record SharedSettings(
+        int featureLevel,
+        FsyncPolicy fsyncPolicy,
+        List<String> barrierPaths,
+        boolean skipAcl,
+        boolean enforceQuota,
+        boolean extendedTypes,
+        boolean digestAuth,
+        boolean reconfigEnabled) {
+    /** The level at which views carry no settings, and each server uses its own. */
+    public static final int LEVEL_MIN = 1;
+    /** The first level at which views carry settings. */
+    public static final int LEVEL_REPLICATED = 2;
+    /** The highest level that this build supports. */
+    public static final int LEVEL_MAX = 2;
+
+    public SharedSettings {
+        barrierPaths = roots(barrierPaths);
+    }
+
+    /** The default of every other setting. */
+    public static SharedSettings of(int featureLevel, FsyncPolicy fsyncPolicy) {
+        return new SharedSettings(featureLevel, fsyncPolicy, List.of(), false, false, false, true, false);
+    }
+
+    private static List<String> roots(List<String> paths) {
+        List<String> roots = new ArrayList<>();
+        for (String path : paths.stream().sorted().toList()) {
+            if (roots.stream().noneMatch(root -> root.equals("/") || (path + "/").startsWith(root + "/"))) {
+                roots.add(path);
+            }
+        }
+        return List.copyOf(roots);
+    }
+
+    /** A copy with another feature level. */
+    public SharedSettings withFeatureLevel(int level) {
+        return new SharedSettings(
+                level, fsyncPolicy, barrierPaths, skipAcl, enforceQuota, extendedTypes, digestAuth, reconfigEnabled);
+    }
+
+    /** A copy with another fsync policy. */
+    public SharedSettings withFsyncPolicy(FsyncPolicy policy) {
+        return new SharedSettings(
+                featureLevel, policy, barrierPaths, skipAcl, enforceQuota, extendedTypes, digestAuth, reconfigEnabled);
+    }
+
+    /** For each setting, the value that loses less or permits less. */
+    public SharedSettings stricter(SharedSettings other) {
+        List<String> paths = new ArrayList<>(barrierPaths);
+        paths.addAll(other.barrierPaths);
+        return new SharedSettings(
+                Math.min(featureLevel, other.featureLevel),
+                fsyncPolicy.number() <= other.fsyncPolicy.number() ? fsyncPolicy : other.fsyncPolicy,
+                paths,
+                skipAcl && other.skipAcl,
+                enforceQuota || other.enforceQuota,
+                extendedTypes && other.extendedTypes,
+                digestAuth && other.digestAuth,
+                reconfigEnabled && other.reconfigEnabled);
+    }
+
+    /** Keys and values as zoo.cfg spells them, without the feature level. */
+    public Map<String, String> asConfig() {
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put("fsyncPolicy", fsyncPolicy.key());
+        values.put("barrierPaths", String.join(",", barrierPaths));
+        values.put("skipACL", skipAcl ? "yes" : "no");
+        values.put("enforceQuota", String.valueOf(enforceQuota));
+        values.put("extendedTypesEnabled", String.valueOf(extendedTypes));
+        values.put("DigestAuthenticationProvider.enabled", String.valueOf(digestAuth));
+        values.put("reconfigEnabled", String.valueOf(reconfigEnabled));
+        return values;
+    }
+}

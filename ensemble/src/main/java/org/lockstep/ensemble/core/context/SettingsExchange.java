@@ -1,0 +1,123 @@
+package org.lockstep.ensemble.core.context;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.ServerSettings.Activation;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+
+/**
+ * Sends this server's settings to the others, and derives the settings of the next view from everybody's.
+ *
+ * <p>One voter can make a setting stricter, but relaxing it takes all of them. So no voter ever serves with weaker guarantees
+ * than it is configured for, and a rolling change switches exactly once. A voter that cannot be reached counts as wanting what
+ * is in force. A server that sends no settings is an older release, and holds the ensemble at feature level 1.
+ */
+@NullMarked
+public final class SettingsExchange {
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
+    private final Context context;
+    private Message.@Nullable Settings own;
+    private long sentAt = NEVER;
+
+    SettingsExchange(Context context) {
+        this.context = context;
+    }
+
+    /** Replaces this server's settings; the others receive them with the next tick. */
+    public void configure(ServerSettings settings) {
+        if (own == null || !own.settings().equals(settings)) {
+            own = new Message.Settings(settings);
+            sentAt = NEVER;
+        }
+    }
+
+    /** Repeats the settings in case they were lost: often outside a view, where a coordinator may need them at any time. */
+    public void tick(boolean inView) {
+        long interval = inView ? context.options.failureTimeoutNanos() : context.options.resendNanos();
+        if (own != null && context.now - sentAt >= interval) {
+            sentAt = context.now;
+            context.broadcast(own);
+        }
+    }
+
+    /** Sends the settings to one server, once the record {@code afterRecord} is stored (0: at once). */
+    public void sendTo(int serverId, long afterRecord) {
+        if (own != null && serverId != context.self.serverId()) {
+            context.out.sendAfter(afterRecord, serverId, own);
+        }
+    }
+
+    /** The settings of the process that runs on this server now; null if it is unreachable or has sent none. */
+    public @Nullable ServerSettings of(int serverId) {
+        if (serverId == context.self.serverId()) {
+            return own == null ? null : own.settings();
+        }
+        Peers.Peer peer = context.peers.of(serverId);
+        return peer != null && context.peers.hears(serverId, context.now) ? peer.settings : null;
+    }
+
+    /** Whether the successor of {@code view} would have other settings, so that a view change is worthwhile. */
+    public boolean isChangeDue(ViewRecord view) {
+        return !Objects.equals(next(view, context.electorate.voterIds()), view.settings());
+    }
+
+    /**
+     * The settings of the next view; null for feature level 1.
+     *
+     * @param previous the view before it; null for the first
+     * @param voterIds the voters of the next view; for the first view, its founders
+     */
+    public @Nullable SharedSettings next(@Nullable ViewRecord previous, List<Integer> voterIds) {
+        List<ServerSettings> known = known(voterIds);
+        boolean complete = known.size() == voterIds.size();
+        SharedSettings current = previous == null ? null : previous.settings();
+        if (known.isEmpty()) {
+            return current;
+        }
+        SharedSettings wanted = known.stream()
+                .map(ServerSettings::wanted)
+                .reduce(SharedSettings::stricter)
+                .orElseThrow();
+        int level = previous == null ? SharedSettings.LEVEL_MIN : previous.featureLevel();
+        if (complete && wanted.featureLevel() > level && (previous == null || mayActivate(known, wanted.featureLevel()))) {
+            level = wanted.featureLevel();
+        }
+        if (level < SharedSettings.LEVEL_REPLICATED) {
+            return null;
+        }
+        return (complete || current == null ? wanted : wanted.stricter(current)).withFeatureLevel(level);
+    }
+
+    private List<ServerSettings> known(List<Integer> serverIds) {
+        List<ServerSettings> known = new ArrayList<>(serverIds.size());
+        for (int serverId : serverIds) {
+            ServerSettings settings = of(serverId);
+            if (settings != null) {
+                known.add(settings);
+            }
+        }
+        return known;
+    }
+
+    private boolean mayActivate(List<ServerSettings> voters, int level) {
+        boolean due = voters.stream().anyMatch(voter -> voter.activation() == Activation.REQUESTED)
+                || voters.stream().noneMatch(voter -> voter.activation() == Activation.WAITING);
+        return due && context.electorate.serverIds().stream().allMatch(serverId -> allows(serverId, level));
+    }
+
+    /** A running observer is not cut off by an upgrade, and a departing voter has to accept the view. */
+    private boolean allows(int serverId, int level) {
+        ServerSettings settings = of(serverId);
+        if (settings != null) {
+            return settings.wanted().featureLevel() >= level;
+        }
+        return !context.peers.hears(serverId, context.now);
+    }
+}

@@ -1,0 +1,65 @@
+package org.lockstep.replica;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.ServerSettings.Activation;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.fsync.FsyncPolicy;
+
+/** What this server's configuration asks for, across its incarnations, and what is in force. On the main event loop. */
+@NullMarked
+final class ReplicaSettings {
+    private final FsyncPolicy policyAtStart;
+    private final Map<String, String> details = new TreeMap<>();
+    private SharedSettings wanted;
+    private Activation activation = Activation.WAITING;
+    /** In force at feature level 1, where the policy cannot change without a restart. */
+    private SharedSettings own;
+
+    private @Nullable SharedSettings replicated;
+    private @Nullable EnsembleMember core;
+
+    ReplicaSettings(FsyncPolicy policyAtStart) {
+        this.policyAtStart = policyAtStart;
+        this.wanted = SharedSettings.of(SharedSettings.LEVEL_MIN, policyAtStart);
+        this.own = wanted;
+    }
+
+    /** A new incarnation begins with this core. */
+    void setCore(EnsembleMember next) {
+        core = next;
+        publish();
+    }
+
+    void configure(SharedSettings configured, Activation asked) {
+        wanted = configured;
+        activation = asked;
+        own = configured.withFeatureLevel(SharedSettings.LEVEL_MIN).withFsyncPolicy(policyAtStart);
+        publish();
+    }
+
+    void announce(String key, String value) {
+        details.put(key, value);
+        publish();
+    }
+
+    private void publish() {
+        if (core != null) {
+            core.configure(new ServerSettings(wanted, activation, details));
+        }
+    }
+
+    /** The requests that are applied from now on belong to {@code view}, which may be null for none. */
+    void enter(@Nullable ViewRecord view) {
+        replicated = view == null ? null : view.settings();
+    }
+
+    SharedSettings inForce() {
+        return replicated == null ? own : replicated;
+    }
+}

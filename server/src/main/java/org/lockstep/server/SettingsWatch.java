@@ -1,0 +1,129 @@
+package org.lockstep.server;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ServerSettings.Activation;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.Replica;
+import org.lockstep.server.admin.SettingsStatus;
+import org.lockstep.server.config.FeatureLevelConfig;
+import org.lockstep.server.config.ServerConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes this server's replicated settings to the replica, and logs what is in force and who disagrees. On the main loop. */
+@NullMarked
+final class SettingsWatch {
+    static final long INTERVAL_MILLIS = 250;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsWatch.class);
+    /** A difference that ends sooner than this was only a change on its way into force. */
+    private static final int CHECKS_BEFORE_WARNING = 6;
+
+    private final Supplier<ServerConfig> config;
+    private final Replica replica;
+    private final long startNanos;
+    private final IntConsumer levelReached;
+    private @Nullable SharedSettings logged;
+    private List<String> differences = List.of();
+    private int unchangedChecks;
+    private boolean warned;
+
+    /**
+     * Configures {@code replica}, which has not started yet.
+     *
+     * @param startNanos when this server was started, by {@link System#nanoTime}
+     * @param levelReached receives the feature level that the data directory must be marked with
+     */
+    SettingsWatch(Supplier<ServerConfig> config, Replica replica, long startNanos, IntConsumer levelReached) {
+        this.config = config;
+        this.replica = replica;
+        this.startNanos = startNanos;
+        this.levelReached = levelReached;
+        configure();
+    }
+
+    private void configure() {
+        ServerConfig now = config.get();
+        FeatureLevelConfig level = now.featureLevel();
+        boolean waited = System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(level.delayMillis());
+        Activation automatic = waited ? Activation.READY : Activation.WAITING;
+        replica.configure(now.sharedSettings(), level.automatic() ? automatic : Activation.REQUESTED);
+    }
+
+    /** To be called every {@link #INTERVAL_MILLIS}. */
+    void check() {
+        configure();
+        levelReached.accept(replica.state().featureLevel());
+        if (replica.decided() == null) {
+            return;
+        }
+        SettingsStatus status = status(config.get(), replica);
+        logChanges(status.inForce());
+        logDifferences(status);
+    }
+
+    static SettingsStatus status(ServerConfig config, Replica replica) {
+        List<Integer> serverIds =
+                config.ensemble().servers().stream().map(server -> server.id()).toList();
+        return SettingsStatus.of(replica.settings(), serverIds, replica::announced);
+    }
+
+    private void logChanges(SharedSettings inForce) {
+        SharedSettings before = logged;
+        logged = inForce;
+        if (before == null || before.featureLevel() != inForce.featureLevel()) {
+            logLevel(inForce.featureLevel());
+        }
+        if (before == null || before.equals(inForce)) {
+            return;
+        }
+        inForce.asConfig().forEach((key, value) -> {
+            if (!value.equals(before.asConfig().get(key))) {
+                LOG.info("{}={} is now in force, was {}", key, value, before.asConfig().get(key));
+            }
+        });
+        FsyncPolicy policy = inForce.fsyncPolicy();
+        if (policy != before.fsyncPolicy() && policy.isLazy()) {
+            LOG.warn("fsync policy {} is UNSAFE: {}", policy.key(), policy.loss(config.get().maxUnsyncedMillis()));
+        }
+    }
+
+    private void logLevel(int level) {
+        FeatureLevelConfig configured = config.get().featureLevel();
+        if (level > configured.highest()) {
+            LOG.warn("Feature level {} is active and cannot be lowered: featureLevel={} has no effect", level, configured.highest());
+        } else if (level == SharedSettings.LEVEL_MAX) {
+            LOG.info("Feature level {} is active", level);
+        } else if (configured.automatic()) {
+            LOG.info(
+                    "Feature level {} is active, so you can still go back to the previous release. Level {} is activated"
+                            + " once all voters have run this release for {} s; featureLevel={} prevents that",
+                    level,
+                    configured.highest(),
+                    configured.delayMillis() / 1000,
+                    level);
+        } else {
+            LOG.info("Feature level {} is active; this server has featureLevel={}", level, configured.highest());
+        }
+    }
+
+    private void logDifferences(SettingsStatus status) {
+        if (!status.differences().equals(differences)) {
+            differences = status.differences();
+            unchangedChecks = 0;
+        } else if (unchangedChecks < CHECKS_BEFORE_WARNING && ++unchangedChecks == CHECKS_BEFORE_WARNING) {
+            if (!differences.isEmpty()) {
+                LOG.warn("Replicated settings differ: {}. {}", String.join("; ", differences), status.remedy());
+            } else if (warned) {
+                LOG.info("All reachable servers now agree on the replicated settings");
+            }
+            warned = !differences.isEmpty();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package org.lockstep.server.admin;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.SharedSettings;
+
+/**
+ * The replicated settings as one server sees them.
+ *
+ * @param differences one phrase for each setting that a reachable server has configured differently from what is in force
+ */
+@NullMarked
+public record SettingsStatus(SharedSettings inForce, List<String> differences) {
+    public SettingsStatus {
+        differences = List.copyOf(differences);
+    }
+
+    /** Compares what is in force with what each of the servers has configured, as far as that is known. */
+    public static SettingsStatus of(
+            SharedSettings inForce, List<Integer> serverIds, IntFunction<@Nullable ServerSettings> configured) {
+        Map<String, String> values = inForce.asConfig();
+        String where = inForce.featureLevel() < SharedSettings.LEVEL_REPLICATED ? "in use here" : "in force";
+        List<String> differences = new ArrayList<>();
+        for (int serverId : serverIds) {
+            ServerSettings settings = configured.apply(serverId);
+            if (settings == null) {
+                continue;
+            }
+            settings.wanted().asConfig().forEach((key, value) -> {
+                String current = values.getOrDefault(key, "");
+                if (!value.equals(current)) {
+                    differences.add("server " + serverId + " has " + key + "=" + value + ", but "
+                            + (current.isEmpty() ? "none" : current) + " is " + where);
+                }
+            });
+        }
+        return new SettingsStatus(inForce, differences);
+    }
+
+    /** What the differences mean, and what to do about them. */
+    public String remedy() {
+        if (inForce.featureLevel() < SharedSettings.LEVEL_REPLICATED) {
+            return "At feature level 1 each server uses the values it started with, and a mixture can lose writes."
+                    + " Make them equal and restart, or set featureLevel=2 and reload";
+        }
+        return "The stricter value stays in force until all voters are running with the other one";
+    }
+}
