@@ -559,6 +559,11 @@ public final class ServerConfig {
         return (Boolean) values.get(Setting.ADMIN_SNAPSHOT_ENABLED);
     }
 
+    /** Whether a caller other than the super user may download znodes that it has no permission to read. */
+    public boolean snapshotsIgnoreAcls() {
+        return (Boolean) values.get(Setting.ADMIN_SNAPSHOT_IGNORE_ACLS);
+    }
+
     /** Whether the admin server takes a snapshot that is to replace the whole state. */
     public boolean restoresEnabled() {
         return (Boolean) values.get(Setting.ADMIN_RESTORE_ENABLED);

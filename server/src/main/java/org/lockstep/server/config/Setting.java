@@ -291,6 +291,8 @@ public enum Setting {
     ADMIN_COMMAND_URL(OPERATORS, "admin.commandURL", text("a path"), "/commands", RESTART, "URL path of the admin commands"),
     ADMIN_SNAPSHOT_ENABLED(OPERATORS, "admin.snapshot.enabled", isTrue(), "true", RESTART,
         "Enable the `snapshot` command, which [backups](backup.md#take-a-backup) use"),
+    ADMIN_SNAPSHOT_IGNORE_ACLS(OPERATORS, "admin.snapshot.ignoreAcls", isTrue(), "false", AT_ONCE,
+        "Let anyone with ADMIN on `/` [back up](security.md#backups) znodes that they may not read. By default only the super user can"),
     ADMIN_RESTORE_ENABLED(OPERATORS, "admin.restore.enabled", isTrue(), "true", RESTART,
         "Let the super user [restore a backup](backup.md#restore-over-http) into the running ensemble"),
     ADMIN_IDLE_TIMEOUT(OPERATORS, "admin.idleTimeout", number(1, Integer.MAX_VALUE), "30000", RESTART,
