@@ -36,15 +36,16 @@ final class ConfigReader {
     }
 
     static ServerConfig readFile(Path file, Properties system) throws ConfigException {
-        return read(ConfigFile.read(file, home(system)), system);
+        return read(ConfigFile.read(file, home(system)), file, system);
     }
 
     static ServerConfig read(String name, Properties zooCfg, Properties system) throws ConfigException {
-        return read(ConfigFile.of(name, zooCfg), system);
+        return read(ConfigFile.of(name, zooCfg), null, system);
     }
 
-    private static ServerConfig read(ConfigFile zooCfg, Properties system) throws ConfigException {
+    private static ServerConfig read(ConfigFile zooCfg, Path path, Properties system) throws ConfigException {
         ConfigSource source = new ConfigSource(zooCfg.name(), new Properties(), system);
+        source.setPath(path);
         merge(source, zooCfg, home(system));
         return new ConfigReader(source, system).read();
     }

@@ -32,11 +32,21 @@ final class ConfigSource {
     private final List<String> notices = new ArrayList<>();
     private final Map<String, String> places = new HashMap<>();
     private final Map<Setting, Object> values = new EnumMap<>(Setting.class);
+    private Path path;
 
     ConfigSource(String name, Properties file, Properties system) {
         this.name = name;
         this.file = file;
         this.system = system;
+    }
+
+    void setPath(Path zooCfg) {
+        path = zooCfg;
+    }
+
+    /** The zoo.cfg that is being read; null for settings from a program or the command line. */
+    Path path() {
+        return path;
     }
 
     /** Takes over one key of {@code from}, and remembers its line. */

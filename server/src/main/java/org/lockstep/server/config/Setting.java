@@ -346,6 +346,8 @@ public enum Setting {
         "[Minimum number of members](operations.md#minview) in a view"),
     BOOTSTRAP_EXPECT(ENSEMBLE, "bootstrap.expect", text("a majority up to all voters"), "all voters", RESTART,
         "Number of empty voters needed to form the first view"),
+    BOOTSTRAP_WAIT(ENSEMBLE, "bootstrap.wait", number(0, 3_600_000), "2000", RESTART,
+        "How long (ms) an [empty server](operations.md#empty-servers) waits for an existing ensemble to connect; 0 turns the check off"),
     RESTART_GRACE(ENSEMBLE, "restartGrace", number(0, 3_600_000), "10000", RESTART,
         "How long (ms) to wait for servers with newer data after a full-cluster restart"),
     READ_ONLY_MODE(ENSEMBLE, "readonlymode.enabled", isTrue().in(UNPREFIXED), "false", RESTART,
