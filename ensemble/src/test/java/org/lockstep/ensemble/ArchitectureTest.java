@@ -33,7 +33,8 @@ class ArchitectureTest {
     void theTransportKnowsOnlyTheCoreAndItsCodec() {
         noClasses().that().resideInAPackage("org.lockstep.ensemble.tcp..")
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.ensemble.tcp..",
-                        "org.lockstep.ensemble.codec..", "org.lockstep.ensemble.core..", "io.netty..", "org.slf4j..", "java..")
+                        "org.lockstep.ensemble.codec..", "org.lockstep.ensemble.core..", "io.netty..", "org.slf4j..", "java..",
+                        "org.jspecify..")
                 .check(classes);
     }
 

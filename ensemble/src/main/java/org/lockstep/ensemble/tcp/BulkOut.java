@@ -37,7 +37,7 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
             return;
         }
         receiver = connection.member();
-        dial = new Dial(transport, peer.address(), Hello.Kind.BULK, 0, this);
+        dial = new Dial(transport, peer.streamAddress(), Hello.Kind.BULK, 0, this);
         dial.start();
     }
 
@@ -59,13 +59,16 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
 
     @Override
     public void onRefused(Refusal refusal, String text) {
+        if (!refusal.isQuiet()) {
+            peer.streamFailed();
+        }
         end("server " + peer.serverId() + " refused: " + text);
     }
 
     @Override
     public void onFailed(String why) {
-        String where = "server " + peer.serverId() + " at " + peer.address();
-        peer.tryElsewhere();
+        String where = "server " + peer.serverId() + " at " + peer.streamAddress();
+        peer.streamFailed();
         end("cannot reach " + where + ": " + why);
     }
 

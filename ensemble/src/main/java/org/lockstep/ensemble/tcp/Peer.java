@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * the first word of its successor, and a second process with the same id never takes the place of a living one.
  *
  * <p><b>A {@link Lifeline}</b> beside the connection tells when the process is dead.
+ *
+ * <p><b>A guest</b> is a server that is not listed. It is never dialed, and it is forgotten when its connection ends.
  */
 final class Peer implements Dial.Outcome {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
@@ -37,6 +39,9 @@ final class Peer implements Dial.Outcome {
     private final TcpTransport transport;
     private PeerAddress ordered;
     private PeerAddress address;
+    /** The address in the hello of the process that dialed {@link #current}; null if there was none. */
+    private PeerAddress announced;
+    private boolean streamsUseAnnounced;
     private final List<BulkStream> streams = new ArrayList<>();
     private final List<Lifeline> lifelines = new ArrayList<>();
     private Dial lifelineDial;
@@ -52,7 +57,7 @@ final class Peer implements Dial.Outcome {
     private boolean lastIsDead;
     private boolean goneTold;
     private long connectedAt;
-    private boolean left;
+    private boolean guest;
 
     /** A newcomer that waits for the connection that stands to answer. */
     private record Waiting(Channel channel, HelloReader reader, Hello hello, ScheduledFuture<?> limit) {}
@@ -63,12 +68,25 @@ final class Peer implements Dial.Outcome {
         this.address = address;
     }
 
+    static Peer guest(TcpTransport transport, PeerAddress address) {
+        Peer peer = new Peer(transport, address);
+        peer.guest = true;
+        return peer;
+    }
+
+    boolean isGuest() {
+        return guest;
+    }
+
     PeerAddress address() {
         return address;
     }
 
-    /** The server has moved, or will: a connection that stands is as good as before. */
+    /** The server is listed at this address. If it has moved, or will, a connection that stands is as good as before. */
     void setAddress(PeerAddress next) {
+        if (guest) {
+            endGuestStatus(next);
+        }
         boolean moved = !next.equals(ordered);
         ordered = next;
         address = moved ? next : address;
@@ -79,27 +97,44 @@ final class Peer implements Dial.Outcome {
         }
     }
 
+    /** A guest was authenticated for the address that it claimed. That must not entitle it to a listed server's id. */
+    private void endGuestStatus(PeerAddress listed) {
+        guest = false;
+        turnAwayWaiting();
+        String doubt = dialed ? null : transport.doubt(current.channel(), listed);
+        if (doubt != null) {
+            current.end("it is now listed at " + listed + ", but " + doubt);
+        }
+    }
+
     /**
      * The server is not where it was looked for. It may have moved while all stood still, of which the order knows nothing, but this
      * server's configuration does.
      */
-    void tryElsewhere() {
+    private void tryElsewhere() {
         address = !address.equals(ordered) ? ordered
                 : transport.options().elsewhere().stream().filter(other -> other.serverId() == serverId()).findFirst().orElse(ordered);
     }
 
-    /** The server belongs to the ensemble no more. What is queued for it says so, and leaves first. */
-    void leave() {
-        left = true;
-        if (connection() != null) {
-            transport.tellLost(serverId());
-            current.endBehindOutput();
-            current = null;
+    /** Where a bulk stream is dialed. */
+    PeerAddress streamAddress() {
+        return streamsUseAnnounced ? announced : address;
+    }
+
+    /** A stream did not reach the server. It may have moved before this server was told, so the next one tries its own address. */
+    void streamFailed() {
+        streamsUseAnnounced = !streamsUseAnnounced && announced != null && !announced.equals(address);
+        if (!streamsUseAnnounced) {
+            tryElsewhere();
         }
-        List<BulkStream> ended = List.copyOf(streams);
-        streams.clear();
-        transport.execute(() -> ended.forEach(stream -> stream.end("server " + serverId() + " has left the ensemble")));
-        close(true);
+    }
+
+    /** The server is no longer listed. If it is connected it stays as a guest, so that it learns of its removal and can follow. */
+    void unlist() {
+        guest = true;
+        if (current == null) {
+            transport.forget(this);
+        }
     }
 
     int serverId() {
@@ -118,7 +153,7 @@ final class Peer implements Dial.Outcome {
 
     void dial() {
         cancelRetry();
-        if (!transport.isClosed() && !left && current == null && dial == null) {
+        if (!transport.isClosed() && !guest && current == null && dial == null) {
             dial = new Dial(transport, address, Hello.Kind.ORDER, attempts++, this);
             dial.start();
         }
@@ -132,9 +167,6 @@ final class Peer implements Dial.Outcome {
     }
 
     private void dialLater() {
-        if (left) {
-            return;
-        }
         long most = Math.min(BACK_OFF_MILLIS_MAX, BACK_OFF_MILLIS << Math.min(failures, DOUBLINGS_MAX));
         failures++;
         long delay = most / 2 + transport.random().nextLong(most / 2 + 1);
@@ -152,6 +184,8 @@ final class Peer implements Dial.Outcome {
         PeerConnection connection = new PeerConnection(transport, this, channel, welcome);
         current = connection;
         dialed = true;
+        announced = null;
+        streamsUseAnnounced = false;
         takeOver(channel, reader, connection);
         connection.sendNow(transport.frames().of(Frames.START));
         begin(connection);
@@ -199,10 +233,17 @@ final class Peer implements Dial.Outcome {
             dial = null;
         }
         cancelRetry();
+        announced = AnnouncedAddress.of(hello, channel).orElse(null);
+        streamsUseAnnounced = false;
+        if (guest && announced != null) {
+            ordered = announced;
+            address = announced;
+        }
         current = new PeerConnection(transport, this, channel, hello);
         dialed = false;
         takeOver(channel, reader, current);
         channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId(), hello.version()).encode()));
+        transport.tellIfInvited(hello, address);
     }
 
     private void makeWait(Channel channel, HelloReader reader, Hello hello) {
@@ -233,6 +274,13 @@ final class Peer implements Dial.Outcome {
         return newcomer;
     }
 
+    private void turnAwayWaiting() {
+        Waiting newcomer = stopWaiting();
+        if (newcomer != null) {
+            newcomer.channel().close();
+        }
+    }
+
     /** The dialer of the accepted connection has taken it. */
     void onStart(PeerConnection connection) {
         begin(connection);
@@ -259,15 +307,15 @@ final class Peer implements Dial.Outcome {
         lastIsDead = false;
         lastMember = connection.member();
         goneTold = false;
-        LOG.info("Connected to server {} at {} (disk {}, incarnation {})", serverId(), connection.remote(),
-                lastMember.diskId(), Long.toHexString(lastMember.incarnation()));
+        LOG.info("Connected to server {} at {} (disk {}, incarnation {}){}", serverId(), connection.remote(), lastMember.diskId(),
+                Long.toHexString(lastMember.incarnation()), guest ? ", which is not in this server's list of servers" : "");
         transport.tellEnsemble(connection);
         transport.listener().onConnection(serverId(), true);
         keepLifeline();
     }
 
     void lost(PeerConnection connection) {
-        if (connection != current || left || transport.isClosed()) {
+        if (connection != current || transport.isClosed()) {
             return;
         }
         current = null;
@@ -285,6 +333,8 @@ final class Peer implements Dial.Outcome {
         Waiting newcomer = stopWaiting();
         if (newcomer != null && newcomer.channel().isActive()) {
             accept(newcomer.channel(), newcomer.reader(), newcomer.hello());
+        } else if (guest) {
+            transport.forget(this);
         } else if (connection.isStarted() && lasted) {
             failures = 0;
             dial();
@@ -391,10 +441,7 @@ final class Peer implements Dial.Outcome {
             lifelineDial.abandon();
         }
         List.copyOf(lifelines).forEach(lives ? Lifeline::end : Lifeline::letGo);
-        Waiting newcomer = stopWaiting();
-        if (newcomer != null) {
-            newcomer.channel().close();
-        }
+        turnAwayWaiting();
         if (current != null) {
             current.channel().close();
         }

@@ -1,7 +1,6 @@
 package org.lockstep.ensemble.tcp;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -232,14 +231,6 @@ final class PeerConnection extends FrameReader {
             asked = true;
             ping();
         }
-    }
-
-    /** Closes it when all that was queued has left. */
-    void endBehindOutput() {
-        dirty = true;
-        flush();
-        endedBy = "the server has left the ensemble";
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Closes it. {@link Peer#lost} follows, later. */

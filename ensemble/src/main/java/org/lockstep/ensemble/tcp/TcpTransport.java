@@ -117,6 +117,7 @@ public final class TcpTransport implements Transport {
      */
     public void moveTo(PeerAddress address) throws IOException {
         door.moveTo(loop, options.withSelf(address));
+        execute(() -> options = options.withSelf(address));
     }
 
     private void begin() {
@@ -200,10 +201,16 @@ public final class TcpTransport implements Transport {
                 known.setAddress(other);
             }
         }
-        peers.keySet().removeAll(gone.keySet());
         peerList = peers.values().toArray(Peer[]::new);
-        gone.values().forEach(Peer::leave);
+        gone.values().forEach(Peer::unlist);
         LOG.info("The other servers are {}", others);
+    }
+
+    /** Drops a guest that has no connection. */
+    void forget(Peer guest) {
+        peers.remove(guest.serverId());
+        peerList = peers.values().toArray(Peer[]::new);
+        guest.close(true);
     }
 
     @Override
@@ -314,15 +321,16 @@ public final class TcpTransport implements Transport {
             return;
         }
         int id = hello.member().serverId();
+        PeerAddress claimed = claimedAddress(channel, hello);
         if (id == self.serverId()) {
             refuse(channel, hello.member().equals(self) ? Refusal.WRONG_SERVER : Refusal.DUPLICATE_ID, hello.member().equals(self)
                     ? "this server connected to itself at the address of server " + hello.peerId()
                     : "it claims to be server " + id + ", which is this server's id: myid must be unique for each server");
-        } else if (!peers.containsKey(id)) {
+        } else if (claimed == null) {
             refuse(channel, Refusal.UNKNOWN_SERVER, "it claims to be server " + id
                     + ", which is not in the configuration of server " + self.serverId());
-        } else if (doubt(channel, id) != null) {
-            refuse(channel, Refusal.UNPROVEN, "it claims to be server " + id + ", but " + doubt(channel, id));
+        } else if (doubt(channel, claimed) != null) {
+            refuse(channel, Refusal.UNPROVEN, "it claims to be server " + id + ", but " + doubt(channel, claimed));
         } else if (isForeign(hello.ensembleId())) {
             refuse(channel, Refusal.OTHER_ENSEMBLE, "server " + id + " belongs to ensemble " + hello.ensembleId() + ", server "
                     + self.serverId() + " to " + ensembleId);
@@ -335,13 +343,42 @@ public final class TcpTransport implements Transport {
             acceptBulk(channel, reader, hello);
         } else if (hello.kind() == Hello.Kind.LIFELINE) {
             peers.get(id).acceptLifeline(channel, reader, hello);
-        } else {
+        } else if (peers.containsKey(id)) {
             peers.get(id).onArrival(channel, reader, hello);
+        } else {
+            acceptGuest(channel, reader, hello, claimed);
         }
     }
 
-    private String doubt(Channel channel, int id) {
-        return options.security() == null ? null : options.security().doubt(channel, peers.get(id).address());
+    /** The address that the speaker must authenticate for: the listed one, or a guest's own. Null if there is neither. */
+    private PeerAddress claimedAddress(Channel channel, Hello hello) {
+        Peer known = peers.get(hello.member().serverId());
+        PeerAddress knownAddress = known == null ? null : known.address();
+        boolean connectsAsGuest = hello.kind() == Hello.Kind.ORDER && (known == null || known.isGuest());
+        return connectsAsGuest ? AnnouncedAddress.of(hello, channel).orElse(knownAddress) : knownAddress;
+    }
+
+    String doubt(Channel channel, PeerAddress claimed) {
+        return options.security() == null ? null : options.security().doubt(channel, claimed);
+    }
+
+    private void acceptGuest(Channel channel, HelloReader reader, Hello hello, PeerAddress address) {
+        if (peers.values().stream().filter(Peer::isGuest).count() >= GUESTS_MAX) {
+            refuse(channel, Refusal.UNKNOWN_SERVER, "server " + self.serverId() + " already has " + GUESTS_MAX
+                    + " unlisted servers: add server " + address.serverId() + " by reconfig");
+            return;
+        }
+        Peer guest = Peer.guest(this, address);
+        peers.put(address.serverId(), guest);
+        peerList = peers.values().toArray(Peer[]::new);
+        guest.onArrival(channel, reader, hello);
+    }
+
+    /** A connection from the server at {@code address} is being accepted. */
+    void tellIfInvited(Hello hello, PeerAddress address) {
+        if (ensembleId == null && hello.ensembleId() != null) {
+            listener.onInvited(hello.ensembleId(), address);
+        }
     }
 
     private void acceptBulk(Channel channel, HelloReader reader, Hello hello) {
@@ -397,21 +434,12 @@ public final class TcpTransport implements Transport {
         long silence = TimeUnit.MILLISECONDS.toNanos(options.silenceMillis());
         // Who slept himself cannot say that others were silent.
         long slept = gap > silence / 4 ? gap : 0;
-        for (Peer peer : peers.values()) {
+        for (Peer peer : peerList) {
             if (peer.current() != null && !closed) {
                 peer.current().checkSilence(now, slept, silence);
             }
             peer.keepLifeline();
         }
-    }
-
-    /** The listener will hear that there is no connection with that server. */
-    void tellLost(int serverId) {
-        execute(() -> {
-            if (!closed) {
-                listener.onConnection(serverId, false);
-            }
-        });
     }
 
     /** Runs {@code task} on the event loop, later; not at all once the loop has ended. */

@@ -94,17 +94,6 @@ class RefusalTest {
     }
 
     @Test
-    void aServerThatIsNotConfigured() throws IOException {
-        TestNode three = keep(new TestNode(3, TestNode.patient(new PeerAddress(3, "127.0.0.1", Ports.free()), List.of(first))));
-        three.open();
-
-        log.await("Refused a connection from 127.0.0.1:");
-        log.await("it claims to be server 3, which is not in the configuration of server 1");
-        log.await("Server 1 at " + first + " refused this server: it claims to be server 3");
-        assertEquals(List.of(), three.events);
-    }
-
-    @Test
     void aSecondProcessWithTheSameIdAsAConnectedOne() throws IOException {
         TestNode two = keep(new TestNode(2, TestNode.patient(second, List.of(first)))).open();
         TestNode.awaitConnected(one, two);

@@ -38,6 +38,7 @@ final class TestNode implements SideListener, AutoCloseable {
     final int id;
     final TcpOptions options;
     final List<String> events = new CopyOnWriteArrayList<>();
+    final List<String> invitations = new CopyOnWriteArrayList<>();
     final List<Arrived> arrived = new CopyOnWriteArrayList<>();
     private final EventLoopGroup group;
     private final UUID disk;
@@ -194,6 +195,11 @@ final class TestNode implements SideListener, AutoCloseable {
     @Override
     public void onConnection(int serverId, boolean up) {
         events.add((up ? "up " : "down ") + serverId);
+    }
+
+    @Override
+    public void onInvited(UUID ensemble, PeerAddress member) {
+        invitations.add(ensemble + " by " + member.serverId() + " at " + member);
     }
 
     @Override

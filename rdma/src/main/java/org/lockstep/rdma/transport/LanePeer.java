@@ -3,7 +3,6 @@ package org.lockstep.rdma.transport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.core.MemberId;
@@ -33,7 +32,6 @@ final class LanePeer {
 
     private final RdmaTransport transport;
     private final int serverId;
-    private final ExecutorService worker;
     private LaneLink link;
     private LaneTalk.Hello hello;
     private LaneTalk.Offer offer;
@@ -54,7 +52,6 @@ final class LanePeer {
     LanePeer(RdmaTransport transport, int serverId) {
         this.transport = transport;
         this.serverId = serverId;
-        this.worker = transport.end().worker(serverId);
         this.retryAt = System.nanoTime();
     }
 
@@ -289,7 +286,7 @@ final class LanePeer {
     /** What blocks goes there; only when the device is being closed there is no such thread any more. */
     private void onWorker(Runnable task) {
         try {
-            worker.execute(task);
+            transport.end().worker(serverId).execute(task);
         } catch (RejectedExecutionException e) {
             task.run();
         }

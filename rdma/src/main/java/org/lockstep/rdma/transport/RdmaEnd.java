@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.rdma.lane.LaneMemory;
 import org.lockstep.rdma.verbs.QueuePair;
@@ -95,6 +96,9 @@ final class RdmaEnd implements AutoCloseable {
 
     /** The thread for what concerns one peer: one task at a time, in order. */
     synchronized ExecutorService worker(int serverId) {
+        if (closed) {
+            throw new RejectedExecutionException("the RDMA device is closed");
+        }
         return workers.computeIfAbsent(serverId, id -> Executors.newSingleThreadExecutor(task -> {
             Thread thread = new Thread(task, "lockstep-rdma-" + id);
             thread.setDaemon(true);

@@ -3,6 +3,7 @@ package org.lockstep.rdma.transport;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +48,8 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
     private final RecordSums sums = new RecordSums();
     private final Map<Integer, LanePeer> peers = new TreeMap<>();
     private LanePeer[] peerList;
+    private Set<Integer> listed;
+    private final Set<Integer> connected = new HashSet<>();
     private TcpTransport tcp;
     private ViewRecord view;
     private LaneLink[] receiving = {};
@@ -66,6 +69,7 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
             peers.put(peer.serverId(), new LanePeer(this, peer.serverId()));
         }
         peerList = peers.values().toArray(LanePeer[]::new);
+        listed = Set.copyOf(peers.keySet());
     }
 
     /**
@@ -164,12 +168,18 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
 
     @Override
     public void setPeers(List<PeerAddress> others) {
-        Set<Integer> ids = others.stream().map(PeerAddress::serverId).collect(Collectors.toSet());
-        ids.forEach(serverId -> peers.computeIfAbsent(serverId, added -> new LanePeer(this, added)));
+        listed = others.stream().map(PeerAddress::serverId).collect(Collectors.toSet());
+        listed.forEach(serverId -> peers.computeIfAbsent(serverId, added -> new LanePeer(this, added)));
         tcp.setPeers(others);
-        List<LanePeer> gone = peers.entrySet().stream().filter(peer -> !ids.contains(peer.getKey())).map(Map.Entry::getValue).toList();
-        gone.forEach(LanePeer::drop);
-        peers.keySet().retainAll(ids);
+        forgetDisconnectedGuests();
+    }
+
+    private void forgetDisconnectedGuests() {
+        for (int serverId : List.copyOf(peers.keySet())) {
+            if (!listed.contains(serverId) && !connected.contains(serverId)) {
+                peers.remove(serverId).drop();
+            }
+        }
         peerList = peers.values().toArray(LanePeer[]::new);
         lanesChanged();
     }
@@ -266,12 +276,20 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
 
     @Override
     public void onConnection(int serverId, boolean up) {
-        LanePeer peer = peers.get(serverId);
-        if (peer != null) {
-            peer.onConnection(up);
+        LanePeer peer = peers.computeIfAbsent(serverId, guest -> new LanePeer(this, guest));
+        peerList = peers.values().toArray(LanePeer[]::new);
+        peer.onConnection(up);
+        if (up) {
+            connected.add(serverId);
         } else {
-            listener.onConnection(serverId, up); // it has left the ensemble
+            connected.remove(serverId);
+            forgetDisconnectedGuests();
         }
+    }
+
+    @Override
+    public void onInvited(UUID ensembleId, PeerAddress member) {
+        listener.onInvited(ensembleId, member);
     }
 
     @Override

@@ -1,0 +1,31 @@
+package org.lockstep.ensemble.tcp;
+
+import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.PeerAddress;
+
+/** The address that a server states in its hello. A guest is authenticated for it, and dialed there for bulk transfers. */
+@NullMarked
+final class AnnouncedAddress {
+    /** A host name or an IP address. Anything else must stay out of log lines and DNS queries. */
+    private static final Pattern HOST = Pattern.compile("[\\p{L}\\p{N}._:%-]+");
+
+    private AnnouncedAddress() {}
+
+    /** The address in the hello; empty if the speaker's release sends none, or if it is invalid. */
+    static Optional<PeerAddress> of(Hello hello, Channel channel) {
+        PeerAddress claimed = hello.address();
+        InetAddress remote = Sockets.remoteIp(channel);
+        if (claimed == null || remote == null || !HOST.matcher(claimed.host()).matches()) {
+            return Optional.empty();
+        }
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(claimed.host());
+        boolean isWildcard = literal != null && literal.isAnyLocalAddress();
+        String host = isWildcard ? remote.getHostAddress() : claimed.host();
+        return Optional.of(new PeerAddress(hello.member().serverId(), host, claimed.port()));
+    }
+}
