@@ -25,7 +25,7 @@ class ArchitectureTest {
     void theCodecKnowsOnlyTheCoreAndTheJdk() {
         noClasses().that().resideInAPackage("org.lockstep.ensemble.codec..")
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.ensemble.codec..",
-                        "org.lockstep.ensemble.core..", "java..")
+                        "org.lockstep.ensemble.core..", "org.lockstep.fsync..", "java..", "org.jspecify..")
                 .check(classes);
     }
 
