@@ -26,7 +26,8 @@ import org.lockstep.log.files.StorageOptions;
  * the main log writes at least three.
  *
  * <p>What a lazy policy has written is believed only while the machine has not rebooted: {@code tail.boot} holds the kernel's
- * boot id and is on the medium before the first such record. Without that file what is whole counts, and each record tells how
+ * boot id and is on the medium before the first such record. An equal boot id does not prove that the records are complete, because a
+ * volume can lose its unsynced pages while the kernel runs on. Without that file what is whole counts, and each record tells how
  * far the medium was when it was written: so a place that was never flushed is told from one that was damaged.
  *
  * <p>One thread calls everything but {@link #sync}, {@link #appended} and {@link #letGo}.
@@ -133,10 +134,10 @@ public final class Tail implements AutoCloseable {
      *
      * @param viewId the installed view; 0 for a log without
      * @param written whether what a lazy policy has written is believed
-     * @param sameBoot whether the machine has not rebooted meanwhile: then everything that was written is there, flushed or not
+     * @param oneSender whether the view has one member: only then are the slots before a hole a prefix of the log
      * @throws LogDamagedException when a record or a slot is missing that was on the medium before others that are there
      */
-    Beginning begin(SlotChain main, long viewId, boolean written, boolean sameBoot, Consumer<Slot> visitor) throws IOException {
+    Beginning begin(SlotChain main, long viewId, boolean written, boolean oneSender, Consumer<Slot> visitor) throws IOException {
         NavigableMap<Position, TailFile.Entry> found = new TreeMap<>();
         boolean[] passedOver = {false};
         boolean torn = false;
@@ -153,7 +154,7 @@ public final class Tail implements AutoCloseable {
                     return true;
                 }
                 return false;
-            }, sameBoot);
+            });
             if (wholeness == TailFile.Wholeness.DAMAGED) {
                 throw Damage.ofLog(file.file(), "a record other than the last one is corrupt");
             }
@@ -170,6 +171,9 @@ public final class Tail implements AutoCloseable {
         lastRecord[current] = 2;
         appended = 2;
         chain.continueFrom(main);
+        if (written && !oneSender && (broken || !continues(main, found))) {
+            return new Beginning(false, true, true);
+        }
         for (TailFile.Entry each : found.values()) {
             if (each.prevIndex != chain.last(each.position.viewId(), each.position.rank())) {
                 if (!each.certain) {
@@ -183,6 +187,18 @@ public final class Tail implements AutoCloseable {
             visitor.accept(each.read());
         }
         return new Beginning(!passedOver[0], torn || broken, broken);
+    }
+
+    /** Whether each sender's slots continue its chain in the main log, with none missing. */
+    private static boolean continues(SlotChain main, NavigableMap<Position, TailFile.Entry> found) {
+        SlotChain trial = new SlotChain();
+        trial.continueFrom(main);
+        for (TailFile.Entry each : found.values()) {
+            if (each.prevIndex != trial.extend(each.position)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

@@ -249,10 +249,9 @@ final class TailFile implements AutoCloseable {
      * Hands every slot of every record to {@code visitor}; the next record goes behind the first ones, where they stop being
      * records. All that is found counts as flushed.
      *
-     * @param nothingLost whether what was written is there, flushed or not
      * @return how whole the file is
      */
-    Wholeness read(Visitor visitor, boolean nothingLost) throws IOException {
+    Wholeness read(Visitor visitor) throws IOException {
         Window in = new Window(channel.size());
         rewind();
         Wholeness found = Wholeness.WHOLE;
@@ -266,7 +265,7 @@ final class TailFile implements AutoCloseable {
                 at += STEP_BYTES;
                 continue;
             }
-            boolean certain = nothingLost || isCertain(in, at, gap);
+            boolean certain = isCertain(in, at, gap);
             boolean taken = readRecord(in, at, certain, visitor);
             if (gap >= 0 && taken && found != Wholeness.DAMAGED) {
                 found = certain ? Wholeness.DAMAGED : Wholeness.BROKEN;
@@ -304,6 +303,9 @@ final class TailFile implements AutoCloseable {
      */
     private boolean isCertain(Window window, long place, long gap) throws IOException {
         int at = window.show(place, HEADER_BYTES);
+        if (window.bytes.getInt(at + 8) == WRITTEN_KIND) {
+            return false; // a non-durable policy never fsyncs these files
+        }
         int pages = window.bytes.getInt(at + 12) >>> COUNT_BITS;
         return pages == 0 || gap >= 0 && pages != UNFLUSHED_MAX && place - pages * PAGE_BYTES > gap;
     }

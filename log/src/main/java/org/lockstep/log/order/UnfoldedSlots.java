@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.files.DataFiles;
 import org.lockstep.log.files.LogMetrics;
@@ -107,10 +108,16 @@ final class UnfoldedSlots implements AutoCloseable {
         boolean broken = false;
         try {
             SlotChain chain = disk.order().chain();
+            ViewRecord view = disk.member().installed();
             Tail.Beginning found = tail.begin(chain, disk.member().installedId(), written,
-                    disk.member().isOfBoot(directory.bootId()), this::takeOver);
+                    view != null && view.members().size() == 1, this::takeOver);
             broken = found.broken();
-            if (!found.believed()) {
+            if (written && found.torn()) {
+                warnOfLostPages(directory, broken);
+            }
+            if (!found.believed() && written) {
+                recordLoss();
+            } else if (!found.believed()) {
                 noteLoss(directory);
             } else if (found.torn() && !written) {
                 noteShort(); // before the files go
@@ -145,10 +152,26 @@ final class UnfoldedSlots implements AutoCloseable {
         }
     }
 
+    private static void warnOfLostPages(DataFiles directory, boolean hasHole) {
+        if (hasHole) {
+            LOG.warn("Records are missing from {} or {} although the machine has not rebooted: the volume has lost data. Writes "
+                    + "that were not fsynced are lost, unless another server has them", directory.tailFile(0),
+                    directory.tailFile(1).getFileName());
+        } else {
+            LOG.warn("Dropping an incomplete record at the end of {} or {}: the server was killed while writing it, or the volume "
+                    + "has lost data", directory.tailFile(0), directory.tailFile(1).getFileName());
+        }
+    }
+
     private void noteLoss(DataFiles directory) {
-        discarded = true;
         LOG.warn("The machine has rebooted (or {} is missing): discarding {} and {}; writes in them that were not fsynced are lost",
                 directory.tailBootFile().getFileName(), directory.tailFile(0), directory.tailFile(1).getFileName());
+        recordLoss();
+    }
+
+    /** Until the next view, this disk vouches only for what it has fsynced. */
+    private void recordLoss() {
+        discarded = true;
         if (disk.member().installed() != null) {
             disk.change("write a record to", disk.member().changes().lost(disk.member().installedId()), txn -> { });
         }

@@ -26,9 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogFailedException;
+import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
@@ -121,7 +124,10 @@ class TailTest {
             bytes[offset] ^= (byte) (1 << random.nextInt(8));
             Files.write(tail(flipped, 0), bytes);
             try {
-                LmdbLogTest.assertSame(all, found(flipped, policy));
+                List<Slot> found = found(flipped, policy);
+                boolean discarded = policy.isLazy() && found.isEmpty(); // never fsynced, so this looks like a lost page
+                LmdbLogTest.assertSame(discarded ? List.of() : all, found);
+                detected += discarded ? 1 : 0;
             } catch (LogDamagedException e) {
                 assertTrue(e.getMessage().contains("tail.0") && !e.getMessage().contains("\n"), e.getMessage());
                 detected++;
@@ -192,8 +198,58 @@ class TailTest {
         write("both", FsyncPolicy.NO_SYNC, slots(1, 100, 200, 1500));
         assertEquals(200, found(copy(dir, "whole"), FsyncPolicy.NO_SYNC).size());
         Files.write(tail(dir, 0), new byte[0]);
-        LogDamagedException e = assertThrows(LogDamagedException.class, () -> found(dir, FsyncPolicy.NO_SYNC));
-        assertTrue(e.getMessage().contains("is missing"), e.getMessage());
+        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+            assertTrue(log.tailDiscarded());
+            assertEquals(List.of(), slotsAfter(log, Position.START));
+        }
+    }
+
+    /** The volume has lost a page that was never fsynced, and the boot id is the same. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aLostPageLeavesAPrefixOfTheLog(int members) throws IOException {
+        Path dir = scratch.resolve("hole");
+        List<Slot> all = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            all.add(slot(new Position(1, i, i % members), PAGE_BYTES / 2 - 56)); // two records to a page
+        }
+        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+            ViewRecord view = Views.view(1, members, null);
+            log.install(view, view.members().get(0), Effect.Base.EMPTY, view.trim());
+            all.forEach(slot -> log.secure(List.of(slot)));
+            log.flush(1, Order.of(all.get(4).position()));
+        }
+        byte[] bytes = Files.readAllBytes(tail(dir, 0));
+        Arrays.fill(bytes, 5 * PAGE_BYTES, 6 * PAGE_BYTES, (byte) 0);
+        Files.write(tail(dir, 0), bytes);
+        for (int start = 0; start < 2; start++) {
+            try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+                // With several senders, what is left may lack a slot between two others.
+                assertEquals(all.get(members == 1 ? 9 : 4).position(), log.last());
+                assertEquals(members == 1 ? Kept.ALL : Kept.STABLE, log.recovered().kept());
+            }
+        }
+    }
+
+    /** Under durable, records that were waiting for an fsync were not acknowledged; losing one of them is no damage. */
+    @Test
+    void aLostPageBehindTheLastFsyncDoesNotStopTheStart() throws IOException {
+        List<Slot> all = slots(1, 0, 6, 100);
+        Path dir = scratch.resolve("unsynced");
+        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            ViewRecord view = Views.view(1, 1, null);
+            log.install(view, view.members().get(0), Effect.Base.EMPTY, view.trim());
+            log.secure(all.subList(0, 3));
+            log.sync();
+            all.subList(3, 6).forEach(slot -> log.secure(List.of(slot)));
+        }
+        byte[] bytes = Files.readAllBytes(tail(dir, 0));
+        Arrays.fill(bytes, PAGE_BYTES, 2 * PAGE_BYTES, (byte) 0);
+        Files.write(tail(dir, 0), bytes);
+        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            assertEquals(all.get(2).position(), log.last());
+            assertEquals(Kept.FLUSHED, log.recovered().kept());
+        }
     }
 
     @Test
