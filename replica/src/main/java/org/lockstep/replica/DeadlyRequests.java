@@ -254,6 +254,12 @@ public final class DeadlyRequests {
         }
     }
 
+    /** The last slot that this server is known to have applied since the machine started; {@link Position#START} for none. */
+    Position lastApplied() {
+        Request done = read(DONE_AT);
+        return done.equals(UNKNOWN) ? Position.START : done.slot();
+    }
+
     /** Whether more is left out than the record said. */
     public boolean hasChanged() {
         return changed;

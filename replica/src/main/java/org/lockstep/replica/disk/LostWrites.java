@@ -6,7 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which zxids a power loss under a lazy policy has taken back. A client that has seen one of them must not go on as if nothing
+ * Which zxids were skipped when a view began from disks. Some may have been given out, and then lost with the power or with a
+ * volume's unsynced data. A client that has seen one of them must not go on as if nothing
  * had happened: its session is expired, which is the one message every client understands.
  *
  * <p>Kept as a record in the log, since such a client may come much later.
@@ -14,8 +15,8 @@ import java.util.List;
 public final class LostWrites {
     /** The name of the record in the log. */
     public static final String RECORD = "lost-writes";
-    /** Older gaps are joined into one: sessions that old have long expired, and a wider gap only expires more. */
-    private static final int GAPS_MAX = 64;
+    /** Older gaps are joined into one, which also expires a session that has been idle through so many full restarts. */
+    private static final int GAPS_MAX = 1024;
 
     /**
      * Zxids that were given out and then forgotten.

@@ -23,14 +23,14 @@ class LostWritesTest {
     @Test
     void manyGapsAreJoinedNeverDropped() {
         LostWrites lost = LostWrites.decode(null);
-        for (long view = 1; view <= 200; view++) {
+        for (long view = 1; view <= 1100; view++) {
             lost.add((view << 32) + 5, (view + 1) << 32);
         }
-        for (long view = 1; view <= 200; view++) {
+        for (long view = 1; view <= 1100; view++) {
             assertTrue(lost.includes((view << 32) + 6), "view " + view);
         }
-        assertFalse(lost.includes((200L << 32) + 5));
-        assertTrue(lost.encode().length <= 64 * 16);
+        assertFalse(lost.includes((1100L << 32) + 5));
+        assertTrue(lost.encode().length <= 1024 * 16);
     }
 
     @Test

@@ -59,7 +59,7 @@ final class Handshakes {
     void connect(DeskConnection connection, ConnectRequest request) {
         if (request.lastZxidSeen() <= state.lastZxid()) {
             admit(connection, request);
-        } else if (sessions.isAlone()) {
+        } else if (sessions.isAlone() && !returns(request)) {
             refuseAsBehind(connection, request);
         } else {
             // Another server may be ahead: wait until what was ordered before now is applied here, then there is no doubt.
@@ -74,6 +74,9 @@ final class Handshakes {
         }
         if (request.lastZxidSeen() <= state.lastZxid()) {
             admit(connection, request);
+        } else if (returns(request) && !state.isFollower()) {
+            // The session is ours, and no server is ahead: the disks are older copies, and would give out that zxid again.
+            expireAsLost(connection, request);
         } else {
             refuseAsBehind(connection, request);
         }
@@ -160,21 +163,28 @@ final class Handshakes {
             }
             return false;
         }
+        if (isLost(request.lastZxidSeen())) {
+            expireAsLost(connection, request);
+            return false;
+        }
         if (sessions.isAlone() && !state.hasSession(sessionId) && !state.isFollower()) {
             // With others in the view, only the order knows.
             connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
             return false;
         }
-        if (isLost(request.lastZxidSeen())) {
-            LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
-                    "Expiring session 0x{}: its client has seen zxid 0x{}, which was lost in a power failure",
-                    Long.toHexString(sessionId), Long.toHexString(request.lastZxidSeen()));
-            sessions.dismiss(sessionId);
-            sessions.expire(sessionId, expectedAttach(sessionId));
-            connection.channel.refuseSession();
-            return false;
-        }
         return true;
+    }
+
+    private void expireAsLost(DeskConnection connection, ConnectRequest request) {
+        long sessionId = request.sessionId();
+        LOG.warn(connection.channel.refused(Refusal.LOST_WRITES),
+                "Expiring session 0x{}: its client has seen zxid 0x{}, which was lost in a power failure, or because a volume "
+                + "lost data or was restored from a snapshot", Long.toHexString(sessionId), Long.toHexString(request.lastZxidSeen()));
+        sessions.dismiss(sessionId);
+        if (state.hasSession(sessionId)) { // sessions from before the loss are all known by now
+            sessions.expire(sessionId, state.attach(sessionId));
+        }
+        connection.channel.refuseSession();
     }
 
     /** What a client has seen of a ZooKeeper that is followed, or was taken over, this ensemble has never given out. */

@@ -19,6 +19,8 @@ public enum Refusal {
     UNREAD_OUTPUT("lockstep_refused_unread_output_total", "connections", "Closed: the client left too many replies unread"),
     CLIENT_AHEAD("lockstep_refused_client_ahead_total", "connections",
             "Refused: the client has seen a zxid that this server lacks"),
+    LOST_WRITES("lockstep_refused_lost_writes_total", "connections",
+            "Session expired: its client has seen a write that was lost; alert on it"),
     SESSION_PASSWORD("lockstep_refused_session_password_total", "connections", "Refused: wrong session password"),
     SESSION_GONE("lockstep_refused_session_gone_total", "connections",
             "Closed: the session ended, moved or could not be created"),
