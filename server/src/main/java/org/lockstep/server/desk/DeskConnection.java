@@ -72,8 +72,8 @@ final class DeskConnection implements Watcher {
     final Deque<Runnable> behindPutOff = new ArrayDeque<>(1);
     private boolean putOff;
     private int holds;
-    /** Events that a provider has yet to allow: so many of the holds are theirs. */
-    private int eventsInDoubt;
+    /** The marks in the held output at which replies wait for a barrier, oldest first. */
+    private final Deque<Integer> barrierMarks = new ArrayDeque<>(1);
     private boolean closesWhenReleased;
 
     DeskConnection(ClientDesk desk, ClientConnection channel, InetAddress address, long nowMillis) {
@@ -97,17 +97,13 @@ final class DeskConnection implements Watcher {
     /** It has its place among all that is written, and nothing leaves before it is known whether it may stay there. */
     @Override
     public void onEventInDoubt(int type, String path, long zxid, List<AclQuestion> questions) {
-        hold();
-        eventsInDoubt++;
+        addHold();
         int place = channel.eventInDoubt(type, path, zxid);
         countSent();
         desk.providerTalks().decideEvent(this, questions, allowed -> {
             channel.settleEvent(place, allowed);
-            eventsInDoubt--;
-            release();
-            if (holds == eventsInDoubt) {
-                channel.sendSettled(); // there may always be another one, and the client needs its answers
-            }
+            removeHold();
+            channel.sendSettled(); // there may always be another one, and the client needs its answers
         });
         desk.lookAtOutput(this);
     }
@@ -164,14 +160,26 @@ final class DeskConnection implements Watcher {
         return putOff;
     }
 
-    /** From here on nothing leaves for this client until as many {@link #release} calls have come. */
+    /** Output from here on waits for a barrier, until the matching {@link #release}. Barriers complete in order. */
     void hold() {
+        addHold();
+        barrierMarks.add(channel.markOutput());
+    }
+
+    /** Sends the output up to the next barrier. A client that keeps writing may always have another one pending. */
+    void release() {
+        channel.settleEvent(barrierMarks.remove(), true);
+        removeHold();
+        desk.wrote(this);
+    }
+
+    private void addHold() {
         if (holds++ == 0) {
             channel.holdOutput();
         }
     }
 
-    void release() {
+    private void removeHold() {
         if (--holds > 0) {
             return;
         }

@@ -67,6 +67,7 @@ final class Flushes implements Chores.Chore {
 
     private void flush(DeskConnection connection) {
         connection.channel.flush();
+        connection.channel.sendSettled();
         unread.look(connection);
     }
 }

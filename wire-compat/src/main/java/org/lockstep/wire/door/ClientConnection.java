@@ -263,6 +263,15 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return phase == Phase.CLOSING ? 0 : inDoubt.add(output, scratch.event(type, path, zxid).length());
     }
 
+    /**
+     * Marks the end of the held output: {@link #sendSettled} sends nothing behind it until the mark is settled.
+     *
+     * @return a number for {@link #settleEvent}
+     */
+    public int markOutput() {
+        return phase == Phase.CLOSING ? 0 : inDoubt.add(output(0), 0);
+    }
+
     /** Says what becomes of an event that was in doubt. */
     public void settleEvent(int number, boolean stays) {
         if (phase != Phase.CLOSING) {
@@ -270,7 +279,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Sends, though output is held, what stands before the first event that is in doubt: nothing else may be the reason then. */
+    /** Sends, though output is held, what stands before the first unsettled event or mark. */
     public void sendSettled() {
         if (!heldOutput || output == null) {
             return;
