@@ -54,6 +54,14 @@ public interface RequestOrder {
      */
     boolean awaitFlush(Runnable released);
 
+    /**
+     * Calls {@code released} when every member has fsynced the request just applied, whose reply needs a barrier. An order without a
+     * disk has nothing to wait for.
+     */
+    default void awaitBarrier(Runnable released) {
+        released.run();
+    }
+
     /** {@code isQuiet} tells whether no client was heard of late, or a single one, which then need not share the event loop. */
     void setQuiet(BooleanSupplier isQuiet);
 
