@@ -31,6 +31,14 @@ final class MembershipWrites {
         membership = kept;
     }
 
+    /** Returns to the configured servers, as if there had never been a change. */
+    void forget() {
+        if (membership.version() > 0) {
+            tree.setData(tree.store.find(Opening.CONFIG_PATH), new byte[0], 0, 0, 0);
+        }
+        membership = Membership.CONFIGURED;
+    }
+
     /** A view has begun that was made for the membership of this version. */
     void viewBegan(long version) {
         membership = membership.viewBegan(version);

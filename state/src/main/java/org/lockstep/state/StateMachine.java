@@ -138,6 +138,11 @@ public final class StateMachine {
         return membership.membership();
     }
 
+    /** For a new ensemble that is made from this state, offline: its servers are those of the configuration. */
+    public void forgetMembership() {
+        membership.forget();
+    }
+
     /** What the zxids of a view lie above. Their high half is the view's number, and more after a running ZooKeeper was taken over. */
     public long baseOf(long viewId) {
         return viewId + migration.viewOffset() << Integer.SIZE;

@@ -214,6 +214,11 @@ public final class LmdbLog implements MemberLog {
         }
     }
 
+    /** Moves everything from the write-ahead files into the main log, under every policy. */
+    void foldAll() {
+        unfolded.foldAll();
+    }
+
     @Override
     public void onFailure(Consumer<RuntimeException> listener) {
         unfolded.onFailure(listener);
