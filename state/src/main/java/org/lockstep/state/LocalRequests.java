@@ -23,12 +23,14 @@ final class LocalRequests {
     private final AccessControl access;
     private final Watches watches;
     private final Reads reads;
+    private final MembershipWrites membership;
 
-    LocalRequests(NodeStore store, AccessControl access, Watches watches, Reads reads) {
+    LocalRequests(NodeStore store, AccessControl access, Watches watches, Reads reads, MembershipWrites membership) {
         this.store = store;
         this.access = access;
         this.watches = watches;
         this.reads = reads;
+        this.membership = membership;
     }
 
     /**
@@ -143,7 +145,7 @@ final class LocalRequests {
         Node node = store.overlay.peek(rooted(path));
         if (node == null) {
             watcher.onEvent(EventType.NODE_DELETED, path, UNKNOWN_ZXID);
-        } else if (node.mzxid > seenZxid) {
+        } else if (node.mzxid > seenZxid || membership.isPublishedAfter(path, seenZxid)) {
             watches.sendIfReadable(watcher, EventType.NODE_DATA_CHANGED, path, node.acl, UNKNOWN_ZXID);
         } else {
             return watches.addData(path, watcher);

@@ -23,7 +23,7 @@ record Meta(long lastZxid, long nodeCount, long dataBytes, long digest, Migratio
         sink.entry(StateBase.Table.META, MIGRATION.getBytes(StandardCharsets.US_ASCII),
                 migration.copyId() == 0 ? null : migration.writeTo(new JuteWriter()).toByteArray());
         sink.entry(StateBase.Table.META, MEMBERSHIP.getBytes(StandardCharsets.US_ASCII),
-                membership.version() == 0 ? null : membership.encode());
+                membership.isEmpty() ? null : membership.encode());
         sink.entry(StateBase.Table.META, OPTIONS.getBytes(StandardCharsets.US_ASCII), options);
     }
 

@@ -227,7 +227,9 @@ final class OrderedRequests {
 
     private int changeMembership(long timeMillis, Command command, JuteReader in, JuteWriter out) throws MalformedRecordException {
         MembershipChange change = MembershipChange.read(in);
-        lastZxid++;
+        if (change.takesZxid()) {
+            lastZxid++;
+        }
         boolean byServer = command.sessionId == 0;
         int err = byServer ? ErrorCode.OK : sessionWrites.check(command.sessionId, command.attach);
         return err != ErrorCode.OK ? err

@@ -64,7 +64,7 @@ public final class StateMachine {
         plugged = access.plugged();
         writeQuestions = new WriteQuestions(store, access, paths);
         reads = new Reads(store, access, watches, paths);
-        local = new LocalRequests(store, access, watches, reads);
+        local = new LocalRequests(store, access, watches, reads, ordered.membership);
         reapCandidates = new ReapCandidates(store);
         migration = ordered.migration;
         membership = ordered.membership;
