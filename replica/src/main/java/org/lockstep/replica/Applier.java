@@ -66,11 +66,21 @@ final class Applier implements AppliedRequest {
     /** A view begins; everything before it is applied. */
     void view(ViewRecord view) {
         long zxid = state.baseOf(view.viewId());
-        if (!view.keepsEverything() && zxid > state.lastZxid()) {
+        // Disks that claim to hold everything may have lost unsynced data. If they have not, no client has seen the gap.
+        if (isRestart(view) && zxid > state.lastZxid()) {
             lostWrites.add(state.lastZxid(), zxid);
             lossesFound.run();
+            Position before = deadly.lastApplied();
+            if (before.viewId() == view.viewId() - 1 && before.compareTo(applied) > 0) {
+                LOG.warn("This server had applied the log up to {}, but it now ends at {}: acknowledged writes after zxid 0x{} are lost",
+                        before, applied, Long.toHexString(state.lastZxid()));
+            }
         }
         StateViews.begin(state, view);
+    }
+
+    private static boolean isRestart(ViewRecord view) {
+        return view.origin() == ViewRecord.Origin.RESTART || !view.keepsEverything();
     }
 
     /** Applies a slot that the log hands out, for which nobody here waits. */

@@ -1,13 +1,65 @@
 package org.lockstep.replica;
 
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.state.BarrierPaths;
 
-/** Markers that wait for the medium: under write-barrier a {@code sync} is answered when its place is flushed everywhere. */
+/**
+ * What waits until every member has fsynced the log under a non-durable policy: replies to a {@code sync} under write-barrier,
+ * replies to writes at the barrier paths, and the count of writes that a power loss could lose.
+ *
+ * <p>Members with the same settings start an fsync at the same slot. Safety does not depend on that: a reply is released only by
+ * what the members report, and a member that knows of no barrier gets there with its background fsync.
+ */
 final class Barriers {
     private record Waiting(Position position, Runnable released) {}
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final BarrierPaths paths;
+    private final UnsyncedWrites unsynced;
+    private FsyncPolicy policy = FsyncPolicy.DURABLE;
+
+    Barriers(BarrierPaths paths, LongSupplier nanoTime) {
+        this.paths = paths;
+        this.unsynced = new UnsyncedWrites(nanoTime);
+    }
+
+    /** These settings apply from the next slot on. */
+    void use(FsyncPolicy newPolicy, List<String> barrierPaths) {
+        policy = newPolicy;
+        paths.set(policy.isLazy() ? barrierPaths : List.of());
+    }
+
+    /** Whether the slot just applied needs an fsync now. To be asked once for each slot. */
+    boolean isDue(boolean hadSync) {
+        return paths.takeWritten() || hadSync && policy.syncFlushes();
+    }
+
+    /** These slots have reached this member. Those of a view that has not begun here may have another policy. */
+    void received(List<Effect> slots, long currentViewId) {
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = ((Effect.Secure) slots.get(i)).slot();
+            if (policy.isLazy() || slot.position().viewId() != currentViewId) {
+                unsynced.add(slot);
+            }
+        }
+    }
+
+    /** This server has applied {@code slot} from outside the view. */
+    void followed(Slot slot) {
+        if (policy.isLazy()) {
+            unsynced.add(slot);
+        }
+    }
+
+    Exposure exposure() {
+        return policy.isLazy() ? unsynced.exposure() : Exposure.NONE;
+    }
 
     /** Positions come in order. */
     void add(Position position, Runnable released) {
@@ -16,6 +68,7 @@ final class Barriers {
 
     /** Everything up to {@code flushed} is on the medium of every member. */
     void release(Position flushed) {
+        unsynced.fsynced(flushed);
         while (!waiting.isEmpty() && waiting.peek().position().compareTo(flushed) <= 0) {
             waiting.poll().released().run();
         }

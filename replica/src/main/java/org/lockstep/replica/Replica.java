@@ -66,7 +66,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private final FlushWatch flushWatch;
     private final Applier applier;
     private final OwnBatches own;
-    private final Barriers barriers = new Barriers();
+    private final Barriers barriers;
     private final LoneRequests lone = new LoneRequests();
     private final DigestCheck digests;
     private final Medium medium;
@@ -107,7 +107,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.resources = resources;
         this.lostWrites = lostWrites;
         this.options = options;
-        this.settings = new ReplicaSettings(options.policy());
+        this.barriers = new Barriers(state.barrierPaths(), loop::nanoTime);
+        this.settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()));
         this.outstandingBytesMax = Math.min(OUTSTANDING_BYTES_MAX, options.heapBytes() / OUTSTANDING_HEAP_PARTS);
         this.fatal = new FailStop(loop, end, this::abandon);
         this.metrics = new ReplicaMetrics(registry);
@@ -363,6 +364,16 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         return true;
     }
 
+    @Override
+    public void awaitBarrier(Runnable released) {
+        barriers.add(applier.applied(), released);
+    }
+
+    /** The acknowledged writes that a power loss of all servers could lose now. */
+    public Exposure exposure() {
+        return barriers.exposure();
+    }
+
     // ---- the core's turn
 
     @Override
@@ -475,10 +486,13 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
 
     private void delivered(Slot slot) {
         freshReads.applied(slot.position());
-        if (applier.sawSync() && settings().fsyncPolicy().syncFlushes()) {
+        if (barriers.isDue(applier.sawSync())) {
             incarnation.barrier(slot.position());
         }
         medium.applied(slot.payload().length);
+        if (view.record() == null) {
+            barriers.followed(slot);
+        }
         if (view.record() == null && !resources.isObserver()) {
             followed.add(slot);
         }
@@ -556,6 +570,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             own.sent(((Effect.Secure) slots.get(i)).slot());
         }
         freshReads.received(slots);
+        barriers.received(slots, view.record() == null ? 0 : view.record().viewId());
         lone.noteArrived(slots, view.rank(), loop.nanoTime());
         // Where nobody is to be served while a write is flushed, two changes of thread would only cost a third of a flush. Peers
         // are to be served always: without a word for as long as a disk may stand still, this server would be given up.

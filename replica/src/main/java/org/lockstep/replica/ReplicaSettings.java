@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ServerSettings;
@@ -15,6 +16,7 @@ import org.lockstep.fsync.FsyncPolicy;
 @NullMarked
 final class ReplicaSettings {
     private final FsyncPolicy policyAtStart;
+    private final Consumer<SharedSettings> listener;
     private final Map<String, String> details = new TreeMap<>();
     private SharedSettings wanted;
     private Activation activation = Activation.WAITING;
@@ -24,7 +26,9 @@ final class ReplicaSettings {
     private @Nullable SharedSettings replicated;
     private @Nullable EnsembleMember core;
 
-    ReplicaSettings(FsyncPolicy policyAtStart) {
+    /** @param listener receives the settings in force whenever they may have changed */
+    ReplicaSettings(FsyncPolicy policyAtStart, Consumer<SharedSettings> listener) {
+        this.listener = listener;
         this.policyAtStart = policyAtStart;
         this.wanted = SharedSettings.of(SharedSettings.LEVEL_MIN, policyAtStart);
         this.own = wanted;
@@ -40,6 +44,7 @@ final class ReplicaSettings {
         wanted = configured;
         activation = asked;
         own = configured.withFeatureLevel(SharedSettings.LEVEL_MIN).withFsyncPolicy(policyAtStart);
+        listener.accept(inForce());
         publish();
     }
 
@@ -57,6 +62,7 @@ final class ReplicaSettings {
     /** The requests that are applied from now on belong to {@code view}, which may be null for none. */
     void enter(@Nullable ViewRecord view) {
         replicated = view == null ? null : view.settings();
+        listener.accept(inForce());
     }
 
     SharedSettings inForce() {

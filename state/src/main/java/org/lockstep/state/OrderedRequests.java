@@ -110,6 +110,7 @@ final class OrderedRequests {
         }
         QuotaExcess excess = tree.quotas.takeExcess();
         reply.quotaExcess = err == ErrorCode.OK || err == ErrorCode.QUOTA_EXCEEDED ? excess : null;
+        reply.needsBarrier = tree.barrierPaths.endRequest();
         reply.err = err;
         reply.zxid = lastZxid;
         store.digest.add(lastZxid, (long) command.opcode << 32 ^ err);
@@ -126,6 +127,7 @@ final class OrderedRequests {
         plugged.begin(command);
         reply.questions = null;
         reply.quotaExcess = null;
+        reply.needsBarrier = false;
         reply.err = ErrorCode.SYSTEM_ERROR;
         reply.zxid = ++lastZxid;
         store.digest.add(lastZxid, (long) command.opcode << 32 ^ reply.err);

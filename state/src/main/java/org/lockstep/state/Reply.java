@@ -15,4 +15,6 @@ public final class Reply {
     public List<AclQuestion> questions;
     /** The quota that the command exceeded and the log should tell of; null when there is none. */
     public QuotaExcess quotaExcess;
+    /** Whether the command wrote to one of the {@link BarrierPaths}, or tried to. */
+    public boolean needsBarrier;
 }

@@ -30,6 +30,7 @@ public final class StateMachine {
     private final Overlay overlay;
     private final NodeStore store;
     private final Watches watches;
+    private final BarrierPaths barrierPaths;
     private final JuteReader peeked = new JuteReader();
     private final PluggedSchemes plugged;
     private final WriteQuestions writeQuestions;
@@ -59,6 +60,7 @@ public final class StateMachine {
         store = new NodeStore(overlay);
         watches = new Watches(access);
         Tree tree = new Tree(store, new Quotas(store, options), new Events(watches));
+        barrierPaths = tree.barrierPaths;
         PathDecoder paths = new PathDecoder();
         ordered = new OrderedRequests(tree, access, paths, options);
         plugged = access.plugged();
@@ -92,6 +94,11 @@ public final class StateMachine {
     /** Bounds the heap that the watches of this server's connections take; what is above is refused with BADARGUMENTS. */
     public void limitWatches(HeapShare limits) {
         watches.setLimits(limits);
+    }
+
+    /** The paths whose writes are answered only after a barrier; none at first. */
+    public BarrierPaths barrierPaths() {
+        return barrierPaths;
     }
 
     /** Bounds what requests may cost that are yet to be ordered; see there. */

@@ -11,6 +11,7 @@ final class Tree {
     final NodeStore store;
     final Quotas quotas;
     final Events events;
+    final BarrierPaths barrierPaths = new BarrierPaths();
 
     Tree(NodeStore store, Quotas quotas, Events events) {
         this.store = store;
@@ -37,6 +38,7 @@ final class Tree {
 
     /** What a deletion is but for the parent's own node. */
     void vanish(Entry parent, Entry entry) {
+        barrierPaths.onWrite(entry.path); // also for ephemerals and containers, which no request names
         Node node = entry.node();
         store.replace(entry, null, parent);
         quotas.account(entry.path, -1, -node.dataLength());

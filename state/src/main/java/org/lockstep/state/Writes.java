@@ -43,6 +43,9 @@ final class Writes {
      * {@link OrderedRequests#UNFINISHED}, and is to be executed again then.
      */
     int execute(WriteRequest request, JuteWriter out, Turn turn) {
+        if (request.opcode != OpCode.CHECK) {
+            tree.barrierPaths.onWrite(request.path); // a failure, such as NODE_EXISTS, also tells the client of a write
+        }
         return switch (request.opcode) {
             case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> create(request, out, turn);
             case OpCode.DELETE -> delete(request);
@@ -82,6 +85,9 @@ final class Writes {
         }
         boolean sequential = CreateFlags.isSequential(request.flags);
         String path = sequential ? request.path + suffix(parent.node().cversion) : request.path;
+        if (sequential) {
+            tree.barrierPaths.onWrite(path);
+        }
         err = checkNewPath(parent, path, request.data, turn);
         if (err == ErrorCode.OK) {
             Node node = tree.create(parent, path, request.data, request.acl, ownerOf(request), zxid, timeMillis);

@@ -1,6 +1,5 @@
 package org.lockstep.server.ensemble;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -126,7 +125,7 @@ class ObserverTest {
                 ensemble.wipe(OBSERVER);
             }
             ensemble.stop(OBSERVER);
-            onLog(OBSERVER, log -> assertArrayEquals(lost.encode(), log.record(LostWrites.RECORD)));
+            onLog(OBSERVER, log -> assertTrue(LostWrites.decode(log.record(LostWrites.RECORD)).includes(0x1_0000_0006L)));
         }
     }
 
