@@ -107,6 +107,8 @@ build_command() {
     local -a flags=("${OPENS[@]}" "-Xmx${ZK_SERVER_HEAP:-1000}m" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR"
         "-XX:OnOutOfMemoryError=kill -9 %p" "-Dlockstep.home=$LOCKSTEP_HOME" "-Dzookeeper.log.dir=$ZOO_LOG_DIR"
         "-Dzookeeper.log.file=$log_file")
+    # The script of release be3bb47 recognizes a server by this class name, and would report it stopped without stopping it.
+    flags+=(-Dlockstep.main=org.lockstep.server.Main)
     # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
     flags+=(-XX:G1HeapRegionSize=4m)
     if [[ -n $ARCHIVE ]]; then
