@@ -9,11 +9,12 @@ _lockstep_words() {
         bench:--op) echo create set get mix multi ls connect watch ;;
         *:-n | *:-d | *:-p | *:-s | *:-server | *:-timeout | *:-client-configuration | *:--myid | *:--iterations | *:--delay) ;;
         *:--to | *:--from | *:--server | *:--rate | *:--password-file | *:--logs | *:--stop | *:--gone) ;;
-        *:--subtree | *:--to-time | *:--to-zxid | *:--log-dir | *:--id) ;;
-        :* | help:*) echo server ensemble cli status top doctor members backup restore migrate import export version help ;;
+        *:--subtree | *:--to-time | *:--to-zxid | *:--log-dir | *:--id | *:--join | *:--zoo-cfg) ;;
+        :* | help:*) echo server ensemble cli status top doctor members backup restore recover migrate import export version help ;;
         server:*)
-            [[ -n $FIRST ]] \
-                || echo --config start start-foreground stop version restart reload status doctor prepare print-cmd print-classpath
+            [[ $FIRST != recover ]] || _lockstep_words recover
+            [[ -n $FIRST ]] || echo --config start start-foreground stop version restart reload status doctor recover prepare \
+                print-cmd print-classpath
             ;;
         ensemble:*) [[ -n $FIRST ]] && echo -n -p -s -f || echo start stop restart status kill logs ;;
         status:*) echo --config -o --output ;;
@@ -22,7 +23,8 @@ _lockstep_words() {
         backup:*) echo --to --server --rate --follow ;;
         restore:*) echo --subtree --server --dry-run --delete --to-time --to-zxid ;;
         import:*) echo --log-dir --id --check ;;
-        export:*) echo --log-dir ;;
+        export:*) echo --log-dir --zoo-cfg ;;
+        recover:*) echo --config --dry-run --yes --join ;;
         migrate:*)
             echo --from --to --password-file --rate --logs --stop --gone --unproven --foreign-acls --without-logs
             [[ -n $FIRST ]] || echo follow status cutover cancel
@@ -70,7 +72,7 @@ _lockstep() {
     words=$(_lockstep_words "$command")
     if [[ $typed == -* ]]; then
         words+=' --help'
-    elif [[ $command =~ ^(restore|import|export|doctor)$ ]]; then
+    elif [[ $command =~ ^(restore|import|export|doctor|recover)$ || $command:$FIRST == server:recover ]]; then
         return 0 # their arguments are files
     fi
     while IFS= read -r word; do COMPREPLY+=("$word"); done < <(compgen -W "$words" -- "$typed")

@@ -18,7 +18,7 @@ readonly PREPARE_SECONDS=10
 readonly STOP_TENTHS=300
 readonly RELOAD_TENTHS=600
 
-readonly COMMANDS=(start start-foreground stop restart reload status doctor prepare version print-cmd print-classpath)
+readonly COMMANDS=(start start-foreground stop restart reload status doctor recover prepare version print-cmd print-classpath)
 
 usage() {
     cat <<TEXT
@@ -33,6 +33,7 @@ Commands:
   reload            apply changes in zoo.cfg to the running server
   status            show the server's mode
   doctor            check the configuration, disks, ports and system limits
+  recover           make a new ensemble from this server's data; see recover --help
   prepare           build the class archive that speeds up later starts
   version           print the version
   print-cmd         print the java command that start would run
@@ -376,6 +377,7 @@ doctor() {
 }
 
 command=${1:-}
+[[ $command != recover ]] || exec "$LOCKSTEP_HOME/bin/lockstep" recover --config "$ZOOCFGDIR" "${@:2}"
 case ${2:-} in
     -h | --help | --version) command=$2 ;;
     --config) die 1 "Error: --config must come before the command, as in: ${0##*/} --config DIR $command" ;;

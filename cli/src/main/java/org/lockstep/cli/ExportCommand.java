@@ -1,10 +1,17 @@
 package org.lockstep.cli;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.server.ServerRecovery;
+import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.zkfiles.recovery.RecoveryException;
+import org.lockstep.zkfiles.recovery.Survivor;
 import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
@@ -32,18 +39,40 @@ final class ExportCommand extends Tool {
     @Option(names = "--log-dir", paramLabel = "DIR", description = "Lockstep's dataLogDir, if it has one.")
     private @Nullable Path logDir;
 
+    @Option(
+            names = "--zoo-cfg",
+            paramLabel = "FILE",
+            description = "The server's configuration, for replaying its log after a crash (default: this installation's zoo.cfg, if it has this dataDir).")
+    private @Nullable Path zooCfg;
+
     @Override
     int run() {
         try {
             Exporter.Result result =
-                    Exporter.write(dataDir, logDir == null ? dataDir : logDir, target, Progress.ofTerminal());
+                    Exporter.write(dataDir, logDir == null ? dataDir : logDir, target, this::settings, Progress.ofTerminal());
+            if (result.replayed() != null) {
+                RecoveryReport.risks(result.replayed()).forEach(this::warn);
+            }
             out().println("Exported " + result.nodeCount() + " znodes and " + result.sessionCount() + " sessions to "
                     + result.file() + ", up to zxid " + ZooKeeperData.hex(result.zxid()));
             return 0;
-        } catch (ZooKeeperDataException | DataDirectoryException e) {
+        } catch (ZooKeeperDataException | DataDirectoryException | RecoveryException | LogFailedException e) {
             throw new CommandFailure(FAILED, e);
         } catch (IOException e) {
             throw new CommandFailure(FAILED, "cannot write to " + target + ": " + CommandFailure.reason(e));
+        }
+    }
+
+    /** Null if no configuration of this server is at hand. */
+    private Survivor.@Nullable Settings settings() {
+        try {
+            ServerConfig config = ServerConfig.load(zooCfg == null ? Target.file(null, Target.defaultDirectory()) : zooCfg);
+            return zooCfg != null || Files.isSameFile(config.dataDir(), dataDir) ? ServerRecovery.settings(config) : null;
+        } catch (ConfigException | IOException e) {
+            if (zooCfg != null) {
+                throw new CommandFailure(FAILED, e);
+            }
+            return null;
         }
     }
 }

@@ -28,6 +28,7 @@ import picocli.CommandLine.HelpCommand;
             MembersCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            RecoverCommand.class,
             MigrateCommand.class,
             ImportCommand.class,
             ExportCommand.class,

@@ -24,7 +24,11 @@ final class Target {
     private @Nullable String argument;
 
     @Option(names = "--config", paramLabel = "DIR", description = "The configuration directory.")
-    private Path directory = Path.of(System.getProperty("lockstep.configDir", "conf"));
+    private Path directory = defaultDirectory();
+
+    static Path defaultDirectory() {
+        return Path.of(System.getProperty("lockstep.configDir", "conf"));
+    }
 
     /** The argument, unless it names a file. */
     Optional<String> address() {
@@ -50,6 +54,11 @@ final class Target {
     }
 
     private Path file() {
+        return file(argument, directory);
+    }
+
+    /** The configuration file that {@code argument} names, or the default one. */
+    static Path file(@Nullable String argument, Path directory) {
         if (argument != null) {
             Path named = Path.of(argument);
             return argument.contains("/") || Files.exists(named) ? named : directory.resolve(named);

@@ -5,14 +5,22 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.log.DirectoryReplacement;
+import org.lockstep.log.StoppedDirectory;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Findings;
+import org.lockstep.zkfiles.recovery.Survivor;
 
 /** Writes the state of a server that has been stopped so that Apache ZooKeeper starts from it. */
 public final class Exporter {
@@ -23,15 +31,23 @@ public final class Exporter {
      *
      * @param file the snapshot
      * @param zxid of the last transaction in it
+     * @param replayed what replaying the log found; null if the last checkpoint had everything
      */
-    public record Result(Path file, long zxid, long nodeCount, int sessionCount) {}
+    public record Result(Path file, long zxid, long nodeCount, int sessionCount, Findings replayed) {}
+
+    /** As {@link #write(Path, Path, Path, Supplier, Progress)}, without the server's configuration. */
+    public static Result write(Path dataDir, Path dataLogDir, Path target, Progress progress) throws IOException {
+        return write(dataDir, dataLogDir, target, () -> null, progress);
+    }
 
     /**
      * Writes {@code version-2} with a snapshot and the epochs below {@code target}.
      *
-     * @throws ZooKeeperDataException when {@code target} has such files already, or the server has not been stopped in order
+     * @param settings asked only if the log must be replayed; gives null if the server's configuration is unknown
+     * @throws ZooKeeperDataException when {@code target} has such files already, or the replay needs the unknown configuration
      */
-    public static Result write(Path dataDir, Path dataLogDir, Path target, Progress progress) throws IOException {
+    public static Result write(Path dataDir, Path dataLogDir, Path target, Supplier<Survivor.Settings> settings, Progress progress)
+            throws IOException {
         if (!DataDirectory.exists(dataDir)) {
             throw new ZooKeeperDataException(dataDir + " contains no Lockstep data; use the dataDir from the server's zoo.cfg");
         }
@@ -41,21 +57,40 @@ public final class Exporter {
         try (DataDirectory directory = DataDirectory.open(dataDir, dataLogDir, StorageOptions.DEFAULT);
                 LmdbState state = LmdbState.open(directory, StorageOptions.DEFAULT, new MetricRegistry());
                 StoredTree tree = new StoredTree(state.snapshot(Long.MAX_VALUE))) {
-            requireWhole(directory, Positions.ofMark(state.mark()));
-            return write(tree, target, progress);
-        }
-    }
-
-    private static void requireWhole(DataDirectory directory, Position applied) {
-        try (LmdbLog log = LmdbLog.openMember(directory, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
-            if (log.last().compareTo(applied) > 0) {
-                throw new ZooKeeperDataException("the log in " + directory.path() + " has unapplied entries because the server was not"
-                        + " shut down cleanly; start it, then stop it with bin/zkServer.sh stop");
+            if (!hasUnappliedEntries(directory, Positions.ofMark(state.mark()))) {
+                return write(tree, target, null, progress);
             }
         }
+        return replayAndWrite(dataDir, dataLogDir, target, settings.get(), progress);
     }
 
-    private static Result write(StoredTree tree, Path target, Progress progress) throws IOException {
+    private static boolean hasUnappliedEntries(DataDirectory directory, Position applied) {
+        try (LmdbLog log = LmdbLog.openMember(directory, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
+            Recovered found = log.recovered();
+            return found.damaged() || !found.staged().isEmpty() || log.last().compareTo(applied) > 0
+                    || log.copiedUpTo() != null && log.copiedUpTo().compareTo(applied) > 0;
+        }
+    }
+
+    private static Result replayAndWrite(Path dataDir, Path dataLogDir, Path target, Survivor.Settings settings, Progress progress)
+            throws IOException {
+        Survivor.Settings defaults = new Survivor.Settings(SharedSettings.of(SharedSettings.LEVEL_MIN, FsyncPolicy.DURABLE), List.of());
+        Path scratch = target.resolve("export.tmp");
+        DirectoryReplacement.deleteTree(scratch);
+        try (StoppedDirectory source = StoppedDirectory.lock(dataDir, dataLogDir);
+                Survivor survivor = Survivor.replay(source, Files.createDirectories(scratch), settings == null ? defaults : settings);
+                StoredTree tree = new StoredTree(survivor.snapshot())) {
+            if (settings == null && survivor.usedConfiguration()) {
+                throw new ZooKeeperDataException("the log in " + dataDir + " has unapplied entries of feature level 1, whose results"
+                        + " depend on the server's settings; name its configuration with --zoo-cfg FILE");
+            }
+            return write(tree, target, survivor.findings(), progress);
+        } finally {
+            DirectoryReplacement.deleteTree(scratch);
+        }
+    }
+
+    private static Result write(StoredTree tree, Path target, Findings replayed, Progress progress) throws IOException {
         Path directory = Files.createDirectories(target.resolve("version-2"));
         long zxid = tree.lastZxid();
         Path file = directory.resolve("snapshot." + Long.toHexString(zxid));
@@ -71,6 +106,6 @@ public final class Exporter {
         Files.writeString(directory.resolve("acceptedEpoch"), epoch);
         Files.writeString(directory.resolve("currentEpoch"), epoch);
         Files.move(draft, file);
-        return new Result(file, zxid, count, tree.sessions().size());
+        return new Result(file, zxid, count, tree.sessions().size(), replayed);
     }
 }

@@ -47,12 +47,13 @@ class CompletionTest {
     void everyCommandAndOptionOfLockstepIsOffered() throws Exception {
         CommandLine lockstep = Lockstep.commandLine();
         assertEquals(lockstep.getSubcommands().keySet(), complete("lockstep", ""));
-        for (String command : Set.of("status", "top", "doctor", "members", "backup", "restore", "migrate", "import", "export")) {
+        for (String command : Set.of("status", "top", "doctor", "members", "backup", "restore", "recover", "migrate", "import", "export")) {
             Set<String> options = new TreeSet<>(lockstep.getSubcommands().get(command).getCommandSpec().optionsMap().keySet());
             options.removeAll(Set.of("-h", "-V", "--version"));
             assertEquals(options, complete("lockstep", command, "-"), command);
         }
         assertEquals(complete("zkServer.sh", "st"), complete("lockstep", "server", "st"));
+        assertEquals(complete("lockstep", "recover", "-"), complete("zkServer.sh", "recover", "-"));
         assertEquals(Set.of(""), complete("zkRestore.sh", ""), "a file");
     }
 

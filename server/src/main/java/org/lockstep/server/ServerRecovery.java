@@ -1,0 +1,34 @@
+package org.lockstep.server;
+
+import java.io.IOException;
+import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.zkfiles.recovery.Findings;
+import org.lockstep.zkfiles.recovery.Recovery;
+import org.lockstep.zkfiles.recovery.RecoveryException;
+import org.lockstep.zkfiles.recovery.Survivor;
+
+/** The steps of a {@link Recovery} that depend on the server's configuration. */
+@NullMarked
+public final class ServerRecovery {
+    private ServerRecovery() {}
+
+    public static Survivor.Settings settings(ServerConfig config) {
+        return new Survivor.Settings(config.sharedSettings(), config.leaveOutRequests());
+    }
+
+    /** Prepares a new ensemble in which this server is the first voter. */
+    public static Findings prepare(Recovery recovery, ServerConfig config) throws IOException {
+        if (config.ensemble().isObserver()) {
+            throw new RecoveryException("the configuration lists server " + config.serverId() + " as an observer, but"
+                    + " the recovered server must vote: remove :observer from its line on every server");
+        }
+        return recovery.prepareFromSurvivor(config.serverId(), settings(config), Instant.now());
+    }
+
+    /** Swaps the directories, and deletes what is stored about the old ensemble outside them. */
+    public static Recovery.Result commit(Recovery recovery, ServerConfig config) throws IOException {
+        return recovery.commit(() -> {});
+    }
+}

@@ -1,0 +1,205 @@
+package org.lockstep.zkfiles.recovery;
+
+import com.codahale.metrics.MetricRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.DirectoryReplacement;
+import org.lockstep.log.ExpectedEnsemble;
+import org.lockstep.log.Founding;
+import org.lockstep.log.StoppedDirectory;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.order.LogSalvage;
+import org.lockstep.replica.StateViews;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.state.StateMachine;
+
+/**
+ * Replaces a stopped server's data directory with that of a new ensemble. One of the {@code prepare} methods builds the
+ * new directory beside the old one, and {@link #commit} swaps them. Without that call, nothing changes.
+ */
+@NullMarked
+public final class Recovery implements AutoCloseable {
+    /** The old ensemble may have gone on without this server, and clients refuse zxids below those they have seen. */
+    private static final long SKIPPED_VIEWS = 1 << 16;
+
+    /**
+     * View ids also follow the clock, so that a second recovery from another old disk starts above the first. This rate
+     * uses half of the ids in 170 years.
+     */
+    private static final Duration TIME_PER_VIEW = Duration.ofSeconds(5);
+
+    private static final Instant CLOCK_ORIGIN = Instant.parse("2025-01-01T00:00:00Z");
+
+    private final StoppedDirectory directory;
+    private final DirectoryReplacement replacement;
+    private @Nullable Outcome prepared;
+
+    /**
+     * What the new directory is.
+     *
+     * @param holdsData false for a blank directory that waits to join the ensemble
+     */
+    public record Outcome(UUID ensembleId, boolean holdsData) {
+        private String encode() {
+            return ensembleId + " " + holdsData;
+        }
+
+        private static Outcome decode(String note) {
+            int space = note.indexOf(' ');
+            return new Outcome(UUID.fromString(note.substring(0, space)), Boolean.parseBoolean(note.substring(space + 1)));
+        }
+    }
+
+    /**
+     * A finished recovery.
+     *
+     * @param backups the directories that now hold the old data
+     */
+    public record Result(Outcome outcome, List<Path> backups) {}
+
+    private Recovery(StoppedDirectory directory) {
+        this.directory = directory;
+        this.replacement = new DirectoryReplacement(directory);
+    }
+
+    /**
+     * Locks the directories.
+     *
+     * @throws DataDirectoryException if a server is running there
+     */
+    public static Recovery open(Path dataDir, Path dataLogDir) throws IOException {
+        return new Recovery(StoppedDirectory.lock(dataDir, dataLogDir));
+    }
+
+    /** Whether an earlier recovery crashed after its confirmation. {@link #commit} then finishes that one. */
+    public boolean isUnfinished() {
+        return DirectoryReplacement.isUnfinished(directory.dataDir());
+    }
+
+    /** Whether the directory has data of any release. */
+    public boolean hasData() {
+        return DataDirectory.exists(directory.dataDir());
+    }
+
+    /** Builds a directory that has all usable data of the old one, and {@code serverId} as its only voter. */
+    public Findings prepareFromSurvivor(int serverId, Survivor.Settings settings, Instant now) throws IOException {
+        if (!hasData()) {
+            throw new RecoveryException(directory.dataDir() + " contains no Lockstep data: run this on a server whose"
+                    + " disk survived, or use --join");
+        }
+        try (Survivor survivor = Survivor.replay(directory, replacement.begin(), settings)) {
+            Findings findings = survivor.findings();
+            MemberId self = new MemberId(serverId, UUID.fromString(survivor.diskId()), new SecureRandom().nextLong());
+            ViewRecord view = firstView(survivor, self, now);
+            StateMachine state = survivor.state();
+            state.forgetMembership();
+            StateViews.begin(state, view);
+            LostWrites lostWrites = survivor.lostWrites();
+            lostWrites.add(findings.safeZxid(), state.lastZxid());
+            Path stateFile = survivor.finish(Founding.place(view));
+            replacement.create(Founding.of(self.diskId(), view, self, null));
+            complete(stateFile, lostWrites);
+            prepared = new Outcome(view.ensembleId(), true);
+            return findings;
+        }
+    }
+
+    private static ViewRecord firstView(Survivor survivor, MemberId self, Instant now) {
+        long offset = survivor.state().migration().viewOffset();
+        long viewId = firstViewId(survivor.lastViewId(), offset, now);
+        return new ViewRecord(
+                viewId,
+                UUID.randomUUID(),
+                List.of(self),
+                List.of(new Voter(self.serverId(), self.diskId())),
+                ViewRecord.Origin.BOOTSTRAP,
+                null,
+                Trim.nothing(0),
+                null,
+                survivor.sharedSettings());
+    }
+
+    /** @param offset what a live migration added to the view id in zxids */
+    static long firstViewId(long lastViewId, long offset, Instant now) {
+        long room = ViewRecord.VIEW_ID_MAX - offset;
+        long least = lastViewId + SKIPPED_VIEWS;
+        if (least >= room) {
+            throw new RecoveryException("view " + lastViewId + " is too high to continue from: export the data, and"
+                    + " copy the znodes with a client");
+        }
+        long byClock = Duration.between(CLOCK_ORIGIN, now).dividedBy(TIME_PER_VIEW);
+        return byClock < room / 2 ? Math.max(least, byClock) : least;
+    }
+
+    private void complete(Path stateFile, LostWrites lostWrites) throws IOException {
+        try (DataDirectory fresh = replacement.open();
+                LmdbLog log = LmdbLog.open(fresh, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
+            log.putRecord(LostWrites.RECORD, lostWrites.encode());
+            Files.move(stateFile, fresh.stateFile(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** Builds a blank directory that joins this ensemble and no other. */
+    public void prepareToJoin(UUID ensembleId) throws IOException {
+        directory.requireOwnLog();
+        ViewRecord view = newestView();
+        if (view != null && view.ensembleId().equals(ensembleId)) {
+            throw new RecoveryException(directory.dataDir() + " already belongs to ensemble " + ensembleId
+                    + ": start this server, and use --join only on the others");
+        }
+        replacement.begin();
+        replacement.create(Founding.joining(UUID.randomUUID()));
+        try (DataDirectory fresh = replacement.open()) {
+            ExpectedEnsemble.write(fresh, ensembleId);
+        }
+        prepared = new Outcome(ensembleId, false);
+    }
+
+    /** Null if there is no readable log. It goes to the backup either way. */
+    private @Nullable ViewRecord newestView() {
+        try (LogSalvage log = LogSalvage.open(directory.logPath().resolve(DataFiles.LOG_FILE))) {
+            return log.newestView();
+        } catch (DataDirectoryException e) {
+            return null;
+        }
+    }
+
+    /**
+     * Swaps the directories.
+     *
+     * @param beforeRelease runs before a server can start on the new directory, and may run again after a crash
+     */
+    public Result commit(DirectoryReplacement.Step beforeRelease) throws IOException {
+        if (prepared != null) {
+            replacement.commit(prepared.encode());
+            prepared = null;
+        }
+        Outcome outcome = Outcome.decode(replacement.note());
+        return new Result(outcome, replacement.finish(beforeRelease));
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (directory) {
+            replacement.discard();
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package org.lockstep.zkfiles.recovery;
+
+import com.codahale.metrics.MetricRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.log.StoppedDirectory;
+import org.lockstep.log.files.Damage;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.log.znodes.StateExport;
+import org.lockstep.log.znodes.StateImport;
+import org.lockstep.replica.disk.Positions;
+
+/** Checks a stopped server's checkpoint and copies it into a blank data directory, as a state transfer does. */
+@NullMarked
+final class StateCopy {
+    /** A state that the server had received from a peer and was about to use. It has a position once it is complete. */
+    private static final String RECEIVED_FILE = DataFiles.STATE_FILE + ".import";
+
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private StateCopy() {}
+
+    /**
+     * Copies the newest intact state of {@code source} to {@code target}.
+     *
+     * @param problems receives the reason if the server's own state is unusable
+     * @return the position of the copy; {@link Position#START} if there is none
+     */
+    static Position newest(StoppedDirectory source, DataFiles target, List<String> problems) throws IOException {
+        DataFiles own = source.state(DataFiles.STATE_FILE, target.path(), target.bootId());
+        Position position = Position.START;
+        if (source.isStateCondemned()) {
+            problems.add(own.stateFile() + " is not used, because the server had found it damaged");
+        } else {
+            position = copyIfNewer(own, target, position, problems);
+        }
+        DataFiles received = source.state(RECEIVED_FILE, target.path(), target.bootId());
+        return Files.exists(received.stateFile()) ? copyIfNewer(received, target, position, null) : position;
+    }
+
+    private static Position copyIfNewer(
+            DataFiles source, DataFiles target, Position than, @Nullable List<String> problems) {
+        try (LmdbState state = LmdbState.open(source, StorageOptions.DEFAULT, new MetricRegistry())) {
+            Position position = Positions.ofMark(state.mark());
+            if (position.compareTo(than) <= 0) {
+                return than;
+            }
+            state.check();
+            copy(state, target);
+            return position;
+        } catch (DataDirectoryException e) {
+            if (!e.isDamage()) {
+                throw e;
+            }
+            if (problems != null) {
+                problems.add(Damage.reason(String.valueOf(e.getMessage())));
+            }
+            return than;
+        }
+    }
+
+    private static void copy(LmdbState state, DataFiles target) {
+        try (StateExport from = state.export(CHUNK_BYTES, Long.MAX_VALUE);
+                StateImport to = StateImport.open(target, StorageOptions.DEFAULT, from.header())) {
+            for (byte[] chunk = from.next(); chunk != null; chunk = from.next()) {
+                to.write(chunk);
+            }
+            to.activate();
+        }
+    }
+}

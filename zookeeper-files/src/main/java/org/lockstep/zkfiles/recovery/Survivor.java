@@ -1,0 +1,337 @@
+package org.lockstep.zkfiles.recovery;
+
+import com.codahale.metrics.MetricRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Kept;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.StoppedDirectory;
+import org.lockstep.log.files.Damage;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.LogSalvage;
+import org.lockstep.log.order.Tail;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.replica.DeadlyRequests;
+import org.lockstep.replica.OfflineReplay;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.state.BatchReader;
+import org.lockstep.state.StateMachine;
+import org.lockstep.state.StateOptions;
+import org.lockstep.wire.MalformedRecordException;
+import org.lockstep.zkfiles.recovery.Findings.Coverage;
+
+/**
+ * The latest state that a stopped server's directory can give: a copy of its checkpoint, with its log replayed. The
+ * directory itself is only read.
+ */
+@NullMarked
+public final class Survivor implements AutoCloseable {
+    private final StoppedDirectory source;
+    private final Path scratch;
+    private final DataDirectory work;
+    private final Settings settings;
+    private final List<String> problems = new ArrayList<>();
+    private final LmdbState store;
+    private final StateMachine state;
+    private final LostWrites lostWrites = new LostWrites();
+    private @Nullable Recovered found;
+    private @Nullable ViewRecord newestView;
+    private @Nullable Slot lastSlot;
+    private boolean sameBoot;
+    private boolean followed;
+    private boolean logDamaged;
+    private boolean usedConfiguration;
+    private long safeZxid = Long.MAX_VALUE;
+    private long replayedSlots;
+    private Position applied;
+    private boolean closed;
+
+    /**
+     * What replay needs from the server's configuration.
+     *
+     * @param configured used where the directory does not record the replicated settings, as at feature level 1
+     * @param skippedRequests the value of {@code leaveOutRequests}
+     */
+    public record Settings(SharedSettings configured, List<String> skippedRequests) {
+        StateOptions stateOptions() {
+            return new StateOptions(
+                    configured.skipAcl(),
+                    configured.extendedTypes(),
+                    configured.enforceQuota(),
+                    configured.reconfigEnabled(),
+                    configured.digestAuth(),
+                    StateOptions.DEFAULTS.cacheBytesMax());
+        }
+    }
+
+    private Survivor(StoppedDirectory source, Path scratch, DataDirectory work, Settings settings) throws IOException {
+        this.source = source;
+        this.scratch = scratch;
+        this.work = work;
+        this.settings = settings;
+        applied = StateCopy.newest(source, work, problems);
+        store = LmdbState.open(work, StorageOptions.DEFAULT, new MetricRegistry());
+        try {
+            state = new StateMachine(store, settings.stateOptions());
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Copies the state of {@code source} and replays its log.
+     *
+     * @param scratch an empty directory with space for a copy of {@code source}
+     * @throws RecoveryException if the directory has no usable data
+     */
+    public static Survivor replay(StoppedDirectory source, Path scratch, Settings settings) throws IOException {
+        DataDirectory work = DataDirectory.open(scratch.resolve("state"), StorageOptions.DEFAULT);
+        Survivor survivor = null;
+        try {
+            survivor = new Survivor(source, scratch, work, settings);
+            survivor.replayLog();
+            survivor.requireData();
+            return survivor;
+        } catch (IOException | RuntimeException e) {
+            if (survivor != null) {
+                survivor.close();
+            } else {
+                work.close();
+            }
+            throw e;
+        }
+    }
+
+    private void replayLog() throws IOException {
+        DataFiles copy = source.copyLog(scratch.resolve("log"), work.bootId());
+        try (LogSalvage log = openLog(copy)) {
+            if (log == null || found == null) {
+                return;
+            }
+            lostWrites.addAll(LostWrites.decode(log.record(LostWrites.RECORD)));
+            newestView = log.newestView();
+            sameBoot = log.isOfBoot(work.bootId());
+            followed = log.copiedUpTo() != null;
+            List<DeadlyRequests.Request> skipped = settings.skippedRequests().stream()
+                    .map(DeadlyRequests.Request::parse)
+                    .toList();
+            DeadlyRequests poison = DeadlyRequests.open(
+                    scratch.resolve(DeadlyRequests.FILE), work.bootId(), log.record(DeadlyRequests.RECORD), null, skipped, false);
+            OfflineReplay replay = new OfflineReplay(state, lostWrites, poison, store::write);
+            new LogWalk(log, found, applied, new Replayer(replay, copy)).run();
+            if (found.damaged() && !logDamaged) {
+                damagedLog("the log or a write-ahead file in " + source.logPath() + " has a corrupt entry");
+            }
+            applied = replay.applied();
+        }
+    }
+
+    /** Null if nothing of the log can be used. */
+    private @Nullable LogSalvage openLog(DataFiles copy) throws IOException {
+        try {
+            try (LogSalvage log = LogSalvage.open(copy.logFile())) {
+                lastSlot = log.slotAt(applied);
+            }
+            noteMissingWriteAheadFile(copy);
+            found = LogSalvage.absorbWriteAheadFiles(copy, applied);
+            return LogSalvage.open(copy.logFile());
+        } catch (DataDirectoryException e) {
+            if (!e.isDamage()) {
+                throw e;
+            }
+            damagedLog(original(copy, e.getMessage()));
+            return null;
+        }
+    }
+
+    private void noteMissingWriteAheadFile(DataFiles copy) throws IOException {
+        try {
+            Tail.requirePresent(copy);
+        } catch (DataDirectoryException e) {
+            damagedLog(original(copy, e.getMessage()));
+        }
+    }
+
+    /** Makes a message about the copy of the log name the original. */
+    private String original(DataFiles copy, @Nullable String message) {
+        return Damage.reason(String.valueOf(message))
+                .replace(copy.logPath().toString(), source.logPath().toString());
+    }
+
+    private void damagedLog(String problem) {
+        logDamaged = true;
+        problems.add(problem);
+    }
+
+    private final class Replayer implements LogWalk.Visitor {
+        private final OfflineReplay replay;
+        private final DataFiles copy;
+
+        Replayer(OfflineReplay replay, DataFiles copy) {
+            this.replay = replay;
+            this.copy = copy;
+        }
+
+        @Override
+        public void view(ViewRecord view) {
+            replay.beginView(view);
+        }
+
+        @Override
+        public void slot(Slot slot) {
+            try {
+                replay.apply(slot);
+            } catch (OutOfMemoryError | StackOverflowError | IllegalStateException e) {
+                throw new RecoveryException(
+                        "replaying request " + replay.currentRequest() + " failed (" + e + "); raise -Xmx in JVMFLAGS, or"
+                                + " skip it by adding leaveOutRequests=" + replay.currentRequest() + " to zoo.cfg",
+                        e);
+            }
+            lastSlot = slot;
+            usedConfiguration |= state.featureLevel() < SharedSettings.LEVEL_REPLICATED;
+            replayedSlots++;
+        }
+
+        @Override
+        public void possibleGap() {
+            safeZxid = Math.min(safeZxid, state.lastZxid());
+        }
+
+        @Override
+        public void problem(String description) {
+            damagedLog(original(copy, description));
+        }
+    }
+
+    private void requireData() {
+        if (!applied.equals(Position.START) || state.lastZxid() > 0) {
+            return;
+        }
+        throw new RecoveryException(source.statePath() + " holds no usable data"
+                + (problems.isEmpty() ? "" : " (" + String.join("; ", problems) + ")")
+                + ": use another server's directory, or restore a backup");
+    }
+
+    public Findings findings() {
+        SharedSettings shared = sharedSettings();
+        String ownPolicy = source.wasNonDurable() ? "no-sync or write-barrier" : "durable";
+        boolean wasMember = found != null && found.installed() != null;
+        return new Findings(
+                newestView,
+                coverage(),
+                shared == null ? SharedSettings.LEVEL_MIN : shared.featureLevel(),
+                newestView == null || newestView.settings() == null
+                        ? ownPolicy
+                        : newestView.settings().fsyncPolicy().key(),
+                wasMember ? !sameBoot : null,
+                state.lastZxid(),
+                Math.min(safeZxid, state.lastZxid()),
+                lastSlot == null ? null : timeOf(lastSlot),
+                replayedSlots,
+                state.nodeCount() - 1,
+                state.sessionCount(),
+                state.ephemeralCount(),
+                problems);
+    }
+
+    private Coverage coverage() {
+        if (logDamaged || found == null) {
+            return Coverage.DAMAGED;
+        }
+        ViewRecord installed = found.installed();
+        if (installed == null || followed || !installed.equals(newestView) || applied.viewId() > installed.viewId()) {
+            return Coverage.NOT_A_MEMBER;
+        }
+        boolean fsyncedAll = found.kept() == Kept.FLUSHED && installed.members().size() == 1 && !source.wasNonDurable();
+        return found.kept() == Kept.ALL || fsyncedAll ? Coverage.COMPLETE : Coverage.FSYNCED;
+    }
+
+    private static @Nullable Instant timeOf(Slot slot) {
+        try {
+            byte[] batch = slot.payload();
+            return Instant.ofEpochMilli(new BatchReader().wrap(batch, 0, batch.length).timeMillis());
+        } catch (MalformedRecordException e) {
+            return null;
+        }
+    }
+
+    /** Whether the result depends on {@link Settings#configured}. */
+    public boolean usedConfiguration() {
+        return usedConfiguration;
+    }
+
+    /** The replicated settings that were last in force; null at feature level 1. */
+    @Nullable
+    SharedSettings sharedSettings() {
+        if (newestView != null && newestView.viewId() >= applied.viewId()) {
+            return newestView.settings();
+        }
+        if (state.featureLevel() < SharedSettings.LEVEL_REPLICATED) {
+            return null;
+        }
+        StateOptions options = state.options(); // the state records those that decide results
+        return new SharedSettings(
+                state.featureLevel(),
+                settings.configured().fsyncPolicy(),
+                settings.configured().barrierPaths(),
+                options.skipAcl(),
+                options.enforceQuota(),
+                options.extendedTypes(),
+                options.digestAuth(),
+                options.reconfigEnabled());
+    }
+
+    StateMachine state() {
+        return state;
+    }
+
+    /** The gaps that earlier power losses and recoveries left in the zxids. */
+    LostWrites lostWrites() {
+        return lostWrites;
+    }
+
+    /** The highest view id of which the directory has any trace. */
+    long lastViewId() {
+        return Math.max(applied.viewId(), newestView == null ? 0 : newestView.viewId());
+    }
+
+    /** The disk id that the copy of the state carries. */
+    String diskId() {
+        return work.diskId();
+    }
+
+    /** Writes the replayed state to disk, and returns a view of it. */
+    public LmdbState.Snapshot snapshot() {
+        OfflineReplay.checkpoint(state, applied, store::write);
+        return store.snapshot(Long.MAX_VALUE);
+    }
+
+    /** Writes the state as standing at {@code position}, closes it and returns its file. */
+    Path finish(Position position) {
+        OfflineReplay.checkpoint(state, position, store::write);
+        close();
+        return work.stateFile();
+    }
+
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            store.close();
+            work.close();
+        }
+    }
+}
