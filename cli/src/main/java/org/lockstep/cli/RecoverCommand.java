@@ -16,6 +16,7 @@ import org.lockstep.server.ServerRecovery;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.config.Setting;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.recovery.Findings;
 import org.lockstep.zkfiles.recovery.Recovery;
@@ -86,7 +87,7 @@ final class RecoverCommand extends Tool {
                 return 0;
             }
             confirm();
-            report(ServerRecovery.commit(recovery, config), config);
+            report(recovery.commit(), config);
             return 0;
         } catch (DataDirectoryException e) {
             throw e.kind() == DataDirectoryException.Kind.IN_USE ? new CommandFailure(REFUSED, e) : failure(e);
@@ -133,14 +134,17 @@ final class RecoverCommand extends Tool {
         }
         out().println("Sessions are kept, except those that have seen a zxid above " + ZooKeeperData.hex(found.safeZxid()) + ".");
         out().println();
-        describeMembership(config.ensemble());
+        describeMembership(config);
     }
 
-    private void describeMembership(EnsembleConfig ensemble) {
+    private void describeMembership(ServerConfig config) {
+        EnsembleConfig ensemble = config.ensemble();
+        String dynamicFile = config.text(Setting.DYNAMIC_CONFIG_FILE);
         if (ensemble.standalone()) {
             out().println("The configuration makes this a standalone server.");
         } else {
-            out().println("The new ensemble will have the servers that the configuration lists:");
+            out().println("The new ensemble will have the servers listed in "
+                    + (dynamicFile.isEmpty() ? Target.file(file, directory) : dynamicFile) + ":");
             ensemble.servers().forEach(server -> out().println("  " + server.line()));
         }
         out().println("Every other server of the old ensemble must be stopped, and must not start again with its old data.");

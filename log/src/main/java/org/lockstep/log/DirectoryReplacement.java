@@ -42,7 +42,7 @@ public final class DirectoryReplacement {
     private final Step afterStep;
 
     /** Runs after each change to the file system that a crash could follow. */
-    public interface Step {
+    interface Step {
         void run() throws IOException;
     }
 
@@ -152,10 +152,9 @@ public final class DirectoryReplacement {
     /**
      * Moves the old directories to the backup and the new ones into place. It can be repeated after a crash.
      *
-     * @param beforeRelease runs while servers still refuse to start, and again if this is repeated
      * @return the backup directories
      */
-    public List<Path> finish(Step beforeRelease) throws IOException {
+    public List<Path> finish() throws IOException {
         List<String> plan = plan();
         Path committed = dataDir.resolve(COMMITTED);
         String backup = plan.get(0);
@@ -167,8 +166,6 @@ public final class DirectoryReplacement {
             }
             moveData(staged, root);
         }
-        beforeRelease.run();
-        afterStep.run();
         move(committed, dataDir.resolve(STAGING));
         discard();
         return roots().stream().map(root -> root.resolve(backup)).filter(Files::exists).toList();

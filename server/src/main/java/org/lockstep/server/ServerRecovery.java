@@ -26,9 +26,4 @@ public final class ServerRecovery {
         }
         return recovery.prepareFromSurvivor(config.serverId(), settings(config), Instant.now());
     }
-
-    /** Swaps the directories, and deletes what is stored about the old ensemble outside them. */
-    public static Recovery.Result commit(Recovery recovery, ServerConfig config) throws IOException {
-        return recovery.commit(() -> {});
-    }
 }

@@ -182,18 +182,14 @@ public final class Recovery implements AutoCloseable {
         }
     }
 
-    /**
-     * Swaps the directories.
-     *
-     * @param beforeRelease runs before a server can start on the new directory, and may run again after a crash
-     */
-    public Result commit(DirectoryReplacement.Step beforeRelease) throws IOException {
+    /** Swaps the directories. */
+    public Result commit() throws IOException {
         if (prepared != null) {
             replacement.commit(prepared.encode());
             prepared = null;
         }
         Outcome outcome = Outcome.decode(replacement.note());
-        return new Result(outcome, replacement.finish(beforeRelease));
+        return new Result(outcome, replacement.finish());
     }
 
     @Override
