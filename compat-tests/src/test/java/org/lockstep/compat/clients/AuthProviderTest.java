@@ -297,15 +297,24 @@ class AuthProviderTest {
 
     @Test
     void whatIsMissingIsNamedAtTheStart() throws Exception {
-        assertRefused(options("none", directory.resolve("nowhere")), "authProvider.1=" + TeamProvider.class.getName(), "nowhere",
+        assertWarned(options("none", directory.resolve("nowhere")), "authProvider.1=" + TeamProvider.class.getName(), "nowhere",
                 "zookeeper-jute-N.jar");
         Path alone = ProviderJars.directory(directory.resolve("alone"), null);
-        assertRefused(options("without-zookeeper", alone), "ZooKeeper's classes", alone.toString(), "authProviderPath");
+        assertWarned(options("without-zookeeper", alone), "ZooKeeper's classes", alone.toString(), "authProviderPath");
         Path whole = directory.resolve("lib-ext");
-        assertRefused(options("misspelt", whole).set("authProvider.2", "org.example.Lost"), "authProvider.2=org.example.Lost",
-                whole.toString());
+        assertWarned(options("misspelt", whole).set("authProvider.2", "org.example.Lost").set("authProvider.3", "java.lang.Object"),
+                "authProvider.2=org.example.Lost", whole.toString(), "does not implement org.apache.zookeeper",
+                "scheme team enabled");
         assertRefused(options("twice", whole).set("authProvider.2", TeamProvider.class.getName()), "'team'", "remove one");
-        assertRefused(options("no-provider", whole).set("authProvider.2", "java.lang.Object"), "does not implement org.apache.zookeeper");
+    }
+
+    private static void assertWarned(ServerOptions options, String... words) throws IOException {
+        try (ServerProcess started = new LockstepProcess(options).start()) {
+            String log = started.log();
+            for (String word : words) {
+                assertTrue(log.contains(word), word + " is not in " + log);
+            }
+        }
     }
 
     private static void assertRefused(ServerOptions options, String... words) throws IOException {

@@ -105,7 +105,6 @@ class CostlyRequestsTest {
             acl.add(new ACL(perms, new Id("auth", "")));
         }
         assertRefused(client, new CreateRequest("/many", new byte[0], acl, 0));
-        assertRefused(client, new CreateRequest("/17", new byte[5_000], acl.subList(0, 17), 0));
         assertRefused(client, new CreateRequest("/16", new byte[0], acl.subList(0, 16), 0));
         client.send(7, OpCode.create, new CreateRequest("/16", new byte[10_000], acl.subList(0, 16), 0));
         assertEquals(0, client.readReply().getErr(), "960 entries of a large request");
@@ -121,7 +120,9 @@ class CostlyRequestsTest {
             }
             acl.add(new ACL(Perms.READ, new Id("digest", user + ":x")));
         }
-        assertRefused(session(), new CreateRequest("/collide", new byte[0], acl, 0));
+        RawClient client = session();
+        client.send(1, OpCode.create, new CreateRequest("/collide", new byte[0], acl, 0));
+        assertEquals(0, client.readReply().getErr());
     }
 
     /** What a request that fails brings along is forgotten: together these lists are larger than the server's memory. */

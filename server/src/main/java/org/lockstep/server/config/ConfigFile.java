@@ -19,6 +19,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigSyntax.Entry;
 import org.lockstep.wire.TextFiles;
 
@@ -65,6 +66,7 @@ final class ConfigFile {
     private final Properties values = new Properties();
     private final Map<String, Integer> lines = new HashMap<>();
     private final Map<String, String> errors = new LinkedHashMap<>();
+    private final Map<String, String> respelled = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
 
@@ -81,6 +83,11 @@ final class ConfigFile {
 
     /** Reads a file. Relative data directories start at {@code home}. */
     static ConfigFile read(Path path, Path home) throws ConfigException {
+        return read(path, home, Map.of());
+    }
+
+    /** Reads a file, but leaves the keys of {@code ignored} as they are written. Its values say why. */
+    static ConfigFile read(Path path, Path home, Map<String, String> ignored) throws ConfigException {
         byte[] bytes;
         String text;
         try {
@@ -94,7 +101,7 @@ final class ConfigFile {
             throw new ConfigException(path + ": cannot be read (" + e + "); make it a readable text file", e);
         }
         ConfigFile file = new ConfigFile(path.toString());
-        file.addAll(ConfigSyntax.parse(file.name, text));
+        file.addAll(ConfigSyntax.parse(file.name, text), ignored);
         file.keepPathsInUse(literalReadings(bytes), home);
         return file;
     }
@@ -117,6 +124,17 @@ final class ConfigFile {
         return errors;
     }
 
+    /** Returns the keys in the wrong letter case whose values {@code refusal} objects to, each with the objection. */
+    Map<String, String> respelledKeysIn(ConfigException refusal) {
+        Map<String, String> blamed = new HashMap<>();
+        respelled.forEach((written, canonical) -> refusal.getMessage()
+                .lines()
+                .filter(line -> line.contains(" " + canonical + "="
+                        + values.getProperty(canonical, "").trim()))
+                .forEach(line -> blamed.put(written, line)));
+        return blamed;
+    }
+
     List<String> warnings() {
         return warnings;
     }
@@ -129,11 +147,11 @@ final class ConfigFile {
         return name + ": line " + line;
     }
 
-    private void addAll(List<Entry> entries) {
+    private void addAll(List<Entry> entries, Map<String, String> ignored) {
         Set<String> written = entries.stream().map(Entry::key).collect(Collectors.toSet());
         List<Integer> adjusted = new ArrayList<>();
         for (Entry entry : entries) {
-            String key = keyOf(entry, written);
+            String key = keyOf(entry, written, ignored.get(entry.key()));
             String value = KeySpelling.isKnown(key) ? valueOf(entry) : entry.literal();
             Object before = values.setProperty(key, value);
             if (before != null && !before.equals(value) && ServerLines.isServerKey(key)) {
@@ -154,7 +172,7 @@ final class ConfigFile {
     }
 
     /** If a file has a key in its documented spelling, other spellings of it stay unknown keys. */
-    private String keyOf(Entry entry, Set<String> written) {
+    private String keyOf(Entry entry, Set<String> written, @Nullable String whyIgnored) {
         String canonical = KeySpelling.canonical(entry.key());
         if (written.contains(canonical)) {
             return entry.key();
@@ -163,6 +181,13 @@ final class ConfigFile {
             warnings.add(place(entry.line()) + ": " + entry.key() + " is ignored: this key affects security or"
                     + " durability, so its letter case must be exact; write " + canonical);
             return entry.key();
+        }
+        if (whyIgnored != null) {
+            warnings.add(whyIgnored + ". The line is ignored, as in ZooKeeper, because it is spelled " + entry.key());
+            return entry.key();
+        }
+        if (!canonical.equals(entry.key())) {
+            respelled.put(entry.key(), canonical);
         }
         return canonical;
     }

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -36,7 +38,22 @@ final class ConfigReader {
     }
 
     static ServerConfig readFile(Path file, Properties system) throws ConfigException {
-        return read(ConfigFile.read(file, home(system)), file, system);
+        // Earlier releases ignored keys in the wrong letter case, so such a key must not keep a server from starting.
+        Map<String, String> ignored = new HashMap<>();
+        ConfigException first = null;
+        while (true) {
+            ConfigFile zooCfg = ConfigFile.read(file, home(system), ignored);
+            try {
+                return read(zooCfg, file, system);
+            } catch (ConfigException refusal) {
+                first = first == null ? refusal : first;
+                Map<String, String> blamed = zooCfg.respelledKeysIn(refusal);
+                if (blamed.isEmpty()) {
+                    throw first;
+                }
+                ignored.putAll(blamed);
+            }
+        }
     }
 
     static ServerConfig read(String name, Properties zooCfg, Properties system) throws ConfigException {
@@ -132,6 +149,7 @@ final class ConfigReader {
         source.keep(Setting.BARRIER_PATHS, source.attempt(() -> BarrierPaths.read(source), List.of()));
         source.keep(Setting.FEATURE_LEVEL, source.attempt(() -> FeatureLevelConfig.read(source), FeatureLevelConfig.AUTO));
         new TlsReader(source).readForAdmin();
+        Fallbacks.readHttpPorts(source);
         source.keep(Setting.SESSION_SECRET_FILE, source.attempt(this::sessionSecret, null));
         readDigest();
         source.keep(Setting.AUTH_PROVIDERS, KeyCatalogue.authProviders(source));
@@ -145,7 +163,7 @@ final class ConfigReader {
             source.refuse(source.bad(Setting.AUTH_ENFORCED.key, "true", "needs a list of authentication schemes",
                 "add " + Setting.AUTH_SCHEMES.key + "=sasl, for example"));
         }
-        refuseStrangeRules();
+        source.tolerate(this::refuseStrangeRules, "No Kerberos client can authenticate");
         KeyCatalogue catalogue = new KeyCatalogue(source);
         List<String> warnings = warnings(catalogue, reader);
         source.requireNothingRefused();
@@ -217,7 +235,7 @@ final class ConfigReader {
         if (source.values().get(Setting.SKIP_ACL).equals(true)) {
             lines.add("skipACL=yes: ACL checks are off, so every client has full access");
         }
-        return lines;
+        return lines.stream().distinct().toList();
     }
 
     private void readDirectories() {

@@ -27,7 +27,7 @@ final class ConfigSource {
     private final Properties file;
     private final Properties system;
     private final Set<String> asked = new TreeSet<>();
-    private final Set<String> refusals = new LinkedHashSet<>();
+    private Set<String> refusals = new LinkedHashSet<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
     private final Map<String, String> places = new HashMap<>();
@@ -161,6 +161,22 @@ final class ConfigSource {
         refusals.add(reason.getMessage());
     }
 
+    /**
+     * Runs {@code step}, and turns what it refuses into warnings.
+     *
+     * @param consequence a sentence that tells the operator what the server does instead
+     * @return whether nothing was refused
+     */
+    boolean tolerate(Runnable step, String consequence) {
+        Set<String> outer = refusals;
+        refusals = new LinkedHashSet<>();
+        step.run();
+        Set<String> found = refusals;
+        refusals = outer;
+        found.forEach(reason -> warnings.add(reason + ". " + consequence));
+        return found.isEmpty();
+    }
+
     boolean isRefused() {
         return !refusals.isEmpty();
     }
@@ -193,7 +209,13 @@ final class ConfigSource {
             case PREFIXED -> text(setting.key);
             case UNPREFIXED -> unprefixed(setting.key);
         };
-        return keep(setting, text == null ? absent : attempt(() -> parse(setting.key, form, text), absent));
+        Runnable read = () -> keep(setting, text == null ? absent : attempt(() -> parse(setting.key, form, text), absent));
+        if (Fallbacks.usesDefault(setting)) {
+            tolerate(read, "The default is used: " + setting.absent);
+        } else {
+            read.run();
+        }
+        return values.get(setting);
     }
 
     int number(Setting setting) {

@@ -48,6 +48,15 @@ public final class KerberosRules {
         return new KerberosRules(found);
     }
 
+    /** As {@link #parse}, but invalid rules match nobody. The default rule might let in principals that these exclude. */
+    static KerberosRules parseOrMatchNobody(String text) {
+        try {
+            return parse(text);
+        } catch (IllegalArgumentException e) {
+            return new KerberosRules(List.of());
+        }
+    }
+
     private static Pattern pattern(String text) {
         try {
             return text == null ? null : Pattern.compile(text);

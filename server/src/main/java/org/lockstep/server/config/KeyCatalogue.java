@@ -89,8 +89,13 @@ final class KeyCatalogue {
     static void refuseUnsupported(ConfigSource source) {
         String audit = source.text("audit.impl.class");
         if (audit != null && !audit.equals("org.apache.zookeeper.audit.Slf4jAuditLogger")) {
-            source.refuse(source.bad("audit.impl.class", audit, "is not supported",
-                "remove it: the audit log always goes to the logger org.apache.zookeeper.audit.Slf4jAuditLogger"));
+            ConfigException unsupported = source.bad("audit.impl.class", audit, "is not supported",
+                "remove it: the audit log always goes to the logger org.apache.zookeeper.audit.Slf4jAuditLogger");
+            if (source.flag(Setting.AUDIT_ENABLED)) {
+                source.refuse(unsupported);
+            } else {
+                source.warnings().add(unsupported.getMessage());
+            }
         }
     }
 
@@ -102,8 +107,9 @@ final class KeyCatalogue {
             if (BUILT_IN_SCHEMES.contains(name)) {
                 continue;
             } else if (name.isEmpty()) {
-                source.refuse(source.bad(key, name, "has no class name",
-                    "give the class of an authentication provider, or remove the line"));
+                source.warnings().add(source.bad(key, name, "has no class name and is ignored",
+                    "give the class of an authentication provider, or remove the line").getMessage());
+                continue;
             }
             named.add(key + "=" + name);
         }

@@ -129,7 +129,7 @@ public final class ServerConfig {
             if (Objects.equals(values.get(setting), read.values.get(setting))) {
                 continue;
             }
-            if (setting.live && !waitsForSupplier(setting, read)) {
+            if (setting.live && !waitsForSupplier(setting, read) && !losesKeys(setting, read)) {
                 merged.put(setting, read.values.get(setting));
                 lines.add(setting.key + " is now " + shown(read, setting) + ", was " + shown(this, setting));
             } else {
@@ -138,6 +138,11 @@ public final class ServerConfig {
         }
         read.warnings.stream().filter(line -> !warnings.contains(line)).forEach(lines::add);
         return new ConfigChange(new ServerConfig(merged, read.given, ensemble, notices, read.warnings, exportedKeys), lines);
+    }
+
+    /** Ports that speak TLS do so until a restart, so they keep their keys when the file no longer has usable ones. */
+    private static boolean losesKeys(Setting setting, ServerConfig read) {
+        return setting.section == Setting.Section.PEER_TLS && read.peerTls() == null && read.admin().tls() == null;
     }
 
     /** Settings that were written for another source of keys must not be mixed with the one that stays until a restart. */
@@ -302,7 +307,7 @@ public final class ServerConfig {
         String rules = (String) values.get(Setting.KERBEROS_RULES);
         return new SaslConfig((String) values.get(Setting.SASL_SECTION), (String) values.get(Setting.SASL_SUPER_PASSWORD),
             (Boolean) values.get(Setting.KERBEROS_REMOVE_HOST), (Boolean) values.get(Setting.KERBEROS_REMOVE_REALM),
-            rules == null ? null : KerberosRules.parse(rules), required);
+            rules == null ? null : KerberosRules.parseOrMatchNobody(rules), required);
     }
 
     /** Clients must have proven an identity of one of these schemes; empty when they need not. */

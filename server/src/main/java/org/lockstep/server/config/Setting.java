@@ -68,7 +68,7 @@ public enum Setting {
     MAX_IDENTITIES(CLIENTS, "maxIdentities", number(1, 1000), "64", AT_ONCE,
         "Maximum identities per connection, including its address. Their total size is limited to 256 bytes times this"
             + " number. An `auth` over the limit closes the connection"),
-    MAX_ACL_ENTRIES(CLIENTS, "maxAclEntries", number(1, 100_000), "1000", RESTART,
+    MAX_ACL_ENTRIES(CLIENTS, "maxAclEntries", number(1, Integer.MAX_VALUE), "100000", RESTART,
         "Maximum entries per ACL, after expanding `auth` entries. Longer ACLs fail with INVALIDACL, as do expansions over"
             + " 16 KiB and four times the request size"),
     LEAVE_OUT_REQUESTS(CLIENTS, "leaveOutRequests", text("comma-separated"), "–", RESTART,

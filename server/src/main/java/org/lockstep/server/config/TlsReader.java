@@ -52,12 +52,17 @@ final class TlsReader {
     void readForServers() {
         boolean dials = source.flag(Setting.QUORUM_TLS);
         boolean unified = source.flag(Setting.QUORUM_PORT_UNIFICATION);
-        if (!dials && !unified) {
-            return;
+        if (dials) {
+            readPeerKeys(Setting.QUORUM_TLS);
+        } else if (unified && !source.tolerate(() -> readPeerKeys(Setting.QUORUM_PORT_UNIFICATION),
+            "The peer port accepts only plain text")) {
+            source.keep(Setting.QUORUM_PORT_UNIFICATION, false);
         }
+    }
+
+    private void readPeerKeys(Setting cause) {
         // Without a list of its own the JDK's would let in half of the world.
-        requireFiles(TlsKeys.SERVERS, dials ? Setting.QUORUM_TLS : Setting.QUORUM_PORT_UNIFICATION, "true",
-            Setting.QUORUM_KEY_STORE, Setting.QUORUM_TRUST_STORE);
+        requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE, Setting.QUORUM_TRUST_STORE);
         source.flag(Setting.QUORUM_HOSTNAME_VERIFICATION);
         read(TlsKeys.SERVERS);
     }
@@ -70,15 +75,20 @@ final class TlsReader {
             return;
         }
         Setting cause = forced ? Setting.ADMIN_FORCE_HTTPS : Setting.ADMIN_PORT_UNIFICATION;
+        if (!source.tolerate(() -> readAdminKeys(cause),
+            forced ? "The admin server is not started" : "The admin server accepts only plain text")) {
+            source.keep(forced ? Setting.ADMIN_ENABLED : Setting.ADMIN_PORT_UNIFICATION, false);
+        }
+    }
+
+    private void readAdminKeys(Setting cause) {
         if (source.flag(Setting.ADMIN_NEED_CLIENT_AUTH)) {
             requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE, Setting.QUORUM_TRUST_STORE);
         } else {
             requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE);
             source.value(Setting.QUORUM_TRUST_STORE);
         }
-        if (!source.values().containsKey(Setting.QUORUM_PROTOCOLS)) { // else they are read
-            read(TlsKeys.SERVERS);
-        }
+        read(TlsKeys.SERVERS);
     }
 
     private void requireFiles(TlsKeys keys, Setting cause, String causeValue, Setting... files) {

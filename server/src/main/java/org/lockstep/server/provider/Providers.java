@@ -37,7 +37,7 @@ public final class Providers implements AutoCloseable {
     }
 
     /**
-     * Null when there are none.
+     * Null when there are none. A class that cannot be loaded is left out, with a warning.
      *
      * @param classes by the keys that name them
      * @param places jars, and directories of such
@@ -46,26 +46,37 @@ public final class Providers implements AutoCloseable {
         if (classes.isEmpty()) {
             return null;
         }
-        String key = classes.keySet().iterator().next();
-        Providers opened = null;
+        Providers opened;
         try {
             opened = new Providers(ProviderLoader.open(places));
+        } catch (ProviderException e) {
+            classes.forEach((key, name) -> warnOfMissing(key, name, e));
+            return null;
+        }
+        try {
             for (Map.Entry<String, String> entry : classes.entrySet()) {
-                key = entry.getKey();
-                opened.add(key, entry.getValue());
+                opened.add(entry.getKey(), entry.getValue());
             }
             return opened;
-        } catch (ProviderException | ConfigException e) {
-            if (opened != null) {
-                opened.close();
-            }
-            throw e instanceof ConfigException known ? known
-                    : new ConfigException(key + "=" + classes.get(key) + ": " + e.getMessage(), e);
+        } catch (ConfigException e) {
+            opened.close();
+            throw e;
         }
     }
 
-    private void add(String key, String name) throws ProviderException, ConfigException {
-        AuthProvider provider = loader.provider(name);
+    /** ZooKeeper starts without such a provider, too. */
+    private static void warnOfMissing(String key, String name, ProviderException cause) {
+        LOG.warn("{}={}: {}. The provider is ignored, and ACL entries of its scheme match nobody", key, name, cause.getMessage());
+    }
+
+    private void add(String key, String name) throws ConfigException {
+        AuthProvider provider;
+        try {
+            provider = loader.provider(name);
+        } catch (ProviderException e) {
+            warnOfMissing(key, name, e);
+            return;
+        }
         String scheme = provider.scheme();
         if (scheme == null || scheme.isEmpty() || AuthScheme.BUILT_IN.contains(scheme)) {
             throw new ConfigException(key + "=" + name + ": it offers the scheme '" + scheme + "', which is built in and cannot be "

@@ -34,6 +34,11 @@ public final class SaslLogin implements SaslServers, AutoCloseable {
     /** Null when nothing is configured for it. */
     public static SaslLogin open(SaslConfig config) throws ConfigException {
         String name = Optional.ofNullable(config.section()).orElse(SECTION_DEFAULT);
+        if (!config.required() && config.section() != null && System.getProperty(JaasSection.FILE_PROPERTY) == null) {
+            LOG.warn("sasl.serverconfig={} is ignored because no JAAS file is set (-D{}=FILE), so clients cannot authenticate"
+                    + " with SASL", name, JaasSection.FILE_PROPERTY);
+            return null;
+        }
         JaasSection section = config.required() || config.section() != null
                 ? JaasSection.require(name, "clients must authenticate with SASL") : JaasSection.find(name);
         if (section == null) {

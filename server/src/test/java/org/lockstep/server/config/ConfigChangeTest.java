@@ -28,14 +28,14 @@ class ConfigChangeTest {
     void liveSettingsTakeEffectAndTheOthersStay() throws ConfigException {
         ConfigChange change = read("4lw.commands.whitelist=stat").changeTo(read("maxClientCnxns=7", "fsyncPolicy=no-sync",
             "4lw.commands.whitelist=ruok,mntr", "skipACL=yes"));
-        assertEquals(List.of("maxClientCnxns is now 7, was 60", "fsyncPolicy stays durable: no-sync needs a restart",
+        assertEquals(List.of("maxClientCnxns is now 7, was 60", "fsyncPolicy is now no-sync, was durable",
             "skipACL stays no: yes needs a restart", "4lw.commands.whitelist is now ruok,mntr, was stat",
             "skipACL=yes: ACL checks are off, so every client has full access"), change.lines());
         assertEquals(7, change.config().maxClientCnxns());
         assertTrue(change.config().fourLetterWordEnabled("mntr"));
         assertFalse(change.config().fourLetterWordEnabled("stat"));
         assertFalse(change.config().skipAcl());
-        assertFalse(change.config().fsyncPolicy().isLazy());
+        assertTrue(change.config().fsyncPolicy().isLazy());
     }
 
     @Test

@@ -169,11 +169,11 @@ class ServerConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"clientPort=70000", "clientPort=abc", "tickTime=0", "tickTime=2s",
-        "electionPortBindRetry=-1", "reconfigEnabled=yes", "fsyncPolicy=fast", "minSessionTimeout=99999", "jute.maxbuffer=1",
+        "reconfigEnabled=yes", "fsyncPolicy=fast", "minSessionTimeout=99999", "jute.maxbuffer=1",
         "maxUnsyncedBytes=1t", "checkpointMillis=0", "cacheBytes=-1", "globalOutstandingLimit=0", "standaloneEnabled=false",
         "DigestAuthenticationProvider.digestAlg=ROT13", "server.1=host", "server.x=h:1:2", "server.1=h:1:2:observer",
-        "server.300=h:1:2", "secureClientPort=2281", "client.portUnification=true", "authProvider.1=",
-        "enforce.auth.enabled=true", "audit.impl.class=org.example.Log", "maxUnsyncedBytes=k",
+        "server.300=h:1:2", "secureClientPort=2281", "client.portUnification=true",
+        "enforce.auth.enabled=true", "maxUnsyncedBytes=k",
         "loneClientSpinMicros=10001", "reads=fast", "maxIdentities=0", "maxAclEntries=0", "watchBytes=1000",
         "sessionSecretFile=/nowhere/secret", "sessionSecretUse=always", "sessionSecretUse=required", "leaveOutRequests=1.2.3"})
     void namesFileKeyAndValueOfWhatIsWrong(String line) {
@@ -186,16 +186,16 @@ class ServerConfigTest {
 
     @Test
     void onceRefusedNamesEverythingThatIsWrong() {
-        system.setProperty("zookeeper.authProvider.1", "");
+        system.setProperty("zookeeper.maxIdentities", "0");
         List<String> lines = assertThrows(ConfigException.class, () -> read("secureClientPort=2281", "audit.impl.class=org.example.Log",
-            "authProvider.sasl=", "tickTime=2s", "fsyncPolicy=fast",
+            "audit.enable=true", "tickTime=2s", "fsyncPolicy=fast",
             "server.1=a:1:2:boss", "server.2=b:1:2", "server.3=c:1:2", "dataDir", "transport=udp", "sslQuorum=true"))
             .getMessage().lines().toList();
-        for (String key : List.of("secureClientPort", "audit.impl.class", "authProvider.sasl", "authProvider.1", "tickTime",
+        for (String key : List.of("secureClientPort", "audit.impl.class", "maxIdentities", "tickTime",
             "fsyncPolicy", "server.1", "dataDir", "transport", "sslQuorum")) {
             assertEquals(1, lines.stream().filter(line -> line.matches(".*: " + key + "[= ].*")).count(), key + " in " + lines);
         }
-        assertEquals(10, lines.size(), "named besides what is wrong: " + lines);
+        assertEquals(9, lines.size(), "named besides what is wrong: " + lines);
     }
 
     /** ZooKeeper compares most switches with one word, and takes every other one for the opposite. */

@@ -1,0 +1,48 @@
+package org.lockstep.server.config;
+
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Settings whose invalid values do not stop a server. Earlier releases ignored these keys, so a file that started
+ * them must start this one. No fallback may expose more than the operator asked for.
+ */
+@NullMarked
+final class Fallbacks {
+    /** Tuning that is harmless at its default. */
+    private static final Set<Setting> TO_DEFAULT = EnumSet.of(
+            Setting.THROTTLE_TOKENS,
+            Setting.THROTTLE_FILL_TIME,
+            Setting.THROTTLE_FILL_COUNT,
+            Setting.THROTTLE_FREEZE_TIME,
+            Setting.THROTTLE_DROP_INCREASE,
+            Setting.THROTTLE_DROP_DECREASE,
+            Setting.THROTTLE_DECREASE_RATIO,
+            Setting.THROTTLE_NEW_WEIGHT,
+            Setting.THROTTLE_RENEW_WEIGHT,
+            Setting.THROTTLE_REQUESTS,
+            Setting.THROTTLE_WAIT_TIME,
+            Setting.LARGE_REQUEST_THRESHOLD,
+            Setting.LARGE_REQUEST_MAX_BYTES,
+            Setting.ADMIN_IDLE_TIMEOUT,
+            Setting.PEER_PORT_ATTEMPTS,
+            Setting.QUORUM_PORT_UNIFICATION);
+
+    private Fallbacks() {}
+
+    /** Whether an invalid value of {@code setting} is replaced by its default, with a warning. */
+    static boolean usesDefault(Setting setting) {
+        return TO_DEFAULT.contains(setting);
+    }
+
+    /** Reads the HTTP ports. An invalid one stays closed: its default might be a port that nobody wants open. */
+    static void readHttpPorts(ConfigSource source) {
+        if (!source.tolerate(() -> source.value(Setting.ADMIN_PORT), "The admin server is not started")) {
+            source.keep(Setting.ADMIN_ENABLED, false);
+        }
+        if (!source.tolerate(() -> source.value(Setting.METRICS_PORT), "The metrics port is not opened")) {
+            source.keep(Setting.METRICS_PROVIDER, "");
+        }
+    }
+}
