@@ -88,9 +88,22 @@ public final class FixedLog {
         apply("migration status", OpCode.MIGRATE, requests.status(300));
         create("create while migrating", "/early", PERSISTENT);
         List<byte[]> transactions = List.of(
-                transaction(1, OpCode.CREATE, out -> out.writeString("/txn").writeBuffer(null).writeAcls(OPEN).writeBoolean(false).writeInt(3)),
-                transaction(2, OpCode.SET_DATA, out -> out.writeString("/txn").writeBuffer(utf8("x")).writeInt(1)),
-                transaction(3, OpCode.SET_ACL, out -> out.writeString("/txn").writeAcls(OPEN).writeInt(1)),
+                transaction(
+                        1,
+                        OpCode.CREATE,
+                        out -> out.writeString("/txn")
+                                .writeBuffer(null)
+                                .writeAcls(OPEN)
+                                .writeBoolean(false)
+                                .writeInt(3)),
+                transaction(
+                        2,
+                        OpCode.SET_DATA,
+                        out -> out.writeString("/txn").writeBuffer(utf8("x")).writeInt(1)),
+                transaction(
+                        3,
+                        OpCode.SET_ACL,
+                        out -> out.writeString("/txn").writeAcls(OPEN).writeInt(1)),
                 transaction(4, OpCode.DELETE, out -> out.writeString("/txn")),
                 transaction(5, OpCode.CLOSE_SESSION, out -> {}),
                 transaction(6, OpCode.CREATE_SESSION, out -> out.writeInt(8000)));
@@ -108,19 +121,37 @@ public final class FixedLog {
         apply("create2 sequential", OpCode.CREATE2, out -> node(out, "/a/s-", SEQUENTIAL));
         apply("create container", OpCode.CREATE_CONTAINER, out -> node(out, "/box", CONTAINER));
         apply("create second container", OpCode.CREATE_CONTAINER, out -> node(out, "/empty", CONTAINER));
-        apply("create ttl", OpCode.CREATE_TTL, out -> node(out, "/ttl", WITH_TTL).writeLong(60_000));
-        apply("set data", OpCode.SET_DATA, out -> out.writeString("/a").writeBuffer(utf8("new")).writeInt(0));
-        apply("set data, wrong version", OpCode.SET_DATA, out -> out.writeString("/a").writeBuffer(null).writeInt(0));
-        apply("delete with children", OpCode.DELETE, out -> out.writeString("/a").writeInt(-1));
+        apply(
+                "create ttl",
+                OpCode.CREATE_TTL,
+                out -> node(out, "/ttl", WITH_TTL).writeLong(60_000));
+        apply(
+                "set data",
+                OpCode.SET_DATA,
+                out -> out.writeString("/a").writeBuffer(utf8("new")).writeInt(0));
+        apply(
+                "set data, wrong version",
+                OpCode.SET_DATA,
+                out -> out.writeString("/a").writeBuffer(null).writeInt(0));
+        apply(
+                "delete with children",
+                OpCode.DELETE,
+                out -> out.writeString("/a").writeInt(-1));
         apply("delete", OpCode.DELETE, out -> out.writeString("/a/s-0000000001").writeInt(0));
         apply("delete container", OpCode.DELETE_CONTAINER, out -> out.writeString("/empty"));
         create("create to protect", "/closed", PERSISTENT);
         identities = new Identities(List.of(ALICE));
         List<Acl> creator = List.of(new Acl(Perms.ALL, new Id("auth", "")));
-        apply("set acl", OpCode.SET_ACL, out -> out.writeString("/closed").writeAcls(creator).writeInt(0));
+        apply(
+                "set acl",
+                OpCode.SET_ACL,
+                out -> out.writeString("/closed").writeAcls(creator).writeInt(0));
         identities = Identities.NONE;
         create("create without permission", "/closed/a", PERSISTENT);
-        apply("set invalid acl", OpCode.SET_ACL, out -> out.writeString("/a").writeAcls(creator).writeInt(-1));
+        apply(
+                "set invalid acl",
+                OpCode.SET_ACL,
+                out -> out.writeString("/a").writeAcls(creator).writeInt(-1));
         apply("sync", OpCode.SYNC, out -> out.writeString("/a"));
         apply("truncated request", OpCode.SET_DATA, out -> out.writeString("/a"));
         apply("unknown opcode", 999, out -> {});
@@ -130,7 +161,10 @@ public final class FixedLog {
         for (String name : List.of("multi", "multi that fails")) {
             apply(name, OpCode.MULTI, out -> {
                 node(operation(out, OpCode.CREATE), "/m", PERSISTENT);
-                operation(out, OpCode.SET_DATA).writeString("/a").writeBuffer(utf8("m")).writeInt(-1);
+                operation(out, OpCode.SET_DATA)
+                        .writeString("/a")
+                        .writeBuffer(utf8("m"))
+                        .writeInt(-1);
                 operation(out, OpCode.CHECK).writeString("/a").writeInt(2);
                 operation(out, OpCode.DELETE).writeString("/m").writeInt(-1);
                 out.writeInt(-1).writeBoolean(true).writeInt(-1);
@@ -141,25 +175,50 @@ public final class FixedLog {
     private void quotas() throws MalformedRecordException {
         create("create quota parent", "/q", PERSISTENT);
         create("create quota node", "/zookeeper/quota/q", PERSISTENT);
-        apply("create quota limits", OpCode.CREATE, out -> out.writeString("/zookeeper/quota/q/zookeeper_limits").writeBuffer(utf8("count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=2")).writeAcls(OPEN).writeInt(PERSISTENT));
-        apply("create quota stats", OpCode.CREATE, out -> out.writeString("/zookeeper/quota/q/zookeeper_stats").writeBuffer(utf8("count=0,bytes=0")).writeAcls(OPEN).writeInt(PERSISTENT));
+        apply(
+                "create quota limits",
+                OpCode.CREATE,
+                out -> out.writeString("/zookeeper/quota/q/zookeeper_limits")
+                        .writeBuffer(utf8("count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=2"))
+                        .writeAcls(OPEN)
+                        .writeInt(PERSISTENT));
+        apply(
+                "create quota stats",
+                OpCode.CREATE,
+                out -> out.writeString("/zookeeper/quota/q/zookeeper_stats")
+                        .writeBuffer(utf8("count=0,bytes=0"))
+                        .writeAcls(OPEN)
+                        .writeInt(PERSISTENT));
         create("create within quota", "/q/1", EPHEMERAL);
         create("create above quota", "/q/2", PERSISTENT);
     }
 
     private void serverEntries() throws MalformedRecordException {
         apply("attach session", OpCode.ATTACH_SESSION, out -> owner(out, 12_000));
-        apply("reconfig", OpCode.RECONFIG, out -> out.writeString(null).writeString("3").writeString(null).writeLong(-1));
+        apply(
+                "reconfig",
+                OpCode.RECONFIG,
+                out -> out.writeString(null).writeString("3").writeString(null).writeLong(-1));
         identities = SUPER;
-        apply("change membership", OpCode.CHANGE_MEMBERSHIP, new MembershipChange(0, 0, utf8("server.1=a:1:2"), utf8("server.2=b:1:2")).encode());
+        apply(
+                "change membership",
+                OpCode.CHANGE_MEMBERSHIP,
+                new MembershipChange(0, 0, utf8("server.1=a:1:2"), utf8("server.2=b:1:2")).encode());
         identities = Identities.NONE;
         session = 0;
         apply("marker", OpCode.MARKER, out -> {});
-        apply("sessions heard", OpCode.SESSIONS_HEARD, out -> out.writeInt(1).writeLong(FIRST_SESSION).writeInt(1));
+        apply(
+                "sessions heard",
+                OpCode.SESSIONS_HEARD,
+                out -> out.writeInt(1).writeLong(FIRST_SESSION).writeInt(1));
         apply("disk room", OpCode.DISK_ROOM, out -> out.writeInt(2).writeBoolean(false));
         apply("compare digest", OpCode.COMPARE_DIGEST, out -> out.writeLong(1).writeLong(2));
         session = FIRST_SESSION;
-        byte[] poison = BatchWriter.leaveOut(batchOf(OpCode.CREATE, node(new JuteWriter(), "/poison", PERSISTENT).toByteArray()), 0);
+        byte[] poison = BatchWriter.leaveOut(
+                batchOf(
+                        OpCode.CREATE,
+                        node(new JuteWriter(), "/poison", PERSISTENT).toByteArray()),
+                0);
         results.add("batch with a request that is left out", poison);
         machine.leaveOut(commandOf(poison), reply);
         record("left out");
@@ -190,7 +249,8 @@ public final class FixedLog {
     }
 
     private static byte[] transaction(int number, int type, Consumer<JuteWriter> fields) {
-        JuteWriter out = new JuteWriter().writeLong(MIGRATED_SESSION).writeInt(1).writeLong(OLD_ZXID + number);
+        JuteWriter out =
+                new JuteWriter().writeLong(MIGRATED_SESSION).writeInt(1).writeLong(OLD_ZXID + number);
         fields.accept(out.writeLong(3000).writeInt(type));
         return out.toByteArray();
     }
@@ -240,6 +300,8 @@ public final class FixedLog {
     }
 
     private void record(String name) {
-        results.add("%s: error %s, zxid %x, digest %016x".formatted(name, reply.err, reply.zxid, machine.digest()), reply.body.toByteArray());
+        results.add(
+                "%s: error %s, zxid %x, digest %016x".formatted(name, reply.err, reply.zxid, machine.digest()),
+                reply.body.toByteArray());
     }
 }

@@ -19,11 +19,14 @@ class GoldenFileTest {
         byte[] changed = new byte[100];
 
         AssertionError refusal = assertThrows(
-                AssertionError.class, () -> new GoldenFile(released).add("a", changed).verify(true));
+                AssertionError.class,
+                () -> new GoldenFile(released).add("a", changed).verify(true));
         assertTrue(refusal.getMessage().contains("is released"), refusal.getMessage());
         assertEquals("a\n    01\n", Files.readString(released));
         assertThrows(AssertionError.class, () -> new GoldenFile(released).verify(true));
-        assertThrows(AssertionError.class, () -> new GoldenFile(released).add("a", new byte[] {1}).add("b").verify(true));
+        assertThrows(
+                AssertionError.class,
+                () -> new GoldenFile(released).add("a", new byte[] {1}).add("b").verify(true));
 
         GoldenFile next = new GoldenFile(directory.resolve("sample-v2.txt")).add("a", changed);
         assertThrows(AssertionError.class, () -> next.verify(false));

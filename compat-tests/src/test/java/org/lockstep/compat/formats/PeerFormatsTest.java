@@ -118,6 +118,9 @@ class PeerFormatsTest {
         byte[] payload = MessageCodec.payload(message);
         return payload == null
                 ? out.toByteArray()
-                : ByteBuffer.allocate(out.length() + payload.length).put(out.toByteArray()).put(payload).array();
+                : ByteBuffer.allocate(out.length() + payload.length)
+                        .put(out.toByteArray())
+                        .put(payload)
+                        .array();
     }
 }

@@ -1,5 +1,6 @@
 package org.lockstep.compat.formats;
 
+import com.codahale.metrics.MetricRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,8 +18,10 @@ import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Founding;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.znodes.LmdbState;
-import com.codahale.metrics.MetricRegistry;
 import org.lockstep.replica.disk.Positions;
+import org.lockstep.state.Checkpoint;
+import org.lockstep.state.Node;
+import org.lockstep.state.StateBase;
 import org.lockstep.state.StateMachine;
 
 /** Fixed values for the golden files. Neighbouring fields differ, so that swapping two of them changes the bytes. */
@@ -55,7 +58,37 @@ public final class Samples {
     /** Opens the state of a new directory, and stores ZooKeeper's system znodes in it. */
     public static LmdbState smallState(DataDirectory directory) {
         LmdbState state = LmdbState.open(directory, STORAGE, new MetricRegistry());
-        state.write(new StateMachine(state, FixedLog.OPTIONS).freeze(Positions.toMark(POSITION)));
+        state.write(new CountersOnly(new StateMachine(state, FixedLog.OPTIONS).freeze(Positions.toMark(POSITION))));
         return state;
+    }
+
+    /** Leaves out the optional META entries, so that adding one does not change every sample that holds a state. */
+    private record CountersOnly(Checkpoint whole) implements Checkpoint {
+        @Override
+        public byte[] mark() {
+            return whole.mark();
+        }
+
+        @Override
+        public int nodeCount() {
+            return whole.nodeCount();
+        }
+
+        @Override
+        public void writeTo(Sink sink) {
+            whole.writeTo(new Sink() {
+                @Override
+                public void node(String path, Node node) {
+                    sink.node(path, node);
+                }
+
+                @Override
+                public void entry(StateBase.Table table, byte[] key, byte[] value) {
+                    if (List.of("counters", "mark").contains(new String(key, StandardCharsets.UTF_8))) {
+                        sink.entry(table, key, value);
+                    }
+                }
+            });
+        }
     }
 }

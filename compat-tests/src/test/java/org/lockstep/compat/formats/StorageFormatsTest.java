@@ -3,9 +3,9 @@ package org.lockstep.compat.formats;
 import static org.lockstep.compat.formats.Samples.STORAGE;
 import static org.lockstep.compat.formats.Samples.utf8;
 
+import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -31,7 +31,6 @@ import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateExport;
-import com.codahale.metrics.MetricRegistry;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.StateMachine;
 
@@ -55,7 +54,10 @@ class StorageFormatsTest {
                 log.secure(List.of(slot(2, 0, utf8("third"))));
                 log.sync();
                 for (String name : List.of("tail.0", "tail.1")) {
-                    addPages(golden, policy.name() + " " + name, Files.readAllBytes(directory.logPath().resolve(name)));
+                    addPages(
+                            golden,
+                            policy.name() + " " + name,
+                            Files.readAllBytes(directory.logPath().resolve(name)));
                 }
             }
         }
@@ -74,9 +76,19 @@ class StorageFormatsTest {
                 log.flush(1, Order.of(0, 1));
                 log.store(AcceptorRecord.after(Samples.FIRST_VIEW).promise(Samples.BALLOT, Report.withoutBase(1)));
                 log.beginCopy(new Position(1, 0, 1));
-                ViewRecord next = new ViewRecord(2, Samples.ENSEMBLE, Samples.MEMBERS, Samples.VOTERS, ViewRecord.Origin.SURVIVORS, Samples.SECOND, Trim.of(2, 0));
+                ViewRecord next = new ViewRecord(
+                        2,
+                        Samples.ENSEMBLE,
+                        Samples.MEMBERS,
+                        Samples.VOTERS,
+                        ViewRecord.Origin.SURVIVORS,
+                        Samples.SECOND,
+                        Trim.of(2, 0));
                 log.copy(new LogRange(new Position(1, 0, 1), List.of(), List.of(slot(1, 0, utf8("copied")))));
-                log.stage(next, new LogRange(new Position(1, 1, 0), List.of(), List.of(slot(2, 0, utf8("staged")))), true);
+                log.stage(
+                        next,
+                        new LogRange(new Position(1, 1, 0), List.of(), List.of(slot(2, 0, utf8("staged")))),
+                        true);
             }
             addTables(golden, directory.logFile(), "records", "slots", "slots.b");
         }
@@ -95,7 +107,16 @@ class StorageFormatsTest {
                 results.verify();
                 state.write(machine.freeze(Positions.toMark(Samples.POSITION)));
             }
-            addTables(database, directory.stateFile(), "system", "nodes", "meta", "sessions", "ephemerals", "reapables", "quotas");
+            addTables(
+                    database,
+                    directory.stateFile(),
+                    "system",
+                    "nodes",
+                    "meta",
+                    "sessions",
+                    "ephemerals",
+                    "reapables",
+                    "quotas");
         }
         database.verify();
 
@@ -155,7 +176,10 @@ class StorageFormatsTest {
     private static String printable(byte[] key) {
         StringBuilder text = new StringBuilder();
         for (byte each : key) {
-            text.append(each > ' ' && each <= '~' && each != '%' ? (char) each : "%" + HexFormat.of().toHexDigits(each));
+            text.append(
+                    each > ' ' && each <= '~' && each != '%'
+                            ? (char) each
+                            : "%" + HexFormat.of().toHexDigits(each));
         }
         return text.toString();
     }

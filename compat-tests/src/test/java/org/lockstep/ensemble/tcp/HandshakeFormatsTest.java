@@ -20,8 +20,19 @@ class HandshakeFormatsTest {
             golden.add("hello " + kind, new Hello(kind, Samples.FIRST, 2, Samples.ENSEMBLE, null, null).encode());
         }
         golden.add("hello of a blank server", new Hello(Hello.Kind.ORDER, Samples.FIRST, 2, null, null, null).encode());
-        for (String reason : List.of("OTHER_ENSEMBLE","UNKNOWN_SERVER","WRONG_SERVER","DUPLICATE_ID","OTHER_VERSION","NOT_NEEDED","NO_STREAM","MALFORMED","UNPROVEN","NO_PROOFS")) {
-            golden.add("refusal " + reason + " has code " + Refusal.valueOf(reason).code());
+        for (String reason : List.of(
+                "OTHER_ENSEMBLE",
+                "UNKNOWN_SERVER",
+                "WRONG_SERVER",
+                "DUPLICATE_ID",
+                "OTHER_VERSION",
+                "NOT_NEEDED",
+                "NO_STREAM",
+                "MALFORMED",
+                "UNPROVEN",
+                "NO_PROOFS")) {
+            golden.add(
+                    "refusal " + reason + " has code " + Refusal.valueOf(reason).code());
         }
         golden.add("refusal", new Hello(Hello.Kind.REFUSED, null, 0, null, Refusal.values()[0], "why").encode());
 
@@ -30,7 +41,14 @@ class HandshakeFormatsTest {
         frames.forget();
         golden.add("frame START", release(frames.of(Frames.START)));
         golden.add("frame types " + List.of(Frames.PING, Frames.PONG, Frames.ENSEMBLE, Frames.SIDE));
-        golden.add("bulk frame types " + List.of(Frames.BULK_HEAD, Frames.BULK_CHUNK, Frames.BULK_ACK, Frames.BULK_END, Frames.BULK_DONE, Frames.BULK_ABORT));
+        golden.add("bulk frame types "
+                + List.of(
+                        Frames.BULK_HEAD,
+                        Frames.BULK_CHUNK,
+                        Frames.BULK_ACK,
+                        Frames.BULK_END,
+                        Frames.BULK_DONE,
+                        Frames.BULK_ABORT));
         golden.verify();
 
         Hello read = Hello.decode(golden.stored("hello ORDER"));
