@@ -29,16 +29,26 @@ public final class DirectoryFormat {
         Path file = directory.resolve("FORMAT");
         MetaPages.requirePresent(file);
         List<String> lines = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).lines().toList();
-        if (lines.size() != 2 || !lines.get(0).startsWith(FORMAT_LINE) || !lines.get(1).matches("disk [0-9a-f-]{36}")) {
+        String first = lines.isEmpty() ? "" : lines.get(0);
+        // The version comes first, because another version may have other lines.
+        if (first.matches(FORMAT_LINE + "[0-9]+") && !first.equals(FORMAT_LINE + FORMAT)) {
+            throw otherVersion(directory, "it has format " + first.substring(FORMAT_LINE.length())
+                    + ", but this server supports only format " + FORMAT);
+        }
+        if (lines.size() != 2 || !first.equals(FORMAT_LINE + FORMAT) || !lines.get(1).matches("disk [0-9a-f-]{36}")) {
             throw MetaPages.damaged(file, "its content is not in the expected format");
         }
-        String format = lines.get(0).substring(FORMAT_LINE.length());
-        if (!format.equals(String.valueOf(FORMAT))) {
-            throw new DataDirectoryException(Kind.FOREIGN_FILE, directory + " has format " + format
-                    + ", but this server supports only format " + FORMAT + ": run the version that wrote it, or set dataDir to "
-                    + "another directory");
-        }
         return lines.get(1).substring("disk ".length());
+    }
+
+    /**
+     * For data that passes its checksum but cannot be decoded. That is not damage, so it must never be quarantined.
+     *
+     * @param what names the format that was found
+     */
+    public static DataDirectoryException otherVersion(Path file, String what) {
+        return new DataDirectoryException(Kind.FOREIGN_FORMAT, file + " was written by another version of Lockstep: " + what
+                + "; run the version that wrote it, or set dataDir to another directory");
     }
 
     /** Whether {@code held}, a data directory, has data of this server, of whatever version. */
@@ -64,8 +74,8 @@ public final class DirectoryFormat {
                 String name = each.getFileName().toString();
                 if (!name.equals(NAME) && name.matches(PREFIX + "[0-9]+") && !FeatureLevelMark.is(each)) {
                     throw new DataDirectoryException(Kind.FOREIGN_FORMAT, each + " was written by another version of Lockstep, and "
-                            + "this one supports only format " + FORMAT + ": run the version that wrote it, or set dataDir to "
-                            + "another directory");
+                            + "this one supports only formats " + FORMAT + " and " + FeatureLevelMark.FORMAT
+                            + ": run the version that wrote it, or set dataDir to another directory");
                 }
             }
         } catch (IOException e) {
