@@ -118,7 +118,20 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
 
     /** The smallest number of voters of which any two sets share one. */
     public int majority() {
-        return voters.size() / 2 + 1;
+        return countedVoterIds().size() / 2 + 1;
+    }
+
+    /**
+     * The voters that majorities are counted among. From feature level 2 on, that excludes those without a disk: they cannot vote,
+     * so they must not raise the majority either.
+     */
+    public List<Integer> countedVoterIds() {
+        return countedIds(voters, settings);
+    }
+
+    /** What {@link #countedVoterIds} would be in a view with these voters and settings. */
+    public static List<Integer> countedIds(List<Voter> voters, SharedSettings settings) {
+        return voters.stream().filter(voter -> settings == null || voter.hasDisk()).map(Voter::serverId).toList();
     }
 
     /** Whether what a live member or a disk of the predecessor holds, is carried over without a loss. */

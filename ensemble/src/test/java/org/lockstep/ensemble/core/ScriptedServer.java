@@ -44,6 +44,12 @@ public abstract class ScriptedServer {
         applied.clear();
     }
 
+    /** A blank disk with the id of another server's, as from an image of a server that has not run yet. */
+    public void cloneDiskIdOf(ScriptedServer original) {
+        log = new MemoryLog(original.log.diskId);
+        applied.clear();
+    }
+
     public void start() {
         MemberId self = new MemberId(id, log.diskId, ++incarnations);
         core = new EnsembleMember(self, options(), log.recover().withApplied(applied.place()));

@@ -21,7 +21,6 @@ import org.lockstep.ensemble.core.Voter;
 /** Watches everything that members do and fails the run when a promise of the protocol is broken. */
 final class Checker {
     private final SimConfig config;
-    private final int minView;
     private final Freshness freshness;
     private final Map<Long, ViewRecord> decided = new TreeMap<>();
     private final Map<Long, History> bases = new HashMap<>();
@@ -48,10 +47,9 @@ final class Checker {
     /** A member and the view it secures slots of. */
     private record Secured(MemberId member, long viewId) {}
 
-    Checker(SimConfig config, int minView, Freshness freshness) {
+    Checker(SimConfig config, Freshness freshness) {
         this.config = config;
         this.freshness = freshness;
-        this.minView = minView;
         order.add(History.EMPTY.hash);
     }
 
@@ -150,7 +148,8 @@ final class Checker {
             return;
         }
         decided.put(view.viewId(), view);
-        require(view.members().size() >= (config.changesVoters() ? view.majority() : minView), "view %d has %d members", view.viewId(), view.members().size());
+        require(view.members().size() >= view.majority(), "view %d has %d members", view.viewId(), view.members().size());
+        requireSoundVoters(view);
         require(view.viewId() == 1 || decided.containsKey(view.viewId() - 1), "view %d has no predecessor", view.viewId());
         if (view.origin() == ViewRecord.Origin.RESTART) {
             restarts++;
@@ -163,6 +162,20 @@ final class Checker {
             require(simulation.holdsBase(member, view), "view %d is decided and its member %s does not hold its base",
                     view.viewId(), member);
         }
+    }
+
+    /** Most voters have a disk, no two share one, and a disk gets its vote only as a member. */
+    private void requireSoundVoters(ViewRecord view) {
+        ViewRecord previous = decided.get(view.viewId() - 1);
+        Set<UUID> disks = new HashSet<>();
+        for (Voter voter : view.voters()) {
+            if (voter.hasDisk()) {
+                require(disks.add(voter.diskId()), "view %d lists disk %s twice", view.viewId(), voter.diskId());
+                require(view.memberOn(voter.serverId()) != null || previous != null && previous.voters().contains(voter),
+                        "view %d gives %s a vote before it has caught up", view.viewId(), voter);
+            }
+        }
+        require(disks.size() > view.voters().size() / 2, "only %d voters of view %d have a disk", disks.size(), view.viewId());
     }
 
     /** A disk holds {@code base} as the base of {@code view}. */

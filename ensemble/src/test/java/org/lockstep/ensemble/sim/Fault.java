@@ -9,5 +9,9 @@ enum Fault {
     /** A small view goes on without the others; then all lose power, and most of those who were in it come back late. */
     LATE_MAJORITY,
     /** No fault, but a request for other voters. */
-    OTHER_VOTERS
+    OTHER_VOTERS,
+    /** A server is added as a voter while it is down. Before it is back, another voter's disk is replaced. */
+    ABSENT_VOTER,
+    /** A server is added as a voter with a copy of a member's disk, which an operator replaces some seconds later. */
+    CLONED_VOTER
 }

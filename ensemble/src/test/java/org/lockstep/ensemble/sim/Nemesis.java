@@ -9,11 +9,13 @@ final class Nemesis {
     private final Simulation simulation;
     private final SimConfig config;
     private final List<Fault> kinds;
+    private final Growth growth;
     private int rosters;
 
     Nemesis(Simulation simulation, SimConfig config) {
         this.simulation = simulation;
         this.config = config;
+        growth = new Growth(simulation, config);
         kinds = new ArrayList<>(config.trouble().faults());
     }
 
@@ -63,6 +65,8 @@ final class Nemesis {
             case LYING_DISK -> lie(victim);
             case LATE_MAJORITY -> lateMajority(victim);
             case OTHER_VOTERS -> changeVoters(victim);
+            case ABSENT_VOTER -> growth.addAbsentVoter();
+            case CLONED_VOTER -> growth.addClonedVoter();
             default -> throw new IllegalArgumentException(fault.toString());
         }
     }

@@ -32,7 +32,11 @@ class OtherVotersTest {
     }
 
     private static long run(long seed) {
-        SimConfig config = SimConfig.changing(seed, SERVERS, PlantedBug.NONE, RUN_NANOS);
+        SimConfig config = switch ((int) (seed % 8)) {
+            case 2 -> SimConfig.growing(seed, Fault.ABSENT_VOTER, PlantedBug.NONE, RUN_NANOS);
+            case 7 -> SimConfig.growing(seed, Fault.CLONED_VOTER, PlantedBug.NONE, RUN_NANOS);
+            default -> SimConfig.changing(seed, SERVERS, PlantedBug.NONE, RUN_NANOS);
+        };
         try {
             Simulation.Result result = new Simulation(config, null).run();
             if (seed <= QUICK_SEEDS || seed % 10 == 0) {

@@ -58,6 +58,9 @@ class PlantedBugTest {
             case ACCEPT_NOT_STORED -> new Expected("has forgotten what it accepted", 3);
             case WIPED_DISK_VOTES -> new Expected("with a disk that view \\d+ does not list", 2);
             case OLD_VOTERS_NOT_ASKED -> new Expected("two values of view", 225);
+            case GUESTS_IGNORED -> new Expected(NO_RECOVERY, 1);
+            case ABSENT_VOTER_COUNTED -> new Expected(NO_RECOVERY, 4);
+            case CLONES_ADMITTED -> new Expected("lists disk .* twice", 4);
             case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 178);
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected("forgets a tail .* not all disks were heard", 1);
             case FOLDS_BY_ARRIVAL -> new Expected("does not begin with a prefix of what was delivered", 1);

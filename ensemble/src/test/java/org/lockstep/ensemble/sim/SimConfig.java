@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.sim;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
      */
     private static final int LYING_EVERY = 10;
     private static final int LYING_SEED = 4;
+    private static final Set<Fault> VOTER_CHANGES = EnumSet.of(Fault.OTHER_VOTERS, Fault.ABSENT_VOTER, Fault.CLONED_VOTER);
     private static final long LONG_RUN_NANOS = 24 * SECOND;
 
     /**
@@ -84,14 +86,23 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
 
     /** A run in which voters come and go, of {@code servers}; disks are lost in other runs. */
     static SimConfig changing(long seed, int servers, PlantedBug bug, long endNanos) {
+        return changing(seed, servers, Fault.OTHER_VOTERS, bug, endNanos);
+    }
+
+    /** A run in which three voters grow to as many as five, by way of {@link Fault#ABSENT_VOTER} or {@link Fault#CLONED_VOTER}. */
+    static SimConfig growing(long seed, Fault change, PlantedBug bug, long endNanos) {
+        return changing(seed, 5, change, bug, endNanos);
+    }
+
+    private static SimConfig changing(long seed, int servers, Fault change, PlantedBug bug, long endNanos) {
         SimConfig chosen = of(seed, bug, endNanos);
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 2);
         Set<Fault> faults = EnumSet.copyOf(chosen.trouble.faults());
         faults.removeAll(EnumSet.of(Fault.LYING_DISK, Fault.WIPED_DISK, Fault.FLIPPED_BIT, Fault.POWER_ALL));
-        faults.add(Fault.OTHER_VOTERS);
+        faults.add(change);
         Trouble trouble = new Trouble(faults, (200 + random.nextLong(1500)) * MILLI, chosen.trouble.crashPerStep(),
                 chosen.trouble.unequalDisks(), chosen.trouble.overtakes(), Lasting.NOTHING);
-        int members = 1 + random.nextInt(3);
+        int members = change == Fault.OTHER_VOTERS ? 1 + random.nextInt(3) : 3;
         Machines few = new Machines(chosen.machines.delayNanos(), chosen.machines.flushNanos(), chosen.machines.window(),
                 chosen.machines.patienceNanos(), members);
         return new SimConfig(seed, members, servers - members, chosen.policy, bug, trouble, chosen.load, few, endNanos);
@@ -99,13 +110,21 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
 
     /** Whether voters come and go; then those who are no members at first are no observers, either. */
     boolean changesVoters() {
-        return trouble.faults().contains(Fault.OTHER_VOTERS);
+        return !Collections.disjoint(trouble.faults(), VOTER_CHANGES);
+    }
+
+    /** The feature level of a run in which voters change. Only level 2 survives {@link Fault#ABSENT_VOTER}. */
+    int levelOfChanges() {
+        if (trouble.faults().contains(Fault.ABSENT_VOTER)) {
+            return bug == PlantedBug.ABSENT_VOTER_COUNTED ? 1 : 2;
+        }
+        return seed % 3 == 0 ? 1 : 2;
     }
 
     private static Trouble trouble(SplittableRandom random) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : Fault.values()) {
-            if (fault != Fault.LYING_DISK && fault != Fault.LATE_MAJORITY && fault != Fault.OTHER_VOTERS && random.nextInt(5) < 2) {
+            if (fault != Fault.LYING_DISK && fault != Fault.LATE_MAJORITY && !VOTER_CHANGES.contains(fault) && random.nextInt(5) < 2) {
                 faults.add(fault);
             }
         }
@@ -139,7 +158,9 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
             case FLUSHES_BY_MAJORITY_OF_VIEW -> durable().inSmallViews();
             case LONGEST_INSTEAD_OF_INTACT -> with(true, EnumSet.of(Fault.POWER_SOME, Fault.KILL_ALL, Fault.PAUSE), 0, 100);
             case SOURCE_NOT_FLUSHED -> with(true, EnumSet.of(Fault.KILL_ALL, Fault.POWER_ONE), 20, 10);
-            case OLD_VOTERS_NOT_ASKED -> changing(seed, 5, bug, endNanos);
+            case OLD_VOTERS_NOT_ASKED, GUESTS_IGNORED -> changing(seed, 5, bug, endNanos);
+            case ABSENT_VOTER_COUNTED -> growing(seed, Fault.ABSENT_VOTER, bug, endNanos);
+            case CLONES_ADMITTED -> growing(seed, Fault.CLONED_VOTER, bug, endNanos);
             case FORWARDS_BEFORE_CLOSED, CLOSED_FORWARDS_KEPT -> withObserver();
             case LEASES_NOT_AWAITED -> withoutRest(EnumSet.of(Fault.CUT_BOTH_WAYS, Fault.CUT_ONE_WAY, Fault.PAUSE, Fault.SLOW_DISK));
             default -> this;

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.AcceptorRecord;
@@ -13,6 +14,8 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
@@ -122,6 +125,10 @@ final class SimNode {
         process++;
         self = new MemberId(serverId, disk.diskId, incarnations);
         core = PlantedRules.member(self, options, disk.recover(), config.bug());
+        if (config.changesVoters()) {
+            core.configure(new ServerSettings(SharedSettings.of(config.levelOfChanges(), config.policy()),
+                    ServerSettings.Activation.READY, Map.of()));
+        }
         core.setExclusions(exclusions);
         exclusions = 0;
         if (core.decided() != null) {
@@ -222,6 +229,11 @@ final class SimNode {
     void wipe() {
         kill(true);
         newDisk();
+    }
+
+    void cloneDiskOf(SimNode original) {
+        kill(true);
+        disk = original.disk.copy();
     }
 
     void planViewChange() {

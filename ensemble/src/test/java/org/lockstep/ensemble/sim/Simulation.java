@@ -52,7 +52,7 @@ final class Simulation {
         this.trace = trace;
         random = new SplittableRandom(config.seed());
         nodes = new SimNode[config.servers() + 1];
-        checker = new Checker(config, config.options().minView(), freshness);
+        checker = new Checker(config, freshness);
         network = new Network(this, config);
         clients = new Clients(this, config);
         nemesis = new Nemesis(this, config);
@@ -208,8 +208,7 @@ final class Simulation {
 
     /** The servers that must serve when the faults have ended. */
     List<Integer> working() {
-        return config.changesVoters() ? voterIds()
-                : IntStream.rangeClosed(1, config.servers()).map(id -> id == victim ? 1 + id % config.servers() : id).boxed().toList();
+        return IntStream.rangeClosed(1, config.servers()).map(id -> id == victim ? 1 + id % config.servers() : id).boxed().toList();
     }
 
     /** Who votes, as far as anybody knows. */
@@ -227,10 +226,10 @@ final class Simulation {
                 && voterIds().stream().allMatch(serverId -> last.equals(nodes[serverId].view()));
     }
 
-    /** Whether all that need work live in one view, and the observers serve. */
+    /** Whether all that need work live in one view, and the observers and guests serve. */
     boolean hasOneView() {
         if (config.changesVoters()) {
-            return hasNewestVoters();
+            return hasNewestVoters() && working().stream().allMatch(serverId -> nodes[serverId].serves());
         }
         ViewRecord view = nodes[victim == 1 ? 2 : 1].view();
         int expected = victim == 0 ? config.members() : config.members() - 1;

@@ -17,7 +17,8 @@ import org.lockstep.ensemble.core.Voter;
  * newer {@link Roster} takes effect with the next view: a majority of the old voters and one of the new ones accept it, so no
  * two views can follow the same one, whoever knows of the change already.
  *
- * <p>New voters are waited for: until they have caught up they are a number that majorities are counted by, and no help.
+ * <p>A new voter can vote only once it has caught up and a view lists its disk. From feature level 2 on it counts in no majority
+ * until then. At level 1 it counts at once, so the change waits for it as long as it is running.
  */
 public final class Electorate {
     /** For a new voter that is heard, and copies: so many failure timeouts. One that is not heard is missed sooner. */
@@ -33,6 +34,7 @@ public final class Electorate {
     private ViewRecord proposed;
     private ViewRecord decided;
     private List<Integer> voterIds;
+    private List<Integer> countedIds;
     private long pendingSince;
     private int failures;
     private long notBefore = Long.MIN_VALUE / 2;
@@ -40,7 +42,7 @@ public final class Electorate {
     Electorate(EnsembleOptions options) {
         this.options = options;
         roster = new Roster(0, options.voterIds(), options.observerIds(), List.of());
-        voterIds = roster.voterIds();
+        findVoters();
         note(roster);
     }
 
@@ -57,7 +59,12 @@ public final class Electorate {
         pendingSince = nowNanos;
         failures = 0;
         notBefore = nowNanos;
-        voterIds = decided == null ? roster.voterIds() : voterIds;
+        findVoters();
+    }
+
+    private void findVoters() {
+        voterIds = decided == null ? roster.voterIds() : decided.voters().stream().map(Voter::serverId).toList();
+        countedIds = decided == null ? voterIds : decided.countedVoterIds();
     }
 
     private void note(Roster from) {
@@ -78,7 +85,7 @@ public final class Electorate {
     public void decided(ViewRecord view, long nowNanos) {
         decided = view;
         proposed = proposed == null || view != null && view.viewId() >= proposed.viewId() ? null : proposed;
-        voterIds = view == null ? roster.voterIds() : view.voters().stream().map(Voter::serverId).toList();
+        findVoters();
         if (view != null && view.rosterVersion() > roster.version()) {
             adopt(view.roster(), nowNanos);
         }
@@ -103,13 +110,22 @@ public final class Electorate {
         return decided != null && roster.version() > decided.rosterVersion();
     }
 
-    /** Those who vote on the next view. */
+    /** The voters of the last decided view, including those that have not caught up yet. */
     public List<Integer> voterIds() {
         return voterIds;
     }
 
+    /** The voters among which the majority for the next view is counted. */
+    public List<Integer> countedIds() {
+        return countedIds;
+    }
+
+    public boolean counts(int serverId) {
+        return countedIds.contains(serverId);
+    }
+
     public int majority() {
-        return voterIds.size() / 2 + 1;
+        return countedIds.size() / 2 + 1;
     }
 
     public boolean isVoter(int serverId) {
@@ -150,7 +166,7 @@ public final class Electorate {
         return serverIds.stream().map(addresses::get).filter(Objects::nonNull).toList();
     }
 
-    /** How many members a view with so many voters has at least. */
+    /** How many members a view with so many counted voters has at least. */
     public int minView(int voters) {
         return options.minViewOfOthers() == 0 ? voters / 2 + 1 : Math.min(options.minViewOfOthers(), voters);
     }
@@ -171,13 +187,14 @@ public final class Electorate {
             if (!joins && !isVoter(serverId) && isWorthWaiting(serverId, peers, nowNanos)) {
                 return null;
             }
-            present += joins || isVoter(serverId) && peers.hears(serverId, nowNanos) ? 1 : 0;
+            present += joins || counts(serverId) && peers.hears(serverId, nowNanos) ? 1 : 0;
         }
         return present > roster.voterIds().size() / 2 ? roster : null;
     }
 
     private boolean isWorthWaiting(int serverId, Peers peers, long nowNanos) {
-        int timeouts = peers.hears(serverId, nowNanos) ? PATIENCE_TIMEOUTS : SILENCE_TIMEOUTS;
-        return nowNanos - pendingSince < timeouts * options.failureTimeoutNanos();
+        boolean catchesUp = peers.mayCatchUp(serverId, nowNanos);
+        int timeouts = catchesUp ? PATIENCE_TIMEOUTS : SILENCE_TIMEOUTS;
+        return catchesUp && decided.settings() == null || nowNanos - pendingSince < timeouts * options.failureTimeoutNanos();
     }
 }

@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.context;
 
 import java.util.Arrays;
+import java.util.List;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -29,6 +30,7 @@ public final class Leases {
     private static final int REQUESTS_PER_LEASE = 4;
 
     private final Context context;
+    private List<Integer> voterIds;
     private Other[] others = {};
     private boolean started;
     private long startedAt;
@@ -56,9 +58,8 @@ public final class Leases {
         /** What it granted last, by the own clock. */
         long granted;
 
-        Other(int serverId, long boundUntil) {
+        Other(int serverId) {
             this.serverId = serverId;
-            this.boundUntil = boundUntil;
         }
     }
 
@@ -68,12 +69,22 @@ public final class Leases {
         followElectorate();
     }
 
-    /** Voters have come or gone. A new one was granted nothing: no view had it before. */
+    /**
+     * The voters may have changed. A majority of the new ones need not include any that granted a running lease, so each of them
+     * assumes that it has granted one, as after a restart.
+     */
     void followElectorate() {
-        others = context.electorate.voterIds().stream().filter(serverId -> serverId != context.self.serverId()).map(serverId -> {
+        if (context.electorate.countedIds().equals(voterIds)) {
+            return;
+        }
+        voterIds = context.electorate.countedIds();
+        others = voterIds.stream().filter(serverId -> serverId != context.self.serverId()).map(serverId -> {
             Other known = of(serverId);
-            return known == null ? new Other(serverId, withMargin(unstatedNanos())) : known;
+            return known == null ? new Other(serverId) : known;
         }).toArray(Other[]::new);
+        for (Other other : others) {
+            other.boundUntil = Math.max(other.boundUntil, passed + withMargin(unstatedNanos()));
+        }
     }
 
     /** How long a member may read after it has asked, as long as grants arrive promptly. */
@@ -180,7 +191,7 @@ public final class Leases {
         boolean forThis = lease.granted() > ignoredUpTo && lease.grantedTo() == context.self.incarnation();
         if (forThis && decided != null && decided.listsDisk(from.serverId(), from.diskId())) {
             other.granted = Math.max(other.granted, lease.granted());
-            renew(decided.majority() - 1);
+            renew(context.electorate.majority() - 1);
         }
     }
 
@@ -231,7 +242,7 @@ public final class Leases {
             return false;
         }
         for (MemberId member : previous.members()) {
-            if (next.memberOf(member.diskId()) == null && isBoundTo(member)) {
+            if (next.memberOf(member) == null && isBoundTo(member)) {
                 return true;
             }
         }

@@ -128,7 +128,7 @@ public final class Peers {
     }
 
     private List<Peer> voters() {
-        return Arrays.stream(peers).filter(peer -> electorate.isVoter(peer.serverId)).toList();
+        return Arrays.stream(peers).filter(peer -> electorate.counts(peer.serverId)).toList();
     }
 
     public void heard(MemberId from, long now) {
@@ -165,11 +165,16 @@ public final class Peers {
         return serverId == self.serverId() || peer != null && isFresh(peer.heardAt, now);
     }
 
+    /** Whether this server is running, and can be admitted once it has caught up. */
+    boolean mayCatchUp(int serverId, long now) {
+        return hears(serverId, now) && !clones.isClone(serverId == self.serverId() ? self : of(serverId).member);
+    }
+
     /** Whether a majority of the voters, with this one, was heard of late. */
     public boolean hearsMajority(long now) {
-        int count = electorate.isVoter(self.serverId()) ? 1 : 0;
+        int count = electorate.counts(self.serverId()) ? 1 : 0;
         for (Peer peer : peers) {
-            count += electorate.isVoter(peer.serverId) && isFresh(peer.heardAt, now) ? 1 : 0;
+            count += electorate.counts(peer.serverId) && isFresh(peer.heardAt, now) ? 1 : 0;
         }
         return count >= electorate.majority();
     }

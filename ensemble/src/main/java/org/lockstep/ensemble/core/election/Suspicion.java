@@ -114,7 +114,7 @@ public final class Suspicion {
         // Who is to begin this view is among the ranks already.
         long outsiders = context.peers.outsiders(context.now).stream().filter(member -> view.record().rankOf(member) < 0).count();
         long remaining = ranks - Long.bitCount(mask) + outsiders;
-        int minView = context.electorate.minView(context.electorate.voterIds().size());
+        int minView = context.electorate.minView(context.electorate.countedIds().size());
         return context.peers.hearsMajority(context.now) && remaining >= minView;
     }
 

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
@@ -28,8 +29,6 @@ import org.lockstep.ensemble.core.steady.ActiveView;
  * </ol>
  */
 public final class ViewChoice {
-    private static final UUID UNKNOWN_DISK = new UUID(0, 0);
-
     private final Context context;
     private final ViewRecord previous;
     private final ActiveView active;
@@ -125,10 +124,14 @@ public final class ViewChoice {
                 : carryOver(live, context.electorate.voterIds(), previous.roster());
     }
 
-    /** Whether a majority of its voters is among those who promised, or joins. */
+    /**
+     * Whether a majority of its voters is among those who promised, or joins. More than half of all its voters must have a disk:
+     * otherwise replacing servers by ones that are down would leave the ensemble with a few disks and a tiny majority.
+     */
     private static boolean isDecidable(ViewRecord value, List<Vote> votes) {
         Stream<MemberId> there = Stream.concat(votes.stream().map(Vote::from), value.members().stream());
-        return there.distinct().filter(member -> value.listsDisk(member.serverId(), member.diskId())).count() >= value.majority();
+        return there.distinct().filter(member -> value.listsDisk(member.serverId(), member.diskId())).count() >= value.majority()
+                && value.voters().stream().filter(Voter::hasDisk).count() > value.voters().size() / 2;
     }
 
     private Proposal carryOver(List<Vote> allLive, List<Integer> voterIds, Roster roster) {
@@ -136,17 +139,17 @@ public final class ViewChoice {
         if (live.stream().noneMatch(vote -> vote.from().equals(context.self))) {
             return null;
         }
-        int minView = context.electorate.minView(voterIds.size());
+        SharedSettings settings = context.settings.next(previous, voterIds);
         List<MemberId> candidates = candidates(voterIds, false);
-        List<Vote> survivors = survivors(live, candidates, minView);
+        List<Vote> survivors = survivors(live, candidates, minView(voterIds, candidates, settings));
         List<MemberId> joiners = joiners(survivors, candidates);
-        if (survivors.size() + joiners.size() < minView) {
+        if (survivors.size() + joiners.size() < minView(voterIds, joiners, settings)) {
             joiners = joiners(survivors, candidates(voterIds, true));
         }
         List<MemberId> members = new ArrayList<>();
         previous.members().stream().filter(live(survivors)::contains).forEach(members::add);
         members.addAll(joiners);
-        if (members.size() < minView) {
+        if (members.size() < minView(voterIds, members, settings)) {
             return null;
         }
         List<Trim> reports = survivors.stream().map(vote -> vote.promise().report().last()).toList();
@@ -156,8 +159,13 @@ public final class ViewChoice {
         }
         ViewRecord value = new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
                 voters(previous.voters(), voterIds, members), ViewRecord.Origin.SURVIVORS, context.self,
-                context.rules.trim(reports, rows), roster, context.settings.next(previous, voterIds));
+                context.rules.trim(reports, rows), roster, settings);
         return new Proposal(value, joiners);
+    }
+
+    /** The fewest members that a view needs if it gives the disks of {@code admitted} a vote. */
+    private int minView(List<Integer> voterIds, List<MemberId> admitted, SharedSettings settings) {
+        return context.electorate.minView(ViewRecord.countedIds(voters(previous.voters(), voterIds, admitted), settings).size());
     }
 
     private List<MemberId> candidates(List<Integer> voterIds, boolean needed) {
@@ -245,12 +253,12 @@ public final class ViewChoice {
             joiners.add(0, source);
         }
         List<Integer> voterIds = context.electorate.voterIds();
-        if (members.size() < context.electorate.minView(voterIds.size()) || context.clones.isClone(context.self)) {
+        SharedSettings settings = context.settings.next(previous, voterIds);
+        if (members.size() < minView(voterIds, members, settings) || context.clones.isClone(context.self)) {
             return null;
         }
         return new Proposal(new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
-                voters(previous.voters(), voterIds, members), origin, source, end, previous.roster(),
-            context.settings.next(previous, voterIds)), List.copyOf(joiners));
+                voters(previous.voters(), voterIds, members), origin, source, end, previous.roster(), settings), List.copyOf(joiners));
     }
 
     private boolean allReported(List<Vote> votes) {
@@ -266,7 +274,7 @@ public final class ViewChoice {
         Map<Integer, UUID> disks = new HashMap<>();
         before.forEach(voter -> disks.put(voter.serverId(), voter.diskId()));
         members.forEach(member -> disks.put(member.serverId(), member.diskId()));
-        return voterIds.stream().map(serverId -> new Voter(serverId, disks.getOrDefault(serverId, UNKNOWN_DISK))).toList();
+        return voterIds.stream().map(serverId -> new Voter(serverId, disks.getOrDefault(serverId, Voter.UNKNOWN_DISK))).toList();
     }
 
     /** The same value without the joiners that are not in {@code members}; null when it could not be decided, or be of no use. */
@@ -274,7 +282,7 @@ public final class ViewChoice {
         List<Integer> voterIds = value.voters().stream().map(Voter::serverId).toList();
         ViewRecord fewer = new ViewRecord(value.viewId(), value.ensembleId(), members, voters(previous.voters(), voterIds, members),
                 value.origin(), value.source(), value.trim(), value.roster(), value.settings());
-        boolean enough = members.size() >= context.electorate.minView(voterIds.size());
+        boolean enough = members.size() >= minView(voterIds, members, value.settings());
         return enough && isDecidable(fewer, votes) ? fewer : null;
     }
 }

@@ -271,13 +271,13 @@ public final class Outside {
         int around = others.size() + 1;
         int needed = decidedViewId == 0 ? context.options.bootstrapExpect() : context.electorate.majority();
         boolean mayFound = decidedViewId == 0 && blank && context.peers.allBlank(context.now);
-        if (!context.electorate.isVoter(context.self.serverId()) || around < needed || context.clones.isClone(context.self)
+        if (!context.electorate.counts(context.self.serverId()) || around < needed || context.clones.isClone(context.self)
                 || context.peers.newestDecided(context.now) > decidedViewId || decidedViewId == 0 && !mayFound) {
             attemptAt = Math.max(attemptAt, context.now + 2 * context.options.resendNanos());
             gathering = true;
             return false;
         }
-        if (gathering && around == context.electorate.voterIds().size()) {
+        if (gathering && around == context.electorate.countedIds().size()) {
             gathering = false;
             attemptAt = context.now;
         }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiPredicate;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
@@ -43,7 +44,7 @@ public final class Bench {
     private Effect.Install unfinished;
     private final ArrayDeque<Letter> underWay = new ArrayDeque<>();
     private final boolean[] silent;
-    private final EnsembleOptions options;
+    private final IntFunction<EnsembleOptions> options;
     private long nowNanos;
 
     private record Letter(MemberId from, int to, Message message) {}
@@ -53,6 +54,10 @@ public final class Bench {
     }
 
     public Bench(EnsembleOptions options, int count) {
+        this(serverId -> options, count);
+    }
+
+    Bench(IntFunction<EnsembleOptions> options, int count) {
         silent = new boolean[count];
         this.options = options;
         for (int id : ids(count)) {
@@ -115,6 +120,17 @@ public final class Bench {
         servers.get(index).start();
     }
 
+    /** The server comes back with a blank disk that has the id of another server's. */
+    void cloneDisk(int index, int original) {
+        servers.get(index).cloneDiskIdOf(servers.get(original));
+        servers.get(index).start();
+    }
+
+    /** What the servers have logged. */
+    List<String> notes() {
+        return effects.stream().filter(Effect.Note.class::isInstance).map(note -> ((Effect.Note) note).text()).toList();
+    }
+
     /** An observer's process ends, and another begins with its state. */
     void restart(int index) {
         silent[index] = false;
@@ -174,7 +190,7 @@ public final class Bench {
 
         @Override
         protected EnsembleOptions options() {
-            return options;
+            return options.apply(id());
         }
 
         @Override

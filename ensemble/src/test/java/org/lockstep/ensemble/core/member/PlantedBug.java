@@ -14,6 +14,11 @@ public enum PlantedBug {
     DECIDES_BEFORE_JOINER_READY,
     /** Other voters decide on their own that they are the voters. */
     OLD_VOTERS_NOT_ASKED,
+    /** Messages from servers outside the roster are dropped. */
+    GUESTS_IGNORED,
+    /** In the simulated server: it stays at feature level 1, where a voter that has never caught up raises the majority. */
+    ABSENT_VOTER_COUNTED,
+    CLONES_ADMITTED,
     TRANSFERS_DELIVERED_PART,
     SOURCE_FROM_OUTSIDE,
     LAZY_PROMISE_WITHOUT_FLUSH,

@@ -68,6 +68,16 @@ public final class PlantedRules extends Rules {
     }
 
     @Override
+    public boolean hearsGuests() {
+        return bug != PlantedBug.GUESTS_IGNORED;
+    }
+
+    @Override
+    public boolean keepsClonesOut() {
+        return bug != PlantedBug.CLONES_ADMITTED;
+    }
+
+    @Override
     public boolean keepsAccepted() {
         return bug != PlantedBug.ACCEPTED_IGNORED;
     }
