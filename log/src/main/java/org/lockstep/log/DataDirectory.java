@@ -148,6 +148,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     }
 
     private void prepare(StorageOptions options, boolean member) {
+        DirectoryReplacement.refuseUnfinished(held);
         DirectoryFormat.refuseOthers(held);
         try {
             prepareFiles(options);

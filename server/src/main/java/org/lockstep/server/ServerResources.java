@@ -18,6 +18,7 @@ import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.log.ExpectedEnsemble;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.order.LmdbLog;
@@ -246,7 +247,7 @@ final class ServerResources implements ReplicaResources {
         if (membership.ensemble().standalone()) {
             return null;
         }
-        UUID ensembleId = core.decided() == null ? null : core.decided().ensembleId();
+        UUID ensembleId = core.decided() == null ? ExpectedEnsemble.of(directory) : core.decided().ensembleId();
         return port.connect(membership, core.self(), ensembleId, listener);
     }
 

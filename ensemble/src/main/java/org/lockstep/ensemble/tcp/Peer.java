@@ -201,7 +201,7 @@ final class Peer implements Dial.Outcome {
         dial = null;
         if (!refusal.isQuiet()) {
             transport.rareLog().warn("refused by " + serverId() + refusal, "Server " + serverId() + " at " + address
-                    + " refused this server: " + text);
+                    + " refused this server: " + text + refusal.advice());
             tryElsewhere();
         }
         dialLater();

@@ -34,6 +34,12 @@ enum Refusal {
         return quiet;
     }
 
+    /** What both sides add to their log line. It is not sent, because the text of a refusal is short. */
+    String advice() {
+        return this != OTHER_ENSEMBLE ? "" : ". After a recovery, stop the server that has the old data and run zkServer.sh recover "
+                + "--join on it; otherwise correct dataDir or the address";
+    }
+
     /** The refusal of that code; an unknown one of a later version is taken for a loud one. */
     static Refusal ofCode(int code) {
         for (Refusal refusal : values()) {

@@ -405,7 +405,7 @@ public final class TcpTransport implements Transport {
 
     void logRefused(Channel channel, Refusal refusal, String why) {
         String ip = String.valueOf(Sockets.remoteIp(channel));
-        rareLog.warn(refusal + ip, "Refused a connection from " + Sockets.remote(channel) + ": " + why);
+        rareLog.warn(refusal + ip, "Refused a connection from " + Sockets.remote(channel) + ": " + why + refusal.advice());
     }
 
     /** What is wrong with the server that has answered at {@code address}, or null. */

@@ -178,7 +178,7 @@ final class Handshakes {
     private void expireAsLost(DeskConnection connection, ConnectRequest request) {
         long sessionId = request.sessionId();
         LOG.warn(connection.channel.refused(Refusal.LOST_WRITES),
-                "Expiring session 0x{}: its client has seen zxid 0x{}, which was lost in a power failure, or because a volume "
+                "Expiring session 0x{}: its client has seen zxid 0x{}, which was lost in a power failure or a recovery, or because a volume "
                 + "lost data or was restored from a snapshot", Long.toHexString(sessionId), Long.toHexString(request.lastZxidSeen()));
         sessions.dismiss(sessionId);
         if (state.hasSession(sessionId)) { // sessions from before the loss are all known by now
