@@ -10,6 +10,11 @@ public interface Checkpoint {
     /** The caller's mark given to {@link StateMachine#freeze}: where in the total order this state stands. */
     byte[] mark();
 
+    /** To be stored with the changes for {@link StateBase#contentDigest}, but not copied to other servers; null for none. */
+    default byte[] contentDigest() {
+        return null;
+    }
+
     /** Number of changed nodes, for batch sizing and metrics. */
     int nodeCount();
 

@@ -26,7 +26,7 @@ final class Clearing {
         names.sort(null);
         String prefix = parent.path.length() == 1 ? parent.path : parent.path + '/';
         for (int i = 0; i < names.size() && left > 0; i++) {
-            Entry child = store.find(prefix + names.get(i));
+            Entry child = store.require(prefix + names.get(i));
             below(child);
             if (left > 0 && !SystemNodes.isOne(child.path)) {
                 left--;

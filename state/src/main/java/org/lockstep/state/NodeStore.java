@@ -44,6 +44,15 @@ final class NodeStore {
         return overlay.find(path.isEmpty() ? "/" : path);
     }
 
+    /** The entry of a node that must exist, because something else in the state refers to it. */
+    Entry require(String path) {
+        Entry entry = find(path);
+        if (entry == null) {
+            throw overlay.missing(path);
+        }
+        return entry;
+    }
+
     /** Changes a node that stays: {@code next} has the same owner. */
     void replace(Entry entry, Node next) {
         change(entry, entry.node(), next, null);
@@ -85,6 +94,9 @@ final class NodeStore {
     private void index(String path, long owner, boolean appeared) {
         if (Owner.isSession(owner)) {
             Session session = sessions.get(owner);
+            if (session == null) {
+                throw overlay.inconsistency("ephemeral node " + path + " belongs to a session that does not exist");
+            }
             if (appeared) {
                 session.addEphemeral(path);
             } else {
@@ -183,11 +195,13 @@ final class NodeStore {
     }
 
     private void addToDigest(Session session) {
+        overlay.content.sessionChanged(session);
         digest.add(session.id, (long) session.timeoutMillis << 32 ^ session.attach);
         digest.add(session.owner.serverId(), session.owner.incarnation());
     }
 
     void removeSession(long sessionId) {
+        overlay.content.sessionRemoved(sessions.get(sessionId));
         sessions.remove(sessionId);
         changes.sessionRemoved(sessionId);
         digest.add(sessionId, -1);

@@ -36,6 +36,7 @@ final class Opening {
         store.nodeCount = meta.nodeCount();
         store.dataBytes = meta.dataBytes();
         store.digest.reset(meta.digest());
+        restoreContentDigest();
         if (store.overlay.find("/") == null) {
             throw damage("the root node is missing", null);
         }
@@ -78,10 +79,19 @@ final class Opening {
         }
     }
 
+    private void restoreContentDigest() {
+        try {
+            store.overlay.content.restore(StoredContent.read(base.contentDigest(), meta));
+        } catch (MalformedRecordException e) {
+            throw damage("the content digest cannot be read", e);
+        }
+    }
+
     private void readSession(byte[] key, byte[] value) {
         try {
             Session session = TableChanges.readSession(key, value);
             store.sessions.put(session.id, session);
+            store.overlay.content.sessionChanged(session);
         } catch (MalformedRecordException e) {
             throw damage("a session record cannot be read", e);
         }

@@ -26,6 +26,7 @@ final class Overlay {
     private final long cacheBytesMax;
     private final long keptNamesMax;
     final BroadAnswers answers;
+    final ContentDigest content = new ContentDigest();
 
     private int generation = 1;
     private int doneGeneration;
@@ -83,6 +84,18 @@ final class Overlay {
         return Paths.isValid(path) ? base.find(path) : null;
     }
 
+    /** As {@link #inconsistency}, for a node that must exist and does not. */
+    InconsistentStateException missing(String path) {
+        return inconsistency("node " + path + " is referenced but missing");
+    }
+
+    /** Reports a contradiction to the base, which may be damaged, and returns what to throw. */
+    InconsistentStateException inconsistency(String what) {
+        InconsistentStateException found = new InconsistentStateException(what);
+        base.suspect(found);
+        return found;
+    }
+
     /** The entry to create a node in; the caller has found that there is none at {@code path}. */
     Entry vacant(String path) {
         Entry entry = entries.get(path);
@@ -95,6 +108,7 @@ final class Overlay {
 
     /** Changes a node in the current generation. */
     void set(Entry entry, Node node) {
+        content.nodeChanged(entry.path, entry.node(), node);
         if (node == null) {
             dropNames(entry);
         }
@@ -169,7 +183,7 @@ final class Overlay {
         return parent.names;
     }
 
-    private void dropNames(Entry parent) {
+    void dropNames(Entry parent) {
         if (parent.names != null) {
             keptNames -= parent.names.units();
             parent.names = null;

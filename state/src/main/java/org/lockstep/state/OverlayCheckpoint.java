@@ -8,19 +8,26 @@ final class OverlayCheckpoint implements Checkpoint {
     private final List<Entry> entries;
     private final TableChanges changes;
     private final Meta meta;
+    private final StoredContent content;
     private final byte[] mark;
 
-    OverlayCheckpoint(int generation, List<Entry> entries, TableChanges changes, Meta meta, byte[] mark) {
+    OverlayCheckpoint(int generation, List<Entry> entries, TableChanges changes, Meta meta, ContentDigest digest, byte[] mark) {
         this.generation = generation;
         this.entries = entries;
         this.changes = changes;
         this.meta = meta;
+        this.content = new StoredContent(digest.nodeSum(), digest.isKnown());
         this.mark = mark;
     }
 
     @Override
     public byte[] mark() {
         return mark;
+    }
+
+    @Override
+    public byte[] contentDigest() {
+        return content.encode(meta);
     }
 
     @Override

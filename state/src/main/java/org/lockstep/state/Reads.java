@@ -178,6 +178,11 @@ final class Reads {
         }
         ChildNames names = store.overlay.names(entry);
         if (names != null) {
+            // A live migration that is clearing the tree does not keep the counts.
+            if (names.names().size() != entry.node().childCount && store.sourceDigest == null) {
+                store.overlay.dropNames(entry);
+                throw wrongChildCount(entry, names.names().size());
+            }
             names.writeTo(out);
             return;
         }
@@ -194,9 +199,13 @@ final class Reads {
             written[0]++;
         });
         if (written[0] != entry.node().childCount) {
-            throw new IllegalStateException("damaged state: node " + entry.path + " has a child count of " + entry.node().childCount
-                    + ", but " + written[0] + " children were found");
+            throw wrongChildCount(entry, written[0]);
         }
+    }
+
+    private InconsistentStateException wrongChildCount(Entry entry, int found) {
+        return store.overlay.inconsistency("node " + entry.path + " has a child count of " + entry.node().childCount + ", but " + found
+                + " children were found");
     }
 
     private int getAcl(String path, Identities identities, JuteWriter out) {

@@ -23,7 +23,7 @@ final class ReapCandidates {
             seen.add(path);
             Node node = store.overlay.peek(path);
             if (node == null) {
-                throw new IllegalStateException("damaged state: container or TTL node " + path + " is listed but missing");
+                throw store.overlay.inconsistency("container or TTL node " + path + " is listed but missing");
             }
             if (isDue(node, nowMillis, maxNeverUsedMillis)) {
                 visitor.due(path, node.pzxid);

@@ -10,6 +10,8 @@ final class Session {
     int timeoutMillis;
     int attach;
     SessionOwner owner;
+    /** What this session adds to the {@link ContentDigest}. */
+    long contentHash;
     /** In the order in which they came, as far as this process has seen that. */
     private Set<String> ephemerals = Set.of();
     /** What the paths of the ephemerals take, by {@link HeapShare#costBytes}. */

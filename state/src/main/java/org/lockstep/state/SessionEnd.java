@@ -66,7 +66,7 @@ final class SessionEnd {
         List<Ephemeral> run = new ArrayList<>();
         int steps = 0;
         while (steps < RUN_LENGTH && unsorted.hasNext()) {
-            Entry entry = store.find(unsorted.next());
+            Entry entry = store.require(unsorted.next());
             run.add(new Ephemeral(entry.node().czxid, entry.path));
             steps += stepsOf(entry);
         }
@@ -87,12 +87,12 @@ final class SessionEnd {
             }
             first = runs.poll();
         }
-        return first.isEmpty() ? null : store.find(first.peek().path);
+        return first.isEmpty() ? null : store.require(first.peek().path);
     }
 
     /** Also those that follow it below the same parent, which changes once for all of them. False when the turn is over. */
     private boolean deleteWithSiblings(Entry entry, Turn turn) {
-        Entry parent = store.find(Paths.parentOf(entry.path));
+        Entry parent = store.require(Paths.parentOf(entry.path));
         if (interruptedParent != null) { // it may be the statistics of a quota, which get into the digest with each deletion
             store.overlay.set(parent, interruptedParent);
             interruptedParent = null;

@@ -181,7 +181,7 @@ final class SourceTree implements TransactionTarget {
             store.overlay.forEachChild(entry, names::add);
             names.sort(null);
             for (String name : names) {
-                remove(entry, store.find(entry.path + '/' + name));
+                remove(entry, store.require(entry.path + '/' + name));
             }
         }
         Node node = entry.node();

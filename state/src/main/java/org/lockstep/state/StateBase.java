@@ -39,6 +39,14 @@ public interface StateBase {
     /** Every entry of a small table, read once when the state machine opens. */
     void forEach(Table table, EntryVisitor visitor);
 
+    /** The last {@link Checkpoint#contentDigest} that was stored; null for none. */
+    default byte[] contentDigest() {
+        return null;
+    }
+
+    /** The state machine has found a contradiction in what it read. A base that can be damaged should check itself. */
+    default void suspect(RuntimeException symptom) {}
+
     /** Small tables that the state machine holds whole in the heap. Keys are at most 511 bytes. */
     enum Table {
         /** Single values: last zxid, counters, position. */

@@ -330,7 +330,7 @@ public final class StateMachine {
         frozenZxid = ordered.lastZxid;
         Meta meta = new Meta(ordered.lastZxid, store.nodeCount, store.dataBytes, store.digest.value(), migration.status(),
                 membership.membership(), options.encode());
-        outstanding = new OverlayCheckpoint(generation, overlay.frozen(), store.takeChanges(), meta, newMark);
+        outstanding = new OverlayCheckpoint(generation, overlay.frozen(), store.takeChanges(), meta, overlay.content, newMark);
         return outstanding;
     }
 
@@ -460,6 +460,21 @@ public final class StateMachine {
     /** A digest of all that was applied since the tree was fresh: equal on members that applied the same. */
     public long digest() {
         return store.digest.value();
+    }
+
+    /** A digest of the znodes and sessions: equal on servers that hold the same, whatever their history. */
+    public long contentDigest() {
+        return overlay.content.value();
+    }
+
+    /** False if the base had no content digest, until {@link #calibrateContentDigest}. The digest means nothing then. */
+    public boolean isContentDigestKnown() {
+        return overlay.content.isKnown();
+    }
+
+    /** Makes the content digest known, given the result of a {@link ContentCheck} of any checkpoint since the opening. */
+    public void calibrateContentDigest(long correction) {
+        overlay.content.calibrate(correction);
     }
 
     /** Nodes that the heap holds now, changed or cached; for metrics. */

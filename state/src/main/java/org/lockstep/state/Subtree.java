@@ -57,6 +57,9 @@ final class Subtree {
 
     private void visit(String path, Turn turn) {
         Node node = overlay.peek(path);
+        if (node == null) {
+            throw overlay.missing(path);
+        }
         visitor.node(node);
         if (node.childCount > 0) {
             addParent(path);

@@ -74,7 +74,7 @@ final class Tree {
         if (!due || node.pzxid != pzxidSeen) {
             return ErrorCode.BAD_VERSION;
         }
-        delete(store.find(Paths.parentOf(path)), entry, zxid);
+        delete(store.require(Paths.parentOf(path)), entry, zxid);
         return ErrorCode.OK;
     }
 }

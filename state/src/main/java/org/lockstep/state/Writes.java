@@ -208,7 +208,7 @@ final class Writes {
             return err;
         }
         Entry entry = store.find(request.path);
-        Entry parent = entry == null ? null : store.find(request.parentPath);
+        Entry parent = entry == null ? null : store.require(request.parentPath);
         if (parent == null) {
             return ErrorCode.NO_NODE;
         }

@@ -19,6 +19,8 @@ final class MapBase implements StateBase, Checkpoint.Sink {
     private final NodeCodec decoder = new NodeCodec();
     long finds;
     long scans;
+    byte[] contentDigest;
+    int suspicions;
 
     MapBase() {
         for (Table table : Table.values()) {
@@ -29,6 +31,7 @@ final class MapBase implements StateBase, Checkpoint.Sink {
     MapBase copy() {
         MapBase copy = new MapBase();
         copy.nodes.putAll(nodes);
+        copy.contentDigest = contentDigest;
         children.forEach((parent, names) -> copy.children.put(parent, new TreeMap<>(names)));
         tables.forEach((table, entries) -> copy.tables.get(table).putAll(entries));
         return copy;
@@ -84,6 +87,34 @@ final class MapBase implements StateBase, Checkpoint.Sink {
             tables.get(table).remove(HexFormat.of().formatHex(key));
         } else {
             tables.get(table).put(HexFormat.of().formatHex(key), value);
+        }
+    }
+
+    @Override
+    public byte[] contentDigest() {
+        return contentDigest;
+    }
+
+    @Override
+    public void suspect(RuntimeException symptom) {
+        suspicions++;
+    }
+
+    /** What a scrub would find. */
+    ContentCheck.Result checkContent() {
+        ContentCheck check = new ContentCheck();
+        check.setStoredDigest(contentDigest);
+        try {
+            for (Map.Entry<String, byte[]> node : nodes.entrySet()) {
+                String path = node.getKey();
+                check.addNode(path.substring(path.lastIndexOf('/') + 1), decoder.decode(node.getValue(), 0, node.getValue().length));
+            }
+            for (Map.Entry<String, byte[]> entry : tables.get(Table.META).entrySet()) {
+                check.addMetaEntry(HexFormat.of().parseHex(entry.getKey()), entry.getValue());
+            }
+            return check.result();
+        } catch (MalformedRecordException e) {
+            throw new IllegalStateException(e);
         }
     }
 

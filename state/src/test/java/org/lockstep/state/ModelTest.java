@@ -232,6 +232,7 @@ class ModelTest {
                 }
             }
             assertNotEquals(base.machine.digest(), other.machine.digest(), variant);
+            assertNotEquals(base.machine.contentDigest(), other.machine.contentDigest(), variant);
         }
     }
 }

@@ -39,8 +39,13 @@ final class Rig {
     }
 
     Rig(MapBase base, StateOptions options) {
+        this(base, new StateMachine(base, options));
+        machine.calibrateContentDigest(base.checkContent().correction());
+    }
+
+    Rig(MapBase base, StateMachine machine) {
         this.base = base;
-        this.machine = new StateMachine(base, options);
+        this.machine = machine;
     }
 
     /** Applies one command through a real batch; returns the error code. */
@@ -217,6 +222,7 @@ final class Rig {
         Checkpoint checkpoint = machine.freeze(bytes("mark"));
         if (checkpoint != null) {
             checkpoint.writeTo(base);
+            base.contentDigest = checkpoint.contentDigest();
             machine.checkpointDone(checkpoint);
         }
     }
@@ -225,6 +231,7 @@ final class Rig {
     String dump() {
         StringBuilder text = new StringBuilder();
         text.append("zxid ").append(machine.lastZxid()).append(" digest ").append(machine.digest()).append('\n');
+        text.append("content ").append(machine.contentDigest()).append('\n');
         text.append(machine.nodeCount()).append(' ').append(machine.approximateDataSize()).append(' ')
                 .append(machine.ephemeralCount()).append('\n');
         machine.forEachSession(id -> text.append(Long.toHexString(id)).append(' ').append(machine.sessionTimeoutMillis(id))

@@ -20,7 +20,7 @@ final class FilePages implements AutoCloseable {
 
     private final FileChannel channel;
     private final int pageBytes;
-    private final long wholePages;
+    private long wholePages;
     private final List<ByteBuffer> levels = new ArrayList<>();
     private final ByteBuffer list = newBuffer(LIST_BYTES);
     private long listFrom;
@@ -28,7 +28,12 @@ final class FilePages implements AutoCloseable {
     FilePages(Path file, int pageBytes) throws IOException {
         this.channel = FileChannel.open(file, StandardOpenOption.READ);
         this.pageBytes = pageBytes;
-        this.wholePages = channel.size() / pageBytes;
+        refresh();
+    }
+
+    /** Forgets what it has seen of the file, which has changed since. */
+    void refresh() throws IOException {
+        wholePages = channel.size() / pageBytes;
         list.limit(0);
     }
 
@@ -66,6 +71,15 @@ final class FilePages implements AutoCloseable {
             listFrom = offset + done;
             fill(list.clear().limit((int) Math.min(LIST_BYTES, bytes - done)), listFrom);
             sum.update(list);
+        }
+    }
+
+    /** Copies {@code bytes} from {@code offset} of the file to the start of {@code into}. */
+    void copy(long offset, byte[] into, int bytes) {
+        for (int done = 0; done < bytes; done += LIST_BYTES) {
+            listFrom = offset + done;
+            fill(list.clear().limit(Math.min(LIST_BYTES, bytes - done)), listFrom);
+            list.get(0, into, done, list.limit());
         }
     }
 

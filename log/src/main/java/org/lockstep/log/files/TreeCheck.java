@@ -3,6 +3,7 @@ package org.lockstep.log.files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.concurrent.CancellationException;
@@ -37,6 +38,17 @@ public final class TreeCheck {
     private final BooleanSupplier isWanted;
     /** Null where values are not looked at. */
     private final CRC32C crc;
+    /** Null when nobody wants the entries. */
+    private final EntryVisitor visitor;
+    private final BitSet free = new BitSet();
+    private byte[] value = new byte[0];
+    private String table;
+
+    /** Receives the entries of the file's tables, after their checksums were verified. */
+    public interface EntryVisitor {
+        /** The first {@code length} bytes of {@code value} count, checksum included. Key and value are reused after the call. */
+        void entry(String table, ByteBuffer key, byte[] value, int length);
+    }
 
     /** What a walk has counted of its tree so far, and how its keys compare. */
     private static final class Count {
@@ -56,7 +68,8 @@ public final class TreeCheck {
     /** A key where it lies; null stands for no bound. */
     private record Key(ByteBuffer in, int offset, int length) {}
 
-    private TreeCheck(Path file, MetaPages meta, FilePages pages, CRC32C crc, BooleanSupplier isWanted) {
+    private TreeCheck(Path file, MetaPages meta, FilePages pages, CRC32C crc, BooleanSupplier isWanted, EntryVisitor visitor) {
+        this.visitor = visitor;
         this.file = file;
         this.meta = meta;
         this.pages = pages;
@@ -67,7 +80,7 @@ public final class TreeCheck {
 
     /** Checks {@code file}, which is closed; damage is a {@link DataDirectoryException} that names the file and the page. */
     public static void check(Path file) {
-        check(file, MetaPages.read(file), null, () -> true);
+        check(file, MetaPages.read(file), null, () -> true, null);
     }
 
     /**
@@ -75,18 +88,29 @@ public final class TreeCheck {
      * open and written, as long as a read transaction holds the commit that {@code meta} is of.
      *
      * @param isWanted asked before each page
+     * @param visitor receives every entry; may be null
      * @throws CancellationException when that says no
      */
-    public static void checkWithValues(Path file, MetaPages meta, BooleanSupplier isWanted) {
-        check(file, meta, new CRC32C(), isWanted);
+    public static void checkWithValues(Path file, MetaPages meta, BooleanSupplier isWanted, EntryVisitor visitor) {
+        check(file, meta, new CRC32C(), isWanted, visitor);
     }
 
-    private static void check(Path file, MetaPages meta, CRC32C crc, BooleanSupplier isWanted) {
+    /** Checks only the list of free pages, and returns them. */
+    static BitSet freePages(Path file, MetaPages meta, FilePages pages) {
+        if (meta.lastPage >= Integer.MAX_VALUE) {
+            return new BitSet();
+        }
+        TreeCheck check = new TreeCheck(file, meta, pages, null, () -> true, null);
+        check.tree(meta.free, 0, new Count(true, false));
+        return check.free;
+    }
+
+    private static void check(Path file, MetaPages meta, CRC32C crc, BooleanSupplier isWanted, EntryVisitor visitor) {
         if (meta.lastPage >= Integer.MAX_VALUE) {
             return;
         }
         try (FilePages pages = new FilePages(file, meta.pageBytes)) {
-            new TreeCheck(file, meta, pages, crc, isWanted).run();
+            new TreeCheck(file, meta, pages, crc, isWanted, visitor).run();
         } catch (IOException | UncheckedIOException e) {
             throw new DataDirectoryException(Kind.UNUSABLE, "cannot read " + file + ": " + e.getMessage(), e);
         }
@@ -138,7 +162,7 @@ public final class TreeCheck {
             throw damaged(number, "has an invalid header");
         }
         int nodes = (lower - MetaPages.PAGE_HEADER_BYTES) / 2;
-        checkNodes(number, in, nodes, upper, leaf);
+        checkNodes(file, number, in, nodes, upper, leaf);
         checkKeys(number, in, nodes, leaf, low, high, count);
         if (leaf) {
             count.leaves++;
@@ -169,25 +193,26 @@ public final class TreeCheck {
     }
 
     /** Every node lies between {@code upper} and the page's end, and together they fill that exactly. */
-    private void checkNodes(long number, ByteBuffer in, int nodes, int upper, boolean leaf) {
+    static void checkNodes(Path file, long number, ByteBuffer in, int nodes, int upper, boolean leaf) {
+        int pageBytes = in.capacity();
         long filled = 0;
         for (int i = 0; i < nodes; i++) {
             int node = node(in, i);
-            if (node < upper || node + NODE_HEADER_BYTES > meta.pageBytes) {
-                throw damaged(number, "has a node out of bounds");
+            if (node < upper || node + NODE_HEADER_BYTES > pageBytes) {
+                throw damaged(file, pageBytes, number, "has a node out of bounds");
             }
             long bytes = NODE_HEADER_BYTES + (in.getShort(node + 6) & 0xffff);
             if (leaf) {
                 int nodeFlags = in.getShort(node + 4) & 0xffff;
                 bytes += nodeFlags == NODE_BIG ? Long.BYTES : in.getInt(node) & 0xffffffffL;
             }
-            if (node + bytes > meta.pageBytes) {
-                throw damaged(number, "has a node out of bounds");
+            if (node + bytes > pageBytes) {
+                throw damaged(file, pageBytes, number, "has a node out of bounds");
             }
             filled += bytes + (bytes & 1);
         }
-        if (filled != meta.pageBytes - upper) {
-            throw damaged(number, "has nodes that overlap or leave a gap");
+        if (filled != pageBytes - upper) {
+            throw damaged(file, pageBytes, number, "has nodes that overlap or leave a gap");
         }
     }
 
@@ -234,6 +259,8 @@ public final class TreeCheck {
             if (tree.flags() != 0) {
                 throw damaged(number, "has a table with invalid flags");
             }
+            Key name = key(in, node);
+            table = StandardCharsets.UTF_8.decode(in.slice(name.offset, name.length)).toString();
             tree(tree, level + 1, new Count(false, false));
         } else if (nodeFlags == NODE_BIG) {
             long first = in.getLong(data);
@@ -271,6 +298,21 @@ public final class TreeCheck {
         if ((int) crc.getValue() != in.slice(offset, Integer.BYTES).getInt()) { // a slice is big-endian, as the values are
             throw damaged(number, "has an entry whose checksum is wrong");
         }
+        if (visitor != null) {
+            visit(number, key, in, offset, Math.toIntExact(size));
+        }
+    }
+
+    private void visit(long number, Key key, ByteBuffer in, int offset, int size) {
+        if (value.length < size) {
+            value = new byte[size];
+        }
+        if (offset + size <= meta.pageBytes) {
+            in.get(offset, value, 0, size);
+        } else {
+            pages.copy(number * meta.pageBytes + offset, value, size);
+        }
+        visitor.entry(table, key.in.slice(key.offset, key.length), value, size);
     }
 
     /** Returns the first of the pages. */
@@ -298,7 +340,9 @@ public final class TreeCheck {
             throw damaged(number, "has an invalid list of free pages");
         }
         for (long i = 1; i <= length; i++) {
-            claim(pages.longAt(offset + i * Long.BYTES));
+            long page = pages.longAt(offset + i * Long.BYTES);
+            claim(page);
+            free.set((int) page);
         }
     }
 
@@ -321,6 +365,10 @@ public final class TreeCheck {
     }
 
     private DataDirectoryException damaged(long page, String what) {
-        return MetaPages.damaged(file, "page " + page + " (at byte " + page * meta.pageBytes + ") " + what);
+        return damaged(file, meta.pageBytes, page, what);
+    }
+
+    private static DataDirectoryException damaged(Path file, int pageBytes, long page, String what) {
+        return MetaPages.damaged(file, "page " + page + " (at byte " + page * pageBytes + ") " + what);
     }
 }

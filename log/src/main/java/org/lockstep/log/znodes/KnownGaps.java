@@ -2,7 +2,6 @@ package org.lockstep.log.znodes;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.BiConsumer;
 import org.lmdbjava.Txn;
 
 /**
@@ -28,17 +27,7 @@ final class KnownGaps {
     }
 
     private final Gap[] gaps = new Gap[PLACES];
-    private final boolean[] proven = new boolean[PLACES];
-    private final BiConsumer<Txn<ByteBuffer>, Gap> proof;
     private long txnId;
-
-    /**
-     * @param proof throws unless the whole gap is empty. It is asked before a gap first answers for another search than the one that
-     *     has found it, so searches that are scattered do not pay for it
-     */
-    KnownGaps(BiConsumer<Txn<ByteBuffer>, Gap> proof) {
-        this.proof = proof;
-    }
 
     /** Whether the current key is known not to be in the checkpoint that {@code txn} sees. What was known of another is forgotten. */
     boolean contains(Txn<ByteBuffer> txn, NodeKeys keys) {
@@ -47,22 +36,13 @@ final class KnownGaps {
             txnId = id;
             Arrays.fill(gaps, null);
         }
-        int place = placeOf(keys);
-        if (gaps[place] == null || !gaps[place].contains(keys)) {
-            return false;
-        }
-        if (!proven[place]) {
-            proof.accept(txn, gaps[place]);
-            proven[place] = true;
-        }
-        return true;
+        Gap gap = gaps[placeOf(keys)];
+        return gap != null && gap.contains(keys);
     }
 
     /** The search for the current key, after {@link #contains} did not know it, has ended in {@code gap}. */
     void add(NodeKeys keys, Gap gap) {
-        int place = placeOf(keys);
-        gaps[place] = gap;
-        proven[place] = false;
+        gaps[placeOf(keys)] = gap;
     }
 
     /** A key begins with the hash of its parent. */

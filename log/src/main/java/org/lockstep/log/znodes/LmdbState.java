@@ -23,6 +23,7 @@ import org.lmdbjava.Txn;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.FreePages;
 import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.files.LogMetrics;
 import org.lockstep.log.files.MetaPages;
@@ -30,6 +31,7 @@ import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.files.TreeCheck;
 import org.lockstep.metrics.Meters;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.ContentCheck;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateBase;
 
@@ -42,10 +44,11 @@ import org.lockstep.state.StateBase;
  */
 public final class LmdbState implements StateBase, AutoCloseable {
     /** Up to this size every page and node is checked on opening; beyond, that would take longer than a start may ({@link #check}). */
-    private static final long CHECKED_BYTES_MAX = 32 << 20;
+    static final long CHECKED_BYTES_MAX = 32 << 20;
     static final String NODES = "nodes";
     static final String SYSTEM = "system";
     static final byte[] MARK = "mark".getBytes(StandardCharsets.UTF_8);
+    static final byte[] CONTENT_DIGEST = "content".getBytes(StandardCharsets.UTF_8);
     private static final byte[] DISK = "disk".getBytes(StandardCharsets.UTF_8);
 
     private final LmdbEnv env;
@@ -64,6 +67,9 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private volatile boolean checked;
     private volatile boolean damaged;
     private volatile Consumer<DataDirectoryException> damageListener = damage -> { };
+    private volatile Consumer<Throwable> suspicionListener = symptom -> { };
+    private final FreePages.Reader freeList;
+    private volatile FreePages freePages = FreePages.UNKNOWN;
     /** Held by the writer over a commit: who has it reads header pages that belong to the newest snapshot. */
     private final Object commitLock = new Object();
 
@@ -92,6 +98,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         this.freeBytes = countFreeBytes();
         LogMetrics.gauge(registry, "state.used.bytes", () -> usedBytes);
         LogMetrics.gauge(registry, "state.checked", () -> isChecked() ? 1L : 0L);
+        this.freeList = new FreePages.Reader(env.file(), env.pageBytes());
     }
 
     /** Bytes within the file that znodes have left free: it never gets shorter, and new ones go there first. As of the last checkpoint. */
@@ -149,31 +156,42 @@ public final class LmdbState implements StateBase, AutoCloseable {
         MetaPages meta = MetaPages.read(directory.stateFile());
         UncheckedMark unchecked = new UncheckedMark(directory);
         boolean checked = meta.usedBytes() <= CHECKED_BYTES_MAX || meta.isShort() || unchecked.isSuspect();
-        if (checked) {
-            TreeCheck.checkWithValues(directory.stateFile(), meta, () -> true);
+        if (unchecked.isSuspect()) {
+            if (ContentScan.run(directory.stateFile(), meta, () -> true).mismatch()) {
+                throw contentMismatch(directory.stateFile());
+            }
+            unchecked.clear();
+        } else if (checked) {
+            TreeCheck.checkWithValues(directory.stateFile(), meta, () -> true, null);
             unchecked.clear();
         } else {
             unchecked.add();
         }
         LmdbEnv env = LmdbEnv.open(directory.stateFile(), options.stateMapBytes());
+        LmdbState state = null;
         try {
-            LmdbState state = new LmdbState(env, directory, checked, registry);
+            state = new LmdbState(env, directory, checked, registry);
+            state.freePages = state.freeList.read();
             byte[] disk = state.systemEntry(DISK);
             if (disk == null || !directory.diskId().equals(new String(disk, StandardCharsets.UTF_8))) {
                 throw DataDirectoryException.foreignFile(directory.stateFile());
             }
             directory.stateOpened();
             return state;
-        } catch (LmdbException e) {
-            env.close();
-            throw unreadable(directory.stateFile(), e);
         } catch (RuntimeException e) {
             env.close();
-            throw e;
+            if (state != null) {
+                state.freeList.close();
+            }
+            throw e instanceof LmdbException ? unreadable(directory.stateFile(), e) : e;
         }
     }
 
-    private static DataDirectoryException unreadable(Path file, LmdbException e) {
+    private static DataDirectoryException contentMismatch(Path file) {
+        return MetaPages.damaged(file, "its znodes do not match their digest, so some are missing or outdated");
+    }
+
+    private static DataDirectoryException unreadable(Path file, Throwable e) {
         return MetaPages.damaged(file, "reading it failed (" + e.getMessage() + ")");
     }
 
@@ -183,14 +201,20 @@ public final class LmdbState implements StateBase, AutoCloseable {
     }
 
     /**
-     * Checks the file now, unless that was done. Nobody writes meanwhile.
+     * Checks the file now, content digest included. Any thread.
      *
      * @throws DataDirectoryException when it is damaged, or cannot be read
      */
     public void check() {
-        if (!checked) {
-            check(Long.MAX_VALUE, () -> true);
+        ContentCheck.Result content = check(Long.MAX_VALUE, () -> true);
+        if (content != null && content.mismatch()) {
+            throw reportContentMismatch();
         }
+    }
+
+    /** Treats a mismatch that a check has found as damage, and returns what the listener was told. Any thread. */
+    public RuntimeException reportContentMismatch() {
+        return told(contentMismatch(env.file()));
     }
 
     /**
@@ -198,29 +222,39 @@ public final class LmdbState implements StateBase, AutoCloseable {
      *
      * @param growthBytesMax as for {@link #snapshot}
      * @param isWanted asked often
-     * @return false when it was broken off: it is not wanted any more, or the file has grown too much
+     * @return null when it was broken off: it is not wanted any more, or the file has grown too much
      * @throws DataDirectoryException when the file is damaged, or cannot be read
      */
-    boolean check(long growthBytesMax, BooleanSupplier isWanted) {
+    ContentCheck.Result check(long growthBytesMax, BooleanSupplier isWanted) {
         MetaPages meta;
         Snapshot held;
         synchronized (commitLock) {
-            meta = MetaPages.read(env.file());
+            try {
+                meta = MetaPages.read(env.file());
+            } catch (DataDirectoryException e) {
+                throw told(e);
+            }
             held = snapshot(growthBytesMax);
         }
+        ContentCheck.Result content;
         try {
-            TreeCheck.checkWithValues(env.file(), meta, () -> !held.ended && isWanted.getAsBoolean());
+            content = ContentScan.run(env.file(), meta, () -> !held.ended && isWanted.getAsBoolean());
+            if (held.ended) {
+                return null;
+            }
         } catch (CancellationException | DataDirectoryException e) {
             if (e instanceof DataDirectoryException && !held.ended) { // else its pages may have been used again
                 throw told(e);
             }
-            return false;
+            return null;
         } finally {
             held.close();
         }
         checked = true;
-        unchecked.clear();
-        return true;
+        if (!damaged) {
+            unchecked.clear();
+        }
+        return content;
     }
 
     /**
@@ -229,6 +263,16 @@ public final class LmdbState implements StateBase, AutoCloseable {
      */
     public void onDamage(Consumer<DataDirectoryException> listener) {
         damageListener = listener;
+    }
+
+    /** {@code listener} hears, on the finder's thread, of failed reads that damage may have caused. A check can tell. */
+    void onSuspicion(Consumer<Throwable> listener) {
+        suspicionListener = listener;
+    }
+
+    @Override
+    public void suspect(RuntimeException symptom) {
+        suspicionListener.accept(symptom);
     }
 
     /** Whether anybody has come upon damage since the file was opened. Any thread. */
@@ -241,7 +285,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         synchronized (readLock) {
             try {
                 return reading.get();
-            } catch (LmdbException | DataDirectoryException e) {
+            } catch (RuntimeException | InternalError e) {
                 throw told(e);
             }
         }
@@ -254,14 +298,18 @@ public final class LmdbState implements StateBase, AutoCloseable {
         });
     }
 
-    private RuntimeException told(RuntimeException failure) {
+    private RuntimeException told(Throwable failure) {
         // What the binding throws by itself, that the file is closed say, tells nothing about the file.
-        boolean ofFile = failure instanceof LmdbNativeException && !(failure instanceof Env.ReadersFullException);
-        RuntimeException e = ofFile ? unreadable(env.file(), (LmdbException) failure) : failure;
+        boolean ofFile = failure instanceof LmdbNativeException && !(failure instanceof Env.ReadersFullException)
+                || failure instanceof InternalError; // the JVM's report of an access beyond the end of the mapped file
+        RuntimeException e = ofFile ? unreadable(env.file(), failure) : (RuntimeException) failure;
         if (e instanceof DataDirectoryException damage && damage.isDamage()) {
             damaged = true;
             unchecked.suspect();
             damageListener.accept(damage);
+        } else if (e instanceof IndexOutOfBoundsException || e instanceof IllegalArgumentException
+                || e instanceof NegativeArraySizeException) {
+            suspect(e); // a damaged length causes these
         }
         return e;
     }
@@ -269,6 +317,11 @@ public final class LmdbState implements StateBase, AutoCloseable {
     /** The mark of the last checkpoint; null when there has been none. */
     public byte[] mark() {
         return read(() -> systemEntry(MARK));
+    }
+
+    @Override
+    public byte[] contentDigest() {
+        return read(() -> systemEntry(CONTENT_DIGEST));
     }
 
     private byte[] systemEntry(byte[] key) {
@@ -282,7 +335,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         synchronized (readLock) {
             try {
                 return reader.find(activeTxn(), path);
-            } catch (LmdbException | DataDirectoryException e) {
+            } catch (RuntimeException | InternalError e) {
                 throw told(e);
             }
         }
@@ -311,6 +364,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
                 readTxn.renew();
             }
             readTxnActive = true;
+            reader.setFreePages(freePages.ofCommit(readTxn.getId()));
         }
         return readTxn;
     }
@@ -343,15 +397,19 @@ public final class LmdbState implements StateBase, AutoCloseable {
             throw new LogFailedException("an earlier operation on " + env.file() + " failed; restart this server");
         }
         Timer.Context timer = checkpointTime.time();
+        visit(this::activeTxn); // keeps the reader off the new commit until its free pages are known
         try {
             synchronized (commitLock) {
                 env.commit(txn -> {
                     writer.write(txn, checkpoint);
                     system.put(txn, MARK, checkpoint.mark());
+                    system.put(txn, CONTENT_DIGEST, checkpoint.contentDigest());
                 }, this::growMap);
+                freePages = freeList.read();
             }
             timer.stop();
-        } catch (LmdbNativeException.PageCorruptedException | LmdbNativeException.PageNotFoundException e) {
+        } catch (LmdbNativeException.PageCorruptedException | LmdbNativeException.PageNotFoundException
+                | DataDirectoryException e) {
             failed = true;
             throw told(e);
         } catch (LmdbException e) {
@@ -443,6 +501,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         private Snapshot(Txn<ByteBuffer> txn, long usedBytesMax) {
             this.txn = txn;
             this.usedBytesMax = usedBytesMax;
+            own.setFreePages(freePages.ofCommit(txn.getId()));
         }
 
         /** The mark of the checkpoint this shows; null before the first. */
@@ -506,6 +565,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             closeReadTxn();
             env.close();
         }
+        freeList.close();
         if (!damaged) {
             unchecked.clear();
         }

@@ -3,12 +3,11 @@ package org.lockstep.log.znodes;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.GetOp;
-import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.MetaPages;
@@ -31,7 +30,7 @@ public final class StateExport implements OutgoingState {
     private final Txn<ByteBuffer> txn;
     private final List<Dbi<ByteBuffer>> tables;
     private final Runnable onClose;
-    private final UnaryOperator<RuntimeException> onFailure;
+    private final Function<Throwable, RuntimeException> onFailure;
     private final Path file;
     private final StateChunks.Header header;
     private final int chunkBytes;
@@ -50,7 +49,7 @@ public final class StateExport implements OutgoingState {
      * @param onFailure is told what reading has thrown, and says what to throw
      */
     record Source(Object readLock, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, Path file, Runnable onClose,
-            UnaryOperator<RuntimeException> onFailure) {}
+            Function<Throwable, RuntimeException> onFailure) {}
 
     StateExport(Source source, String diskId, byte[] mark, int chunkBytes, long usedBytesMax) {
         readLock = source.readLock();
@@ -102,7 +101,7 @@ public final class StateExport implements OutgoingState {
                     table++;
                     lastKey = null;
                 }
-            } catch (LmdbException | DataDirectoryException e) {
+            } catch (RuntimeException | InternalError e) {
                 throw onFailure.apply(e);
             }
             if (chunk.isEmpty()) {

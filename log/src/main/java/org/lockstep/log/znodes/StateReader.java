@@ -14,6 +14,8 @@ import org.lmdbjava.Dbi;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.FreePages;
+import org.lockstep.log.files.LeafCheck;
 import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.files.MetaPages;
 import org.lockstep.log.znodes.KnownGaps.Gap;
@@ -25,6 +27,7 @@ import org.lockstep.state.Node;
  * <p>A node that is found has a checksum; one that is not has none, and a flipped bit in a key hides nodes, which could then be
  * created a second time. So a search is proven by the two entries between which it ends: a key that has misled it within a page is
  * one of these, and one in a page above has led it to entries that do not lie on both sides of what was looked for.
+ * {@link LeafCheck} adds what no entry shows: that its page is an outdated copy, or hides other entries.
  */
 final class StateReader implements AutoCloseable {
     /**
@@ -33,12 +36,14 @@ final class StateReader implements AutoCloseable {
      */
     private static final int SMALL_VALUE_BYTES_MAX = 4096;
     private static final int LARGE_PROVEN_MAX = 16_384;
+    private static final long NO_LEAF = 0;
 
     private final Path file;
     private final Dbi<ByteBuffer> nodes;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
-    private final KnownGaps gaps = new KnownGaps(this::proveNeighbours);
+    private final LeafCheck leaves;
+    private final KnownGaps gaps = new KnownGaps();
     private final ByteBuffer bound = ByteBuffer.allocateDirect(NodeKeys.KEY_BYTES_MAX);
     /** By {@link NodeRecords#fingerprint}. */
     private final Set<Long> largeProven = new HashSet<>();
@@ -49,6 +54,12 @@ final class StateReader implements AutoCloseable {
         this.file = env.file();
         this.nodes = nodes;
         this.records = new NodeRecords(env.file());
+        this.leaves = new LeafCheck(env);
+    }
+
+    /** The free pages of the commit that the following transactions see. */
+    void setFreePages(FreePages pages) {
+        leaves.setFreePages(pages);
     }
 
     Node find(Txn<ByteBuffer> txn, String path) {
@@ -58,15 +69,22 @@ final class StateReader implements AutoCloseable {
         ByteBuffer key = keys.buffer();
         boolean hasUpper = freshProbe(txn).get(key, GetOp.MDB_SET_RANGE);
         if (!hasUpper || !probe.key().equals(key)) {
-            gaps.add(keys, proveSearch(probe, hasUpper));
+            gaps.add(keys, proveSearch(txn, probe, hasUpper));
             return null;
         }
+        leaves.requireCurrentKey(probe.key());
         // A cursor that was led to the page before the right one goes on and finds it; a checkpoint would not.
         ByteBuffer value = nodes.get(txn, key);
         if (value == null) {
             throw outOfOrder();
         }
-        return records.decode(keys, value);
+        return decode(value);
+    }
+
+    private Node decode(ByteBuffer value) {
+        Node node = records.decode(keys, value);
+        leaves.requireCurrentValue(value);
+        return node;
     }
 
     /** One that stands nowhere: else it would look in its page first, however it has come there. */
@@ -80,20 +98,38 @@ final class StateReader implements AutoCloseable {
     }
 
     /** Goes to the first entry that is not before the current key; false when there is none. */
-    private boolean seek(Cursor<ByteBuffer> cursor) {
-        proveSearch(cursor, cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE));
+    private boolean seek(Txn<ByteBuffer> txn, Cursor<ByteBuffer> cursor) {
+        proveSearch(txn, cursor, cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE));
         return cursor.get(keys.buffer(), GetOp.MDB_SET_RANGE);
     }
 
     /** The cursor has looked for the current key, and stands at an entry if {@code hasUpper}; afterwards anywhere. */
-    private Gap proveSearch(Cursor<ByteBuffer> cursor, boolean hasUpper) {
+    private Gap proveSearch(Txn<ByteBuffer> txn, Cursor<ByteBuffer> cursor, boolean hasUpper) {
         byte[] upper = hasUpper ? Gap.copyOf(provenKey(cursor)) : null;
+        long upperLeaf = hasUpper ? currentLeaf(cursor) : NO_LEAF;
         boolean hasLower = hasUpper ? cursor.prev() : cursor.last();
         byte[] lower = hasLower ? Gap.copyOf(provenKey(cursor)) : null;
+        long lowerLeaf = hasLower ? currentLeaf(cursor) : NO_LEAF;
         if (hasUpper && keys.compareTo(upper) > 0 || hasLower && keys.compareTo(lower) <= 0) {
             throw outOfOrder();
         }
-        return new Gap(lower, upper);
+        Gap gap = new Gap(lower, upper);
+        if (hasUpper) {
+            leaves.requireDistinctEntries(upperLeaf);
+        }
+        if (lowerLeaf != upperLeaf) { // rare, and only here can the end of a leaf, or a whole leaf, be missing
+            if (hasLower) {
+                leaves.requireDistinctEntries(lowerLeaf);
+                leaves.requireFull(lowerLeaf);
+            }
+            proveNeighbours(txn, gap);
+        }
+        return gap;
+    }
+
+    private long currentLeaf(Cursor<ByteBuffer> cursor) {
+        leaves.requireCurrentKey(cursor.key());
+        return leaves.leafOf(cursor.key());
     }
 
     /**
@@ -126,6 +162,9 @@ final class StateReader implements AutoCloseable {
         boolean more = cursor.next();
         if (more && cursor.val().remaining() <= SMALL_VALUE_BYTES_MAX) {
             provenKey(cursor);
+        }
+        if (more) {
+            leaves.requireCurrentKey(cursor.key());
         }
         return more;
     }
@@ -165,12 +204,13 @@ final class StateReader implements AutoCloseable {
         Map<String, Node> found = new LinkedHashMap<>();
         int bytes = 0;
         try (Cursor<ByteBuffer> cursor = nodes.openCursor(txn)) {
-            boolean more = seek(cursor) && (after == null || next(cursor));
+            boolean more = seek(txn, cursor) && (after == null || next(cursor));
             while (more && bytes < bytesMax && NodeKeys.isBelow(parent, cursor.key())) {
                 ByteBuffer value = cursor.val();
                 String child = prefix
                         + (NodeKeys.isHashed(cursor.key()) ? records.longName(value) : NodeKeys.wholeName(cursor.key()));
-                found.put(child, records.decode(keys.set(child), value));
+                keys.set(child);
+                found.put(child, decode(value));
                 bytes += cursor.key().remaining() + value.remaining();
                 more = next(cursor);
             }
@@ -194,7 +234,7 @@ final class StateReader implements AutoCloseable {
         }
         try (Cursor<ByteBuffer> cursor = nodes.openCursor(txn)) {
             boolean wanted = true;
-            boolean more = seek(cursor);
+            boolean more = seek(txn, cursor);
             while (more && NodeKeys.isBelow(parent, cursor.key())) {
                 String name = NodeKeys.isHashed(cursor.key()) ? records.longName(cursor.val()) : NodeKeys.wholeName(cursor.key());
                 if (!wanted) {

@@ -41,7 +41,7 @@ public final class StateScrub implements AutoCloseable {
         long startNanos = System.nanoTime();
         long pauseSeconds = RETRY_SECONDS;
         // The file never gets shorter. What one attempt has left free in it the next one has for nothing.
-        while (!state.check(Math.min(growthBytesMax.getAsLong(), state.liveBytes() / 2), this::isOpen)) {
+        while (state.check(Math.min(growthBytesMax.getAsLong(), state.liveBytes() / 2), this::isOpen) == null) {
             if (isOpen()) {
                 LOG.info("The state grew too much during its integrity check: restarting the check in {} s", pauseSeconds);
             }

@@ -69,7 +69,7 @@ class LargeStateTest {
     }
 
     private static boolean check(LmdbState state) {
-        return state.check(Long.MAX_VALUE, () -> true);
+        return state.check(Long.MAX_VALUE, () -> true) != null;
     }
 
     private void flip(long at, int bit) throws IOException {
@@ -182,7 +182,7 @@ class LargeStateTest {
     void checkpointsGoOnMeanwhile() {
         try (LmdbState state = open()) {
             assertFalse(checkWhileWriting(state, 0), "the file may not grow");
-            assertFalse(state.check(Long.MAX_VALUE, () -> false));
+            assertNull(state.check(Long.MAX_VALUE, () -> false));
             assertFalse(state.isChecked());
             assertTrue(checkWhileWriting(state, Long.MAX_VALUE));
         }
@@ -199,7 +199,7 @@ class LargeStateTest {
                 }
             }
             return true;
-        });
+        }) != null;
     }
 
     @Test

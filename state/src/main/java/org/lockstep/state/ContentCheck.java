@@ -1,0 +1,51 @@
+package org.lockstep.state;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.wire.MalformedRecordException;
+
+/**
+ * Recomputes the {@link ContentDigest} from the znodes of one checkpoint, and compares it with the one stored there.
+ * That reveals missing and outdated znodes, whose own checksums are valid. Not thread-safe.
+ */
+@NullMarked
+public final class ContentCheck {
+    private long nodeSum;
+    private @Nullable Meta counters;
+    private byte @Nullable [] stored;
+
+    /**
+     * The outcome of a check.
+     *
+     * @param mismatch whether the checkpoint has a digest that its znodes do not add up to
+     * @param correction the argument for {@link StateMachine#calibrateContentDigest}
+     */
+    public record Result(boolean mismatch, long correction) {}
+
+    /** Counts a znode. Call it once for each, in any order; the root's name is empty. */
+    public void addNode(String name, Node node) {
+        nodeSum += ContentDigest.hash(ContentDigest.nameHash(name), node);
+    }
+
+    /** Takes an entry of the table {@link StateBase.Table#META}. */
+    public void addMetaEntry(byte[] key, byte[] value) throws MalformedRecordException {
+        if (Meta.isCounters(key)) {
+            counters = Meta.read(value);
+        }
+    }
+
+    /** Takes what was stored of {@link Checkpoint#contentDigest}. */
+    public void setStoredDigest(byte[] value) {
+        stored = value;
+    }
+
+    /** Call it after all znodes and entries were added. */
+    public Result result() throws MalformedRecordException {
+        if (counters == null) {
+            return new Result(false, 0); // no checkpoint yet
+        }
+        StoredContent expected = StoredContent.read(stored, counters);
+        long difference = nodeSum - expected.nodeSum();
+        return expected.known() ? new Result(difference != 0, 0) : new Result(false, difference);
+    }
+}

@@ -1,0 +1,13 @@
+package org.lockstep.state;
+
+import org.jspecify.annotations.NullMarked;
+
+/** The state contradicts itself: for example, a znode has fewer children than its count says. */
+@NullMarked
+public final class InconsistentStateException extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    InconsistentStateException(String what) {
+        super("damaged state: " + what);
+    }
+}
