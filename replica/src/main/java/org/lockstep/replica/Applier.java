@@ -1,6 +1,7 @@
 package org.lockstep.replica;
 
 import java.util.function.IntConsumer;
+import java.util.function.ObjLongConsumer;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -10,7 +11,6 @@ import org.lockstep.state.Command;
 import org.lockstep.state.Reply;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.Turn;
-import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 import org.slf4j.Logger;
@@ -27,8 +27,7 @@ final class Applier implements AppliedRequest {
     private Position applied;
     private final LostWrites lostWrites;
     private final Runnable lossesFound;
-    private final DigestCheck digests;
-    private final JuteReader body = new JuteReader();
+    private final ObjLongConsumer<Position> slotApplied;
     private final IntConsumer ownApplied;
     private final DeadlyRequests deadly;
     private boolean sawSync;
@@ -43,17 +42,17 @@ final class Applier implements AppliedRequest {
      * @param applied where {@code state} stands in the order
      * @param lostWrites is told what a view that begins has forgotten
      * @param lossesFound runs when it was told something: that is to be kept
-     * @param digests compares this state with that of the others
+     * @param slotApplied told of each finished slot, with the clock reading that it carries
      * @param ownApplied told of each own request, before its turn: how many bytes it had
      * @param deadly is told what is being applied, and says what is left out
      */
-    Applier(StateMachine state, Position applied, LostWrites lostWrites, Runnable lossesFound, DigestCheck digests, IntConsumer ownApplied,
-            DeadlyRequests deadly) {
+    Applier(StateMachine state, Position applied, LostWrites lostWrites, Runnable lossesFound, ObjLongConsumer<Position> slotApplied,
+            IntConsumer ownApplied, DeadlyRequests deadly) {
         this.state = state;
         this.applied = applied;
         this.lostWrites = lostWrites;
         this.lossesFound = lossesFound;
-        this.digests = digests;
+        this.slotApplied = slotApplied;
         this.ownApplied = ownApplied;
         this.deadly = deadly;
     }
@@ -163,9 +162,7 @@ final class Applier implements AppliedRequest {
         inSlot = false;
         ownSlot = null;
         deadly.slotEnds();
-        if (digests.isDue()) {
-            digests.note(state.digest());
-        }
+        slotApplied.accept(applied, batch.timeMillis());
         return true;
     }
 
@@ -186,15 +183,12 @@ final class Applier implements AppliedRequest {
         return more;
     }
 
-    private boolean applyCommand(Turn turn) throws MalformedRecordException {
+    private boolean applyCommand(Turn turn) {
         if (state.isHalfApplied()) {
             return state.goOn(command, reply, turn);
         }
         if (command.opcode == OpCode.COMPARE_DIGEST) {
-            if (!digests.hear(applied.rank(), command.body(body))) {
-                throw new StateDiffersException(applied);
-            }
-            return true;
+            return true; // from an older release, which reaches no verdict without a digest from every member
         }
         sawSync |= command.opcode == OpCode.SYNC;
         if (deadly.deaths() > 1) {

@@ -28,7 +28,6 @@ final class CurrentView {
     private final StateMachine state;
     private final Applier applier;
     private final Barriers barriers;
-    private final DigestCheck digests;
     private final LostWrites lostWrites;
     private final LogSide log;
     private final FreshReads freshReads;
@@ -42,12 +41,11 @@ final class CurrentView {
     private boolean servesOutside;
 
     /** @param zxidsPerView requests ordered in one view before it gives way to the next */
-    CurrentView(StateMachine state, Applier applier, Barriers barriers, DigestCheck digests, LostWrites lostWrites, LogSide log,
+    CurrentView(StateMachine state, Applier applier, Barriers barriers, LostWrites lostWrites, LogSide log,
             FreshReads freshReads, long zxidsPerView) {
         this.state = state;
         this.applier = applier;
         this.barriers = barriers;
-        this.digests = digests;
         this.lostWrites = lostWrites;
         this.log = log;
         this.freshReads = freshReads;
@@ -93,7 +91,6 @@ final class CurrentView {
         record = next;
         rank = next.rankOf(self);
         freshReads.viewBegan(next);
-        digests.viewBegan(next.viewId(), next.members().size(), rank);
         changing = false;
         LOG.info("View {} begins: servers {}, this is server {} of rank {}", next.viewId(),
                 next.members().stream().map(MemberId::serverId).toList(), self.serverId(), rank);

@@ -32,7 +32,7 @@ public final class OfflineReplay {
         this.poison = poison;
         this.store = store;
         applier = new Applier(
-                state, Positions.ofMark(state.mark()), lostWrites, () -> {}, new DigestCheck(1), bytes -> {}, poison);
+                state, Positions.ofMark(state.mark()), lostWrites, () -> {}, (at, millis) -> {}, bytes -> {}, poison);
     }
 
     public void beginView(ViewRecord view) {

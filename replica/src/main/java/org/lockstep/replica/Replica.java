@@ -23,6 +23,7 @@ import org.lockstep.replica.catchup.BaseTransfers;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.catchup.Notes;
 import org.lockstep.replica.catchup.StateTransfers;
+import org.lockstep.replica.digest.DigestCheck;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.disk.FlushWatch;
 import org.lockstep.replica.disk.LogSide;
@@ -35,7 +36,6 @@ import org.lockstep.state.Identities;
 import org.lockstep.state.Membership;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.Turn;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,6 +88,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private ViewRecord roleSeenIn;
     private boolean delivering;
     private boolean stopping;
+    private boolean comparisonDue;
     private long deliveryNanos;
     private Runnable beforeDelivery = () -> {};
     private Runnable afterDelivery = () -> {};
@@ -112,16 +113,18 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.outstandingBytesMax = Math.min(OUTSTANDING_BYTES_MAX, options.heapBytes() / OUTSTANDING_HEAP_PARTS);
         this.fatal = new FailStop(loop, end, this::abandon);
         this.metrics = new ReplicaMetrics(registry);
-        this.digests = new DigestCheck(options.digestIntervalSlots());
+        this.digests = new DigestCheck(state, new DigestHost(this, resources, () -> incarnation.core().self().serverId()));
         this.own = new OwnBatches(loop, metrics);
         this.membership = state.membership();
-        this.applier = new Applier(state, applied, lostWrites, this::keepLostWrites, digests, own::applied, resources.deadlyRequests());
-        registry.gauge("state.digests_compared", () -> digests::comparedCount);
+        this.applier = new Applier(state, applied, lostWrites, this::keepLostWrites, digests::onSlotApplied, own::applied,
+                resources.deadlyRequests());
+        registry.gauge("state.digests_compared", () -> digests::matchedCount);
+        registry.gauge("state.disputed", () -> () -> digests.isUnsettled() ? 1L : 0L);
         this.flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
         this.log = new LogSide(loop, log, resources::openLog, options.policy().isLazy(), this, flushWatch, fatal);
         this.freshReads = new FreshReads(loop::nanoTime, options.localReads(), now -> incarnation.core().mayRead(now),
                 own::readsComeBehind, this::orderMarker, state::hangsOnSessions);
-        this.view = new CurrentView(state, applier, barriers, digests, lostWrites, this.log, freshReads, options.zxidsPerView());
+        this.view = new CurrentView(state, applier, barriers, lostWrites, this.log, freshReads, options.zxidsPerView());
         this.medium = new Medium(loop, state, store, this.log, options, resources.isObserver(), () -> followed.isAhead(),
                 () -> view.hasUnkeptLosses() || applier.isInSlot(), this::roomMade, fatal);
         this.copies = new OrderCopies(loop, this.log, medium, state, applier::applied, view::record);
@@ -138,6 +141,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         Transport connections = resources.connect(first.core(), first);
         loop.execute(fatal.guard("start", () -> {
             loop.repeat(fatal.guard("checkpoint timer", this::checkpoint), options.checkpointMillis());
+            loop.repeat(fatal.guard("digest timer", this::compareDigests), DigestCheck.INTERVAL_MILLIS);
             begin(first, connections);
         }));
     }
@@ -265,6 +269,11 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         return flushWatch;
     }
 
+    /** Compares this server's state with the others'. */
+    public DigestCheck digests() {
+        return digests;
+    }
+
     /** For those who keep a copy of the order outside the ensemble. */
     public OrderCopies copies() {
         return copies;
@@ -382,20 +391,9 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         if (incarnation.isLive() && view.record() == null) {
             return; // the view begins in this turn: what waits belongs to clients that it drops
         }
-        if (own.hasNext() && incarnation.isLive()) {
-            sayDigest();
-        }
         EnsembleMember core = incarnation.core();
         while (own.hasNext() && core.mayTakeMore() && !view.zxidsAreUsedUp(own.inFlightCount(), core)) {
             core.submit(own.takeNext());
-        }
-    }
-
-    /** With the next requests, and never on its own: an idle ensemble says nothing. */
-    private void sayDigest() {
-        JuteWriter digest = digests.take();
-        if (digest != null) {
-            own.add(reply -> {}, OpCode.COMPARE_DIGEST, 0, 0, 0, Identities.NONE.encoded(), digest.array(), 0, digest.length());
         }
     }
 
@@ -630,6 +628,18 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             whenWhole(this::checkpoint);
         } else if (!stopping) { // timers run on until the event loop ends, which is after the threads they need
             medium.checkpoint(applier.applied());
+        }
+    }
+
+    private void compareDigests() {
+        if (!comparisonDue) {
+            comparisonDue = true;
+            whenWhole(() -> {
+                comparisonDue = false;
+                if (!stopping && !incarnation.isOver()) {
+                    digests.tick(applier.applied());
+                }
+            });
         }
     }
 

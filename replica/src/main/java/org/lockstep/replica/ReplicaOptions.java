@@ -14,16 +14,13 @@ import org.lockstep.fsync.FsyncPolicy;
  * @param zxidsPerView requests ordered in one view before it gives way to the next, so that the low half of a zxid never runs
  * over
  * @param slotBytesMax the largest payload of a slot
- * @param digestIntervalSlots after so many slots of a view the members compare their states
  * @param fsyncWarningMillis a commit of the log that takes longer is logged and counted
  * @param localReads reads do not wait for what the clients of other servers were told
  * @param heapBytes how large the heap may grow: what waits for the medium takes a part of it
  */
 public record ReplicaOptions(FsyncPolicy policy, long maxUnsyncedBytes, long checkpointMillis,
-        long checkpointBytes, long logKeptBytes, int outstandingMax, long zxidsPerView, int slotBytesMax, int digestIntervalSlots,
+        long checkpointBytes, long logKeptBytes, int outstandingMax, long zxidsPerView, int slotBytesMax,
         long fsyncWarningMillis, boolean localReads, long heapBytes) {
-    /** Often enough to find a difference within a second of load, and too seldom to be felt. */
-    public static final int DIGEST_INTERVAL_SLOTS = 1024;
     /** The low half of a zxid, less room for what may be in flight when it is noticed. */
     public static final long ZXIDS_PER_VIEW = 0xffff_ffffL - (1 << 20);
 }

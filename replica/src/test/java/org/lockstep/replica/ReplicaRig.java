@@ -87,7 +87,7 @@ final class ReplicaRig implements ViewListener {
         state = new StateMachine(new NothingStored(), new StateOptions(false, true, true, false, true, 1 << 20));
         MemberLog log = disk.open();
         ReplicaOptions options = new ReplicaOptions(policy, 1 << 20, CHECKPOINT_MILLIS, Long.MAX_VALUE, 1 << 30, 10_000, zxidsPerView,
-                2 << 20, 3, 1000, false, 1 << 30);
+                2 << 20, 1000, false, 1 << 30);
         replica = new Replica(loop, state, log, store, Position.START,
                 new ReplicaResources() {
             @Override
@@ -217,9 +217,15 @@ final class ReplicaRig implements ViewListener {
         return answer;
     }
 
-    /** How often all members have compared their states. */
-    long comparedCount() {
-        return (Long) metrics.getGauges().get("state.digests_compared").getValue();
+    /** Waits until the other members' digests have matched this server's. */
+    void awaitComparison() throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (replica.digests().matchedCount() == 0) {
+            if (!failures.isEmpty() || System.nanoTime() > deadline) {
+                throw new AssertionError("the states were never compared; failures " + failures);
+            }
+            Thread.sleep(10);
+        }
     }
 
     long digest() {

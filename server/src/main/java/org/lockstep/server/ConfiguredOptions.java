@@ -34,7 +34,7 @@ final class ConfiguredOptions {
         return new ReplicaOptions(config.fsyncPolicy(), config.maxUnsyncedBytes(), config.checkpointMillis(),
                 config.checkpointBytes(), config.logKeptBytes(), config.globalOutstandingLimit(),
                 Long.getLong("lockstep.zxidsPerView", ReplicaOptions.ZXIDS_PER_VIEW), slotBytesMax,
-                ReplicaOptions.DIGEST_INTERVAL_SLOTS, config.fsyncWarningMillis(), config.localReads(),
+                config.fsyncWarningMillis(), config.localReads(),
                 Runtime.getRuntime().maxMemory());
     }
 

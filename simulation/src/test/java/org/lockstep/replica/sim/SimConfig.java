@@ -97,7 +97,7 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
     }
 
     ReplicaOptions replicaOptions() {
-        return new ReplicaOptions(policy, 2000, 700, 6000, logKeptBytes, 1000, zxidsPerView, 1 << 20, 5, 1_000_000, false,
+        return new ReplicaOptions(policy, 2000, 700, 6000, logKeptBytes, 1000, zxidsPerView, 1 << 20, 1_000_000, false,
                 1 << 28);
     }
 }
