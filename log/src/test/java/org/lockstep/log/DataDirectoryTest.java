@@ -103,7 +103,7 @@ class DataDirectoryTest {
         Path format = temp.resolve("lockstep-3/FORMAT");
         String written = Files.readString(format);
         Files.writeString(format, written.replace("format 3", "format 7"));
-        assertTrue(refused(temp, Kind.FOREIGN_FILE).getMessage().contains("format 7"));
+        assertTrue(refused(temp, Kind.FOREIGN_FORMAT).getMessage().contains("format 7"));
         Files.writeString(format, "");
         refused(temp, Kind.DAMAGED);
         Files.delete(format);

@@ -39,6 +39,7 @@ import org.lockstep.ensemble.tcp.PeerSecurity;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.QuietThread;
 import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateImport;
@@ -77,6 +78,7 @@ import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientDoor;
 import org.lockstep.wire.door.SpinBeforeSleep;
@@ -257,6 +259,9 @@ public final class LockstepServer implements AutoCloseable {
                     config.enforceQuota(), config.reconfigEnabled(), config.digestAuthEnabled(), config.cacheBytes()));
         } catch (RuntimeException e) {
             store.check(); // tables that do not fit together may have lost entries to a damaged page, which can be mended
+            if (e.getCause() instanceof MalformedRecordException unreadable) { // its checksum was right
+                throw DirectoryFormat.otherVersion(config.dataDir(), unreadable.getMessage());
+            }
             throw e;
         }
     }
@@ -340,10 +345,23 @@ public final class LockstepServer implements AutoCloseable {
         PeerTlsConfig tls = config.peerTls();
         PeerSaslConfig proofs = config.peerSasl();
         try {
-            peerTls = tls == null ? null : keep(new PeerTls(tls));
+            peerTls = tls == null ? null : openPeerTls(tls);
             return PeerSecurity.of(peerTls, proofs == null ? null : keep(new PeerSasl(proofs)));
         } catch (ConfigException e) {
             throw new StartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
+        }
+    }
+
+    /** Null when the stores cannot be loaded and only {@code portUnification} needs them: that allows plain text anyway. */
+    private PeerTls openPeerTls(PeerTlsConfig tls) throws ConfigException {
+        try {
+            return keep(new PeerTls(tls));
+        } catch (ConfigException e) {
+            if (tls.dials()) {
+                throw e;
+            }
+            LOG.warn("{}. The peer port accepts only plain text", e.getMessage());
+            return null;
         }
     }
 

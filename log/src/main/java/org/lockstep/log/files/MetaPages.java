@@ -84,7 +84,11 @@ public final class MetaPages {
                 throw foreign(file, "it is not a file of this server");
             }
             if (first.getInt(20) != VERSION) {
-                throw foreign(file, "it has LMDB data format " + first.getInt(20) + ", but this server supports " + VERSION);
+                String what = "it has LMDB data format " + first.getInt(20) + ", but this server supports " + VERSION;
+                // Damage would not change both header pages alike.
+                boolean intended = page(channel, Math.max(META_BYTES, first.getInt(40))).getInt(20) == first.getInt(20)
+                        && first.getInt(20) > VERSION;
+                throw intended ? DirectoryFormat.otherVersion(file, what) : foreign(file, what);
             }
             int pageBytes = first.getInt(40);
             if (pageBytes < PAGE_BYTES_MIN || pageBytes > PAGE_BYTES_MAX || Integer.bitCount(pageBytes) != 1) {

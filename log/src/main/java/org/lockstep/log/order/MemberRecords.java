@@ -16,6 +16,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.files.MetaPages;
 
@@ -98,7 +99,7 @@ final class MemberRecords {
         try {
             return bytes == null ? null : decoder.decode(ByteBuffer.wrap(bytes));
         } catch (MalformedMessageException e) {
-            throw MetaPages.damaged(env.file(), "its record \"" + name + "\" cannot be read: " + e.getMessage());
+            throw DirectoryFormat.otherVersion(env.file(), "its record \"" + name + "\" cannot be read: " + e.getMessage());
         }
     }
 

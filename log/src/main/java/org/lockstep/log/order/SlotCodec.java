@@ -59,7 +59,7 @@ final class SlotCodec {
     }
 
     /** What a header says of its slot. */
-    record Header(SlotKind kind, int length, long prevIndex, int crc) {}
+    record Header(int format, SlotKind kind, int length, long prevIndex, int crc) {}
 
     /** The header that {@code head} leads with, or null when it is none. Absolute reads only. */
     static Header header(ByteBuffer head) {
@@ -69,16 +69,17 @@ final class SlotCodec {
         int first = head.getInt(head.position());
         int kind = first >> KIND_SHIFT & 0xff;
         int length = head.getInt(head.position() + 4);
-        if (first != (FORMAT << 24 | kind << KIND_SHIFT) || kind >= KINDS.length || length < 0) {
+        int format = first >>> 24;
+        if (first != (format << 24 | kind << KIND_SHIFT) || kind >= KINDS.length || length < 0) {
             return null;
         }
-        return new Header(KINDS[kind], length, head.getLong(head.position() + 8),
+        return new Header(format, KINDS[kind], length, head.getLong(head.position() + 8),
                 head.getInt(head.position() + 16));
     }
 
     /** Whether the checksum of a slot is right. */
     boolean isRight(long high, long low, Header header, byte[] payload) {
-        int first = FORMAT << 24 | header.kind().ordinal() << KIND_SHIFT;
+        int first = header.format() << 24 | header.kind().ordinal() << KIND_SHIFT;
         return header.crc() == checksum(high, low, first, header.prevIndex(), payload);
     }
 

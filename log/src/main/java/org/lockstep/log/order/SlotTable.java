@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.log.files.Damage;
+import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.LmdbEnv;
 
 /**
@@ -184,6 +185,10 @@ final class SlotTable {
             byte[] payload = payload(position, high, low);
             if (!check.isRight(high, low, header, payload)) {
                 throw damaged("at slot " + position, "its checksum is wrong");
+            }
+            if (header.format() != SlotCodec.FORMAT) {
+                throw DirectoryFormat.otherVersion(env.file(), "slot " + position + " has format " + header.format()
+                        + ", but this server supports format " + SlotCodec.FORMAT);
             }
             slot = new Slot(position, payload);
             return true;

@@ -9,6 +9,7 @@ import java.util.zip.CRC32C;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.log.files.Damage;
+import org.lockstep.log.files.DirectoryFormat;
 
 /**
  * One of the two files of the {@link Tail}: records one behind the other, each of them slots that were secured together. Written
@@ -338,14 +339,20 @@ final class TailFile implements AutoCloseable {
         ByteBuffer in = window.bytes;
         int length = in.getInt(at + 4);
         int kind = in.getInt(at + 8);
-        boolean possible = (kind == FLUSHED_KIND || kind == WRITTEN_KIND) && in.getLong(at + 16) == shortDiskId
+        boolean possible = in.getLong(at + 16) == shortDiskId
                 && length >= HEADER_BYTES && length % STEP_BYTES == 0 && length <= window.size - place;
         if (!possible) {
             return 0;
         }
         at = window.show(place, length);
         in = window.bytes;
-        return in.getInt(at) == checksum(in, at, length) ? length : 0;
+        if (in.getInt(at) != checksum(in, at, length)) {
+            return 0;
+        }
+        if (kind != FLUSHED_KIND && kind != WRITTEN_KIND) {
+            throw DirectoryFormat.otherVersion(file, "a record has the unknown format 0x" + Integer.toHexString(kind));
+        }
+        return length;
     }
 
     /** Of the record that was found there just now. */

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.MetaPages;
 import org.lockstep.state.Node;
 import org.lockstep.state.NodeCodec;
@@ -70,7 +71,7 @@ final class NodeRecords {
         try {
             return codec.decode(bytes, offset, length - offset);
         } catch (MalformedRecordException e) {
-            throw damaged("a node cannot be decoded: " + e.getMessage());
+            throw DirectoryFormat.otherVersion(file, e.getMessage());
         }
     }
 

@@ -77,8 +77,11 @@ final class StateChunks {
 
     /** What a chunk of this kind and number holds; throws {@link StateTransferException} when it is not that. */
     static ByteBuffer open(byte[] bytes, byte kind, long number) {
-        if (bytes.length < LEAD_BYTES + CRC_BYTES || bytes[0] != FORMAT) {
-            throw new StateTransferException("a state chunk has a format that this server does not support");
+        if (bytes.length < LEAD_BYTES + CRC_BYTES) {
+            throw new StateTransferException("a state chunk is truncated");
+        }
+        if (bytes[0] != FORMAT) {
+            throw new StateTransferException("a state chunk has format " + bytes[0] + ", but this server supports format " + FORMAT);
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (in.getInt(bytes.length - CRC_BYTES) != checksum(bytes)) {
