@@ -13,28 +13,76 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 
 /**
- * A part of the order as it is sent and kept: length (4), CRC32C of the rest (4), time (8), zxid (8), digest (8), whether those are of the
- * end of the part (1), and the part in the form in which servers feed each other.
+ * A part of the order as it is sent and kept: length (4), CRC32C of the rest (4), time (8), zxid (8), digest (8), the source and, in the
+ * lowest bit, whether those are of the end of the part (1), and the part in the form in which servers feed each other.
  *
  * @param timeMillis the server's clock when it was read; everything applied by then is in this part, or before it, if it is whole
  * @param zxid of the state at the end of the part, if it is whole
  * @param digest of that state
+ * @param source tells the servers of one backup apart; 0 for the one that sent the state, and always in version 1 and over HTTP
  */
-public record KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole, LogRange range) {
-    private static final int HEAD_BYTES = 2 * Integer.BYTES;
+public record KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole, LogRange range, int source) {
+    public static final int SOURCES_MAX = 128;
+    static final int HEAD_BYTES = 2 * Integer.BYTES;
     private static final int FIELD_BYTES = 3 * Long.BYTES + 1;
     private static final int BYTES_MAX = 256 << 20;
+    /** The years 2004 to 2248. */
+    private static final long TIME_MILLIS_MIN = 1L << 40;
+    private static final long TIME_MILLIS_MAX = 1L << 43;
+
+    public KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole, LogRange range) {
+        this(timeMillis, zxid, digest, isWhole, range, 0);
+    }
+
+    KeptOrder from(int server) {
+        return new KeptOrder(timeMillis, zxid, digest, isWhole, range, server);
+    }
 
     public byte[] encode() {
         WireWriter feed = new WireWriter();
         MessageCodec.encode(new Message.Feed(0, range.after(), range.views(), range.slots(), false, Position.START), feed);
         ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + FIELD_BYTES + feed.length());
-        out.position(HEAD_BYTES).putLong(timeMillis).putLong(zxid).putLong(digest).put((byte) (isWhole ? 1 : 0))
+        out.position(HEAD_BYTES).putLong(timeMillis).putLong(zxid).putLong(digest).put((byte) (source << 1 | (isWhole ? 1 : 0)))
                 .put(feed.array(), 0, feed.length());
         return out.putInt(0, out.capacity() - HEAD_BYTES).putInt(Integer.BYTES, checksum(out.array(), HEAD_BYTES)).array();
     }
 
-    private static int checksum(byte[] bytes, int from) {
+    static boolean isValidLength(int length) {
+        return length >= FIELD_BYTES && length <= BYTES_MAX;
+    }
+
+    /**
+     * Whether the bytes behind the head of a part whose length exceeds them contain a complete part: that one, or a later one. Then
+     * the length is damaged, because an unfinished append leaves only the beginning of one part.
+     *
+     * @param sum the checksum in that head
+     */
+    static boolean holdsSegment(ByteBuffer rest, int sum) {
+        CRC32C own = new CRC32C();
+        for (int at = 0; at < rest.limit(); at++) {
+            own.update(rest.get(at));
+            if (at >= FIELD_BYTES && (int) own.getValue() == sum || beginsAt(rest, at)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean beginsAt(ByteBuffer bytes, int at) {
+        int available = bytes.limit() - at - HEAD_BYTES;
+        if (available < FIELD_BYTES || !isValidLength(bytes.getInt(at)) || bytes.getInt(at) > available) {
+            return false;
+        }
+        long time = bytes.getLong(at + HEAD_BYTES);
+        if (time < TIME_MILLIS_MIN || time > TIME_MILLIS_MAX) {
+            return false; // spares nearly all checksums
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.slice(at + HEAD_BYTES, bytes.getInt(at)));
+        return (int) crc.getValue() == bytes.getInt(at + Integer.BYTES);
+    }
+
+    static int checksum(byte[] bytes, int from) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, from, bytes.length - from);
         return (int) crc.getValue();
@@ -47,7 +95,7 @@ public record KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole
         try {
             int length = in.readInt();
             sum = in.readInt();
-            if (length < FIELD_BYTES || length > BYTES_MAX) {
+            if (!isValidLength(length)) {
                 throw new IOException("the transaction backup is damaged: invalid segment length " + length);
             }
             rest = new byte[length];
@@ -58,14 +106,20 @@ public record KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole
         if (checksum(rest, 0) != sum) {
             throw new IOException("the transaction backup is damaged: checksum mismatch in a segment");
         }
+        return decode(rest);
+    }
+
+    /** @param rest what follows length and checksum */
+    static KeptOrder decode(byte[] rest) throws IOException {
         ByteBuffer fields = ByteBuffer.wrap(rest);
         long timeMillis = fields.getLong();
         long zxid = fields.getLong();
         long digest = fields.getLong();
-        boolean isWhole = fields.get() != 0;
+        int flags = fields.get() & 0xff;
         try {
             if (MessageCodec.decode(fields.slice()) instanceof Message.Feed feed) {
-                return new KeptOrder(timeMillis, zxid, digest, isWhole, new LogRange(feed.after(), feed.views(), feed.slots()));
+                return new KeptOrder(timeMillis, zxid, digest, (flags & 1) != 0, new LogRange(feed.after(), feed.views(), feed.slots()),
+                        flags >> 1);
             }
         } catch (MalformedMessageException e) {
             throw new IOException("cannot decode a segment of the transaction backup: " + e.getMessage(), e);
@@ -74,7 +128,7 @@ public record KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole
     }
 
     /** How a place of the order is written where a server is asked for what follows it. */
-    static String text(Position position) {
+    public static String text(Position position) {
         return position.viewId() + "." + position.index() + "." + position.rank();
     }
 

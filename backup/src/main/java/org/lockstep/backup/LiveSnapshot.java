@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
 import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.state.ReadAccess;
 import org.lockstep.zkfiles.SnapshotWriter;
 import org.lockstep.zkfiles.StoredTree;
 import org.lockstep.zkfiles.io.Progress;
@@ -31,6 +32,11 @@ public final class LiveSnapshot implements OutgoingCopy {
         }
         tree.close();
         return null;
+    }
+
+    @Override
+    public String firstUnreadable(ReadAccess reader) {
+        return reader == null ? null : UnreadableZnode.firstIn(tree, reader);
     }
 
     @Override

@@ -3,13 +3,16 @@ package org.lockstep.backup;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.UUID;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateExport;
 import org.lockstep.replica.disk.Positions;
+import org.lockstep.state.ReadAccess;
 import org.lockstep.state.StateOptions;
-import org.lockstep.state.StateTables;
+import org.lockstep.zkfiles.StoredTree;
 
 /** The state of a running server in its own form ({@link KeptState}): what follows in the order can be applied to it. */
 public final class LiveState implements OutgoingCopy {
@@ -19,12 +22,15 @@ public final class LiveState implements OutgoingCopy {
 
     private final StateExport export;
     private final KeptState.Head head;
-    private final long zxid;
+    /** The same checkpoint as {@link #export}. */
+    private final StoredTree tree;
+    private final UUID ensembleId;
 
-    private LiveState(StateExport export, KeptState.Head head, long zxid) {
+    private LiveState(StateExport export, KeptState.Head head, StoredTree tree, UUID ensembleId) {
         this.export = export;
         this.head = head;
-        this.zxid = zxid;
+        this.tree = tree;
+        this.ensembleId = ensembleId;
     }
 
     /**
@@ -32,14 +38,33 @@ public final class LiveState implements OutgoingCopy {
      *
      * @param options of the server's state machine
      */
-    public static LiveState of(LmdbState state, long zxid, StateOptions options) {
-        long found;
-        try (LmdbState.Snapshot snapshot = state.snapshot(LiveSnapshot.GROWTH_BYTES_MAX)) {
-            found = StateTables.lastZxid(snapshot);
+    public static LiveState of(LmdbState state, long zxid, StateOptions options, UUID ensembleId) {
+        LmdbState.Snapshot snapshot = state.snapshot(LiveSnapshot.GROWTH_BYTES_MAX);
+        StateExport export = null;
+        LiveState copy = null;
+        try {
+            StoredTree tree = new StoredTree(snapshot);
+            export = tree.lastZxid() < zxid ? null : state.export(CHUNK_BYTES, LiveSnapshot.GROWTH_BYTES_MAX);
+            if (export != null && Arrays.equals(export.mark(), snapshot.mark())) { // else a checkpoint came in between
+                KeptState.Head head = new KeptState.Head(System.currentTimeMillis(), Positions.ofMark(export.mark()), options);
+                copy = new LiveState(export, head, tree, ensembleId);
+            }
+            return copy;
+        } finally {
+            if (copy == null) {
+                snapshot.close();
+                if (export != null) {
+                    export.close();
+                }
+            }
         }
-        StateExport export = found < zxid ? null : state.export(CHUNK_BYTES, LiveSnapshot.GROWTH_BYTES_MAX);
-        return export == null ? null
-                : new LiveState(export, new KeptState.Head(System.currentTimeMillis(), Positions.ofMark(export.mark()), options), found);
+    }
+
+    @Override
+    public String firstUnreadable(ReadAccess reader) {
+        try (tree) {
+            return reader == null ? null : UnreadableZnode.firstIn(tree, reader);
+        }
     }
 
     /** Where in the order it stands. */
@@ -54,7 +79,7 @@ public final class LiveState implements OutgoingCopy {
 
     @Override
     public Map<String, String> headers() {
-        return Map.of("last_zxid", "0x" + Long.toHexString(zxid));
+        return Map.of("last_zxid", "0x" + Long.toHexString(tree.lastZxid()), "ensemble_id", ensembleId.toString());
     }
 
     @Override
@@ -66,6 +91,7 @@ public final class LiveState implements OutgoingCopy {
 
     @Override
     public void close() {
+        tree.close();
         export.close();
     }
 }

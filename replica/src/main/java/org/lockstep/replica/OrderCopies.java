@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Trim;
@@ -20,6 +21,9 @@ import org.lockstep.state.StateMachine;
 public final class OrderCopies {
     private static final long PATIENCE_MILLIS = 60_000;
     private static final int READERS_MAX = 16;
+    private static final long POLL_MILLIS = 1000;
+    /** The log record that says whether readers were present when the server stopped. */
+    private static final String FOLLOWED = "backup.followed";
 
     private final MainLoop loop;
     private final LogSide log;
@@ -29,6 +33,7 @@ public final class OrderCopies {
     private final Supplier<ViewRecord> view;
     /** What lets go of what each reader needs next, the longest silent first. */
     private final Map<String, Runnable> kept = new LinkedHashMap<>();
+    private boolean recordedAsFollowed;
 
     /**
      * @param range what follows the place asked for, as far as it is applied here; null when the log does not reach back to there
@@ -45,6 +50,39 @@ public final class OrderCopies {
         this.state = state;
         this.applied = applied;
         this.view = view;
+    }
+
+    /**
+     * If a backup followed this server before it stopped, keeps the whole log until the backup has had time to return. To be called
+     * before the replica starts: its first checkpoint would otherwise delete what the backup needs next.
+     */
+    void resume(MemberLog stored) {
+        byte[] followed = stored.record(FOLLOWED);
+        recordedAsFollowed = followed != null && followed.length == 1 && followed[0] == 1;
+        if (recordedAsFollowed) {
+            Runnable release = medium.hold(Position.START);
+            loop.execute(() -> releaseAfterServing(release));
+        }
+    }
+
+    private void releaseAfterServing(Runnable release) {
+        if (view.get() == null) {
+            loop.schedule(() -> releaseAfterServing(release), POLL_MILLIS);
+            return;
+        }
+        loop.schedule(() -> {
+            release.run();
+            recordFollowed();
+        }, PATIENCE_MILLIS);
+    }
+
+    /** Writes only when the first reader has come or the last has left, because a record costs an fsync. */
+    private void recordFollowed() {
+        boolean followed = !kept.isEmpty();
+        if (followed != recordedAsFollowed && view.get() != null) {
+            recordedAsFollowed = followed;
+            log.execute(opened -> opened.putRecord(FOLLOWED, new byte[] {(byte) (followed ? 1 : 0)}));
+        }
     }
 
     /** Keeps what follows {@code from} until the answer is run, on this loop. */
@@ -64,9 +102,11 @@ public final class OrderCopies {
         }
         Runnable release = medium.hold(from);
         kept.put(reader, release);
+        recordFollowed();
         loop.schedule(() -> {
             if (kept.get(reader) == release) {
                 letGo(reader);
+                recordFollowed();
             }
         }, PATIENCE_MILLIS);
     }
@@ -81,15 +121,18 @@ public final class OrderCopies {
     /**
      * Reads what follows {@code after}, about so many bytes of it, for {@code reader}, as {@link #keep} has it.
      *
-     * @return null while this server is no member of a view; what is read comes on another thread
+     * @return null while this server is no member of a view, or is behind {@code after}; what is read comes on another thread
      */
     public CompletableFuture<Part> read(Position after, int bytesMax, String reader) {
         ViewRecord current = view.get();
+        keep(after, reader);
         if (current == null) {
             return null;
         }
-        keep(after, reader);
         Position end = applied.get().viewId() == current.viewId() ? applied.get() : Position.beginOf(current.viewId());
+        if (after.compareTo(end) > 0) {
+            return null;
+        }
         int ranks = current.members().size();
         Trim cut = end.index() < 0 ? Trim.nothing(ranks) : Trim.upTo(Order.of(end.index(), end.rank()), ranks);
         long zxid = state.lastZxid();

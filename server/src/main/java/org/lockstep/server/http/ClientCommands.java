@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.lockstep.server.admin.ConnectionFacts;
+import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.wire.door.ConnectionStats;
 
@@ -23,9 +25,9 @@ final class ClientCommands {
                 server.resetConnectionStats();
                 return Map.of();
             }, "connection_stat_reset", "crst"),
-            command(SERVING, ClientCommands::dump, "dump"),
-            command(SERVING, server -> watches(server, "session_id_to_watched_paths", false), "watches", "wchc"),
-            command(SERVING, server -> watches(server, "path_to_session_ids", true), "watches_by_path", "wchp"),
+            new Command(List.of("dump"), SERVING, ClientCommands::dump),
+            new Command(List.of("watches", "wchc"), SERVING, (facts, query) -> watches(facts, query, "session_id_to_watched_paths", false)),
+            new Command(List.of("watches_by_path", "wchp"), SERVING, (facts, query) -> watches(facts, query, "path_to_session_ids", true)),
             new Command(List.of("top"), SERVING, Busiest::answer),
             command(SERVING, ClientCommands::watchSummary, "watch_summary", "wchs"));
 
@@ -73,7 +75,23 @@ final class ClientCommands {
         return data;
     }
 
-    private static Map<String, Object> dump(ServerFacts server) {
+    private record Sessions(Map<Long, List<Long>> expiries, Map<Long, List<String>> ephemerals) {}
+
+    private static Map<String, Object> dump(Facts facts, Query query) {
+        Sessions sessions = facts.ask(ClientCommands::sessions);
+        UnaryOperator<String> mask = sessions == null ? null
+                : MaskedPaths.of(facts, query, sessions.ephemerals().values().stream().flatMap(List::stream).toList());
+        if (mask == null) {
+            return null;
+        }
+        sessions.ephemerals().replaceAll((id, paths) -> paths.stream().map(mask).toList());
+        Map<String, Object> data = new LinkedHashMap<>();
+        data.put("expiry_time_to_session_ids", sessions.expiries());
+        data.put("session_id_to_ephemeral_paths", sessions.ephemerals());
+        return data;
+    }
+
+    private static Sessions sessions(ServerFacts server) {
         Map<Long, List<Long>> expiries = new TreeMap<>();
         Map<Long, List<String>> ephemerals = new TreeMap<>();
         int[] left = {ENTRIES_MAX};
@@ -87,20 +105,30 @@ final class ClientCommands {
                 }
             }
         });
-        Map<String, Object> data = new LinkedHashMap<>();
-        data.put("expiry_time_to_session_ids", expiries);
-        data.put("session_id_to_ephemeral_paths", ephemerals);
-        return data;
+        return new Sessions(expiries, ephemerals);
     }
 
-    private static Map<String, Object> watches(ServerFacts server, String field, boolean byPath) {
-        Map<Object, List<Object>> groups = new LinkedHashMap<>();
-        int[] left = {ENTRIES_MAX};
-        server.forEachDataWatch((path, session) -> {
-            if (left[0]-- > 0) {
-                groups.computeIfAbsent(byPath ? path : session, key -> new ArrayList<>()).add(byPath ? session : path);
-            }
+    private record Watch(String path, long session) {}
+
+    private static Map<String, Object> watches(Facts facts, Query query, String field, boolean byPath) {
+        List<Watch> watches = facts.ask(server -> {
+            List<Watch> found = new ArrayList<>();
+            server.forEachDataWatch((path, session) -> {
+                if (found.size() < ENTRIES_MAX) {
+                    found.add(new Watch(path, session));
+                }
+            });
+            return found;
         });
+        UnaryOperator<String> mask = watches == null ? null : MaskedPaths.of(facts, query, watches.stream().map(Watch::path).toList());
+        if (mask == null) {
+            return null;
+        }
+        Map<Object, List<Object>> groups = new LinkedHashMap<>();
+        for (Watch watch : watches) {
+            String path = mask.apply(watch.path());
+            groups.computeIfAbsent(byPath ? path : watch.session(), key -> new ArrayList<>()).add(byPath ? watch.session() : path);
+        }
         return Map.of(field, groups);
     }
 

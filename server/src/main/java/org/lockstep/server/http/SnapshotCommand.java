@@ -1,29 +1,32 @@
 package org.lockstep.server.http;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.LiveSnapshot;
 import org.lockstep.backup.LiveState;
 import org.lockstep.backup.OutgoingCopy;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.state.ReadAccess;
 import org.lockstep.state.StateOptions;
 
 /**
  * ZooKeeper's command {@code snapshot}: the whole state, with everything that this server had applied when it was asked. One at a time, as
  * the state's file grows meanwhile. For continuous backups it comes in the server's own form ({@code form=state}), and {@code after=}
- * gives what follows.
+ * gives what follows. A caller gets only what it could read as a client, unless its {@link BackupAccess} is unrestricted.
  */
 final class SnapshotCommand implements Command.Work {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long PAUSE_MILLIS = 10;
 
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final ReadableRanges readable = new ReadableRanges();
 
     @Override
     public Map<String, Object> answer(Facts facts, Query query) {
@@ -39,15 +42,37 @@ final class SnapshotCommand implements Command.Work {
                     + "streaming=false to download a snapshot");
         }
         String reader = query.parameters().getOrDefault("reader", ""); // continuous backups say who they are
-        if (query.parameters().containsKey("after")) {
-            return OrderPart.answer(facts, query.parameters().get("after"), reader);
+        String place = query.parameters().get("after");
+        Position after = place == null ? null : KeptOrder.place(place);
+        if (place != null && after == null) {
+            return failed(400, "after= is not a valid log position; use zkBackup.sh --follow, which sets it");
         }
+        BackupAccess access = facts.ask(server -> BackupAccess.of(server, query));
+        if (access == null || access.ensembleId() == null) {
+            return null;
+        }
+        if (access.refusal() != null) {
+            return Map.of("error", BackupAccess.denied(access.refusal()));
+        }
+        String ensemble = access.ensembleId().toString();
+        if (!query.parameters().getOrDefault("ensemble", ensemble).equals(ensemble)) {
+            return failed(410, "this server belongs to another ensemble than the backup");
+        }
+        if (after == null) {
+            return alone(() -> "state".equals(query.parameters().get("form")) ? takeState(facts, access, reader) : takeSnapshot(facts, access));
+        }
+        Map<String, Object> part = new OrderPart(facts, access, readable, reader).answer(after, query.parameters().containsKey("hold"));
+        return part != null ? part : alone(() -> checkTree(facts, access, reader));
+    }
+
+    /** @param taker returns null when the state on the disk is behind */
+    private Map<String, Object> alone(Supplier<Download> taker) {
         if (!busy.compareAndSet(false, true)) {
             return failed(429, "another snapshot is being sent: try again when it has finished");
         }
-        Sent sent = null;
+        Download sent = null;
         try {
-            sent = "state".equals(query.parameters().get("form")) ? takeState(facts, reader) : takeSnapshot(facts);
+            sent = taker.get();
         } finally {
             busy.set(sent != null);
         }
@@ -64,29 +89,57 @@ final class SnapshotCommand implements Command.Work {
         OutgoingCopy take(BackupSource source, long zxid);
     }
 
-    private Sent takeSnapshot(Facts facts) {
+    private Download takeSnapshot(Facts facts, BackupAccess access) {
         OutgoingCopy copy = take(facts, (source, zxid) -> LiveSnapshot.of(source.state(), zxid));
-        return copy == null ? null : new Sent(copy, () -> { });
+        return copy == null ? null : new CheckedDownload(copy, () -> check(copy, access), () -> busy.set(false));
+    }
+
+    /** Reads the same checkpoint that is sent, so ACLs that change meanwhile do not matter. Null if the caller may have it. */
+    private static CommandPages.Failure check(OutgoingCopy copy, BackupAccess access) {
+        String closed = copy.firstUnreadable(access.unrestricted() ? null : new ReadAccess(access.identities()));
+        return closed == null ? null : BackupAccess.denied("a backup would contain the znode " + closed
+                + ", whose data or ACL the caller may not read");
     }
 
     /** The log keeps what follows the state as long as that is sent, and a while longer. */
-    private Sent takeState(Facts facts, String reader) {
+    private Download takeState(Facts facts, BackupAccess access, String reader) {
+        return withState(facts, access, reader, null);
+    }
+
+    /** Starts the readable range of a backup that has its state from elsewhere. The backup then repeats its request. */
+    private Download checkTree(Facts facts, BackupAccess access, String reader) {
+        return withState(facts, access, reader, new CommandPages.Failure(409, "the ACLs have been checked: repeat the request"));
+    }
+
+    /** @param instead the response if the caller may read the state; null to send the state */
+    private Download withState(Facts facts, BackupAccess access, String reader, CommandPages.Failure instead) {
         StateOptions options = facts.ask(server -> server.backupSource().replica().state().options());
         Hold log = new Hold(facts);
         boolean isHeld = log.take(server -> server.backupSource().replica().copies()
                 .hold(Positions.ofMark(server.backupSource().state().mark())));
         LiveState copy = options == null || !isHeld ? null
-                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options));
+                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, access.ensembleId()));
         if (copy == null) {
             log.release();
             return null;
         }
-        return new Sent(copy, () -> {
-            facts.ask(server -> {
-                server.backupSource().replica().copies().keep(copy.position(), reader);
-                return null;
-            });
+        AtomicBoolean allowed = new AtomicBoolean();
+        return new CheckedDownload(copy, () -> {
+            CommandPages.Failure denied = check(copy, access);
+            allowed.set(denied == null);
+            if (!access.unrestricted()) {
+                readable.put(access, reader, denied == null ? new ReadableRanges.Range(copy.position(), copy.position()) : null);
+            }
+            return denied == null ? instead : denied;
+        }, () -> {
+            if (allowed.get()) {
+                facts.ask(server -> {
+                    server.backupSource().replica().copies().keep(copy.position(), reader);
+                    return null;
+                });
+            }
             log.release();
+            busy.set(false);
         });
     }
 
@@ -112,38 +165,5 @@ final class SnapshotCommand implements Command.Work {
             }
         }
         return null;
-    }
-
-    /** A copy on its way; the next may be taken when it is closed. */
-    private final class Sent implements Download {
-        private final OutgoingCopy copy;
-        private final Runnable onClose;
-
-        Sent(OutgoingCopy copy, Runnable onClose) {
-            this.copy = copy;
-            this.onClose = onClose;
-        }
-
-        @Override
-        public long length() {
-            return copy.length();
-        }
-
-        @Override
-        public Map<String, String> headers() {
-            return copy.headers();
-        }
-
-        @Override
-        public void writeTo(OutputStream out) throws IOException {
-            copy.writeTo(out);
-        }
-
-        @Override
-        public void close() {
-            copy.close();
-            onClose.run();
-            busy.set(false);
-        }
     }
 }

@@ -1,0 +1,67 @@
+package org.lockstep.server.http;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.state.Identities;
+
+/**
+ * What one caller of the {@code snapshot} command may download.
+ *
+ * @param unrestricted whether it may download everything, whatever the ACLs say
+ * @param identities what its password proves; its address grants nothing, because that may be a proxy's
+ * @param refusal why it could not read anything as a client, or null
+ * @param ensembleId null before the first view
+ */
+@NullMarked
+record BackupAccess(
+        boolean unrestricted,
+        Identities identities,
+        @Nullable String refusal,
+        @Nullable UUID ensembleId,
+        Path dataDirectory) {
+
+    /** On the main event loop. */
+    static BackupAccess of(ServerFacts server, Query query) {
+        ServerConfig config = server.config();
+        SignedIn who = SignedIn.of(query, config);
+        Identities identities = who == null ? Identities.NONE : who.withoutAddress();
+        boolean privileged = config.snapshotsIgnoreAcls() || who != null && who.isSuper();
+        boolean locksOut = !privileged && ZnodePages.refusal(config, identities) != null;
+        ViewRecord view = server.backupSource().replica().decided();
+        return new BackupAccess(
+                privileged || server.backupSource().replica().state().options().skipAcl(),
+                identities,
+                locksOut ? "this server requires clients to authenticate in a way that the caller did not" : null,
+                view == null ? null : view.ensembleId(),
+                server.stateDirectory());
+    }
+
+    /** The response to a caller that may not have what it asked for. */
+    static CommandPages.Failure denied(String reason) {
+        return new CommandPages.Failure(
+                403,
+                "Not allowed: " + reason + ". Authenticate as the super user (for zkBackup.sh, set"
+                        + " ZK_AUTH=super:PASSWORD), or set admin.snapshot.ignoreAcls=true on the servers; see"
+                        + " docs/security.md");
+    }
+
+    /** Identifies one continuous backup of this caller in this ensemble, without revealing its name or password hash. */
+    String keyOf(String reader) {
+        try {
+            MessageDigest hash = MessageDigest.getInstance("SHA-256");
+            hash.update(identities.encoded());
+            return HexFormat.of().formatHex(hash.digest((ensembleId + " " + reader).getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}
