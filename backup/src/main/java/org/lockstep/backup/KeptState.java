@@ -5,6 +5,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
@@ -21,6 +25,7 @@ import org.lockstep.state.StateOptions;
 final class KeptState {
     /** "LKSTATE1". */
     static final long MAGIC = 0x4c4b_5354_4154_4531L;
+    static final String FORMAT_PREFIX = "LKSTATE";
     private static final int MARK_BYTES = Positions.toMark(Position.START).length;
     private static final int CHUNK_BYTES_MAX = 64 << 20;
 
@@ -57,15 +62,23 @@ final class KeptState {
      * @throws IOException when it is not such a stream, or not whole
      */
     static Head read(InputStream from, Consumer<byte[]> chunks) throws IOException {
+        return read(from, head -> { }, chunks);
+    }
+
+    /** @param begun gets the head at once, before its checksum is known */
+    static Head read(InputStream from, Consumer<Head> begun, Consumer<byte[]> chunks) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(from, new CRC32C());
         DataInputStream in = new DataInputStream(checked);
-        if (in.readLong() != MAGIC) {
-            throw new IOException("not a state backup in a format that this release supports");
+        long magic = in.readLong();
+        if (magic != MAGIC) {
+            String format = new String(ByteBuffer.allocate(Long.BYTES).putLong(magic).array(), StandardCharsets.US_ASCII);
+            throw new IOException(format.startsWith(FORMAT_PREFIX) ? "it " + unknownFormat(format, FORMAT_PREFIX + 1) : "not a state backup");
         }
         long timeMillis = in.readLong();
         byte[] mark = new byte[MARK_BYTES];
         in.readFully(mark);
         Head head = new Head(timeMillis, Positions.ofMark(mark), options(in.readUnsignedByte()));
+        begun.accept(head);
         for (int length = in.readInt(); length != 0; length = in.readInt()) {
             if (length < 0 || length > CHUNK_BYTES_MAX) {
                 throw new IOException("the state backup is damaged: invalid chunk length " + length);
@@ -79,6 +92,19 @@ final class KeptState {
             throw new IOException("the state backup is damaged: checksum mismatch");
         }
         return head;
+    }
+
+    static String unknownFormat(String found, String newest) {
+        return "has the format " + found.replaceAll("[^!-~]", "?") + ", but this release reads formats up to " + newest
+                + "; if a newer release wrote it, use that release";
+    }
+
+    /** The checksum at the end of a state file that is whole. */
+    static long checksumOf(Path file) throws IOException {
+        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+            in.seek(in.length() - Long.BYTES);
+            return in.readLong();
+        }
     }
 
     private static int flags(StateOptions options) {

@@ -2,13 +2,18 @@ package org.lockstep.backup;
 
 import com.codahale.metrics.MetricRegistry;
 import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -16,6 +21,8 @@ import org.lockstep.log.DataDirectory;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateImport;
+import org.lockstep.log.znodes.StateTransferException;
+import org.lockstep.replica.StateViews;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Checkpoint;
@@ -38,25 +45,56 @@ final class PastState {
     private static final long CHANGED_BYTES_MAX = 32 << 20;
     private static final int BUFFER_BYTES = 1 << 20;
 
+    private final Path state;
+    private final Path order;
     private final Until until;
     private final BatchReader batch = new BatchReader();
     private final Command command = new Command();
     private final Reply reply = new Reply();
+    private final List<String> remarks = new ArrayList<>();
+    /** The servers whose digests have matched the replay, and those whose digests are known to be of another history. */
+    private final BitSet comparable = new BitSet();
+    private final BitSet incomparable = new BitSet();
     private LmdbState stored;
     private StateMachine machine;
     private Position at;
     private boolean isReached;
+    /** The last moment that is restorable, and the last at which the digest was right. */
+    private Moment last;
+    private Moment verified;
+    private long batchMillis;
+    private Path next;
 
     /** The last zxid and the latest time wanted; {@link Long#MAX_VALUE} for all there is. */
-    record Until(long zxid, long timeMillis) {}
-
-    private PastState(Until until) {
-        this.until = until;
+    record Until(long zxid, long timeMillis) {
+        static final Until END = new Until(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
+    /** The state file itself is missing or damaged. */
+    static final class UnusableException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnusableException(Path file, IOException cause) {
+            super(Verification.unreadable(file, cause), cause);
+        }
+    }
+
+    private interface Outcome<T> {
+        T of(BackupReport report) throws IOException;
+    }
+
+    private PastState(Path state, Until until) {
+        this.state = state;
+        this.order = BackupFiles.orderOf(state);
+        this.until = until;
+        comparable.set(0);
+    }
+
+    /** Whether it is a state file. Where the first bytes say nothing, because they may be damaged, the name decides. */
     static boolean isKept(Path file) throws IOException {
-        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
-            return Files.size(file) > Long.BYTES && in.readLong() == KeptState.MAGIC;
+        try (InputStream in = Files.newInputStream(file)) {
+            String start = new String(in.readNBytes(Long.BYTES), StandardCharsets.US_ASCII);
+            return start.startsWith(KeptState.FORMAT_PREFIX) || BackupFiles.hasStateName(file) && !start.startsWith("ZKSN");
         }
     }
 
@@ -65,13 +103,35 @@ final class PastState {
      *
      * @param state a file {@code state.ZXID}; its {@code order.ZXID} lies beside it
      * @param work an empty directory for this alone, which the snapshot will be in
+     * @param remarks receives what the operator should know, although the restore succeeds
      * @throws ZooKeeperDataException when that moment was not kept
+     * @throws IOException when a part that leads to it is missing or damaged
      */
-    static Path snapshot(Path state, Until until, Path work) throws IOException {
-        return new PastState(until).make(state, work);
+    static Path snapshot(Path state, Until until, Path work, Consumer<String> remarks) throws IOException {
+        PastState past = new PastState(state, until);
+        return past.replay(work, report -> {
+            past.requireReached(report);
+            report.remarks().forEach(remarks);
+            return past.write(work);
+        });
     }
 
-    private Path make(Path state, Path work) throws IOException {
+    /** Replays everything, and reads every znode of the outcome. */
+    static BackupReport verify(Path state, Path work) throws IOException {
+        PastState past = new PastState(state, Until.END);
+        try {
+            return past.replay(work, report -> {
+                try (StoredTree tree = new StoredTree(past.stored.snapshot(Long.MAX_VALUE))) {
+                    tree.forEachNode((path, node) -> { });
+                }
+                return report;
+            });
+        } catch (UnusableException e) {
+            return BackupReport.unusable(state, e.getMessage());
+        }
+    }
+
+    private <T> T replay(Path work, Outcome<T> outcome) throws IOException {
         try (DataDirectory directory = DataDirectory.open(work, StorageOptions.DEFAULT)) {
             KeptState.Head head = load(state, directory);
             if (until.timeMillis() < head.timeMillis()) {
@@ -86,12 +146,31 @@ final class PastState {
                     throw new ZooKeeperDataException(state + " was saved at zxid " + ZooKeeperData.hex(machine.lastZxid())
                             + ", after the requested zxid; use an older backup");
                 }
-                Path order = state.resolveSibling(state.getFileName().toString().replaceFirst("^[^.]*\\.", ContinuousBackup.ORDER));
-                apply(order);
+                Moment first = new Moment(machine.lastZxid(), head.timeMillis());
+                last = first;
+                verified = first;
+                String problem = applyOrder();
                 write();
-                return write(work);
+                return outcome.of(new BackupReport(state, new BackupReport.Range(first, last), problem, remarks, next));
             }
         }
+    }
+
+    private void requireReached(BackupReport report) throws IOException {
+        if (report.problem() != null) {
+            String message = report.problem() + ". " + report.advice();
+            if (!until.equals(Until.END) && !Files.exists(order)) {
+                throw new ZooKeeperDataException(message); // as for any moment that the files do not cover
+            }
+            throw new IOException(message);
+        }
+        if (!isDone() && !until.equals(Until.END)) {
+            throw new ZooKeeperDataException(order + " ends at " + last + "; choose an earlier point, or use a newer backup");
+        }
+    }
+
+    private boolean isDone() {
+        return isReached || last.zxid() >= until.zxid() || last.timeMillis() >= until.timeMillis();
     }
 
     private static KeptState.Head load(Path state, DataDirectory directory) throws IOException {
@@ -109,6 +188,10 @@ final class PastState {
             }
             into[0].activate();
             return head;
+        } catch (IOException e) {
+            throw new UnusableException(state, e);
+        } catch (StateTransferException e) {
+            throw new UnusableException(state, new IOException(e.getMessage(), e));
         } finally {
             if (into[0] != null) {
                 into[0].close();
@@ -116,52 +199,90 @@ final class PastState {
         }
     }
 
-    private void apply(Path order) throws IOException {
-        long keptMillis = 0;
-        if (Files.exists(order)) {
-            try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(order), BUFFER_BYTES))) {
-                for (KeptOrder part = KeptOrder.read(in); part != null && !isReached; part = KeptOrder.read(in)) {
-                    apply(part, order);
-                    keptMillis = part.isWhole() ? part.timeMillis() : keptMillis;
+    /** Returns what is missing or damaged on the way to {@link #until}, or null. */
+    private String applyOrder() {
+        if (isDone()) {
+            return null;
+        }
+        if (!Files.exists(order)) {
+            return order + " is missing, so nothing after zxid " + ZooKeeperData.hex(last.zxid())
+                    + " can be restored; put it beside its state file";
+        }
+        try (OrderReader in = new OrderReader(order)) {
+            in.readHeader(KeptState.checksumOf(state));
+            for (KeptOrder part = in.next(); part != null; part = in.next()) {
+                apply(part);
+                if (isDone()) {
+                    return null;
                 }
             }
-        }
-        boolean wantsMore = until.zxid() != Long.MAX_VALUE && machine.lastZxid() < until.zxid()
-                || until.timeMillis() != Long.MAX_VALUE && keptMillis < until.timeMillis();
-        if (!isReached && wantsMore) {
-            String zxid = ZooKeeperData.hex(machine.lastZxid());
-            throw new ZooKeeperDataException(Files.exists(order)
-                    ? order + " ends at zxid " + zxid + " (" + Instant.ofEpochMilli(keptMillis) + "); choose an earlier point, or use a newer backup"
-                    : order + " is missing, so nothing after zxid " + zxid + " can be restored; put it beside its state file");
+            if (in.remark() != null) {
+                remarks.add(in.remark());
+            }
+            if (in.nextZxid() != OrderHeader.NONE) {
+                next = state.resolveSibling(BackupFiles.STATE + Long.toHexString(in.nextZxid()));
+                remarks.add("after " + last + " and a gap, the backup went on in " + next);
+            }
+            return null;
+        } catch (FileSystemException e) {
+            return Verification.unreadable(order, e);
+        } catch (IOException e) {
+            return e.getMessage();
         }
     }
 
-    private void apply(KeptOrder part, Path order) throws IOException {
+    private void apply(KeptOrder part) throws IOException {
         if (!part.range().after().equals(at)) {
             throw new IOException("transactions are missing from " + order + " after zxid " + ZooKeeperData.hex(machine.lastZxid()));
         }
         part.range().forEach(this::begin, this::apply);
         at = part.range().last();
-        if (!isReached && part.isWhole() && (machine.lastZxid() != part.zxid() || machine.digest() != part.digest())) {
-            throw new IOException("digest mismatch at zxid " + ZooKeeperData.hex(machine.lastZxid()) + " while replaying " + order
-                    + ": the server's settings or release changed during the backup; restore to an earlier point");
+        if (isReached) {
+            return;
+        }
+        // More batches may have the time of the last one, unless the part is whole.
+        last = new Moment(machine.lastZxid(), Math.max(last.timeMillis(), part.isWhole() ? part.timeMillis() : batchMillis - 1));
+        if (part.isWhole()) {
+            compare(part);
         }
         if (machine.changedBytes() > CHANGED_BYTES_MAX) {
             write();
         }
     }
 
+    /**
+     * The digest sums up a server's history. Servers with equal znodes can have different ones, if they were upgraded from a release
+     * that computed it differently. So a server that the backup has switched to counts only if its first digest matches.
+     */
+    private void compare(KeptOrder part) throws IOException {
+        boolean digestDiffers = machine.digest() != part.digest();
+        if (machine.lastZxid() != part.zxid() || digestDiffers && comparable.get(part.source())) {
+            last = verified;
+            throw new IOException("digest mismatch at zxid " + ZooKeeperData.hex(machine.lastZxid()) + " while replaying " + order
+                    + ": the server's settings or release changed during the backup");
+        }
+        if (!digestDiffers) {
+            comparable.set(part.source());
+            verified = last;
+        } else if (!incomparable.get(part.source())) {
+            incomparable.set(part.source());
+            remarks.add("at " + last + " the backup switched to a server with another digest, so the replay of what that server sent "
+                    + "is compared by zxid only");
+        }
+    }
+
     private void begin(ViewRecord view) {
         isReached |= machine.baseOf(view.viewId()) > until.zxid();
         if (!isReached) {
-            machine.beginView(view.viewId(), view.rosterVersion());
+            StateViews.begin(machine, view);
         }
     }
 
     private void apply(Slot slot) {
         try {
             batch.wrap(slot.payload(), 0, slot.payload().length);
-            isReached |= batch.timeMillis() > until.timeMillis();
+            batchMillis = batch.timeMillis();
+            isReached |= batchMillis > until.timeMillis();
             while (!isReached && batch.next(command)) {
                 isReached = machine.lastZxid() >= until.zxid();
                 if (!isReached && command.opcode != OpCode.COMPARE_DIGEST) {

@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperData;
@@ -33,7 +32,8 @@ public final class Restore {
 
     private final Path backup;
     private final Point point;
-    private final Progress progress;
+    private final Verification verification;
+    private final Consumer<String> remarks;
 
     /** The last transaction and the latest time to restore. {@link Long#MAX_VALUE} sets no limit. */
     public record Point(long zxid, long timeMillis) {
@@ -41,10 +41,12 @@ public final class Restore {
         public static final Point LATEST = new Point(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    public Restore(Path backup, Point point, Progress progress) {
-        this.backup = backup;
+    /** @param remarks receives what the operator should know, although the restore succeeds */
+    public Restore(Path backup, Point point, Progress progress, Consumer<String> remarks) {
+        this.backup = BackupFiles.startOf(backup);
         this.point = point;
-        this.progress = progress;
+        this.verification = new Verification(progress);
+        this.remarks = remarks;
     }
 
     /** Creates a data directory that a server takes over at its first start. Returns what it contains. */
@@ -58,7 +60,7 @@ public final class Restore {
         try {
             return createDirectory(replay(work), dataDir);
         } finally {
-            deleteTree(work);
+            BackupFiles.deleteTree(work);
         }
     }
 
@@ -83,13 +85,18 @@ public final class Restore {
                     e);
         } finally {
             if (work != null) {
-                deleteTree(work);
+                BackupFiles.deleteTree(work);
             }
         }
     }
 
     private boolean isContinuous() throws IOException {
-        boolean continuous = PastState.isKept(backup);
+        boolean continuous;
+        try {
+            continuous = PastState.isKept(backup);
+        } catch (IOException e) {
+            throw unusable(Verification.unreadable(backup, e), e);
+        }
         if (!continuous && !point.equals(Point.LATEST)) {
             throw new ZooKeeperDataException(
                     backup + " is a single snapshot; point-in-time recovery needs a backup taken with --follow");
@@ -98,12 +105,23 @@ public final class Restore {
     }
 
     private Path replay(Path work) throws IOException {
-        return PastState.snapshot(backup, new PastState.Until(point.zxid(), point.timeMillis()), work);
+        try {
+            return PastState.snapshot(backup, new PastState.Until(point.zxid(), point.timeMillis()), work, remarks);
+        } catch (PastState.UnusableException e) {
+            throw unusable(e.getMessage(), e);
+        }
     }
 
     private SnapshotCheck verify(Path snapshot) throws IOException {
-        progress.begin("checking " + snapshot, Files.size(snapshot));
-        return SnapshotCheck.of(snapshot, progress::add);
+        try {
+            return verification.checkSnapshot(snapshot);
+        } catch (IOException e) {
+            throw snapshot.equals(backup) ? unusable(Verification.unreadable(backup, e), e) : e;
+        }
+    }
+
+    private IOException unusable(@Nullable String problem, IOException cause) {
+        return new IOException(problem + ". " + verification.adviceWithout(backup), cause);
     }
 
     private static Znodes connect(String server) throws IOException {
@@ -140,13 +158,5 @@ public final class Restore {
         Files.copy(snapshot, draft);
         Files.move(draft, directory.resolve("snapshot." + Long.toHexString(contents.zxid()) + compression));
         return contents;
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        try (Stream<Path> paths = Files.walk(root)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -4,12 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.http.HttpResponse;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.io.CopiedInput;
@@ -34,12 +30,11 @@ public final class SnapshotBackup implements AutoCloseable {
     /**
      * Requests a snapshot.
      *
-     * @param server {@code HOST:PORT} of the admin server, with {@code https://} in front if it uses TLS
      * @throws IOException if the server cannot be reached or refuses
      */
-    public static SnapshotBackup request(String server, long bytesPerSecond, Progress progress)
+    public static SnapshotBackup request(SnapshotSource server, long bytesPerSecond, Progress progress)
             throws IOException, InterruptedException {
-        return new SnapshotBackup(new SnapshotSource(server).ask("streaming=true"), bytesPerSecond, progress);
+        return new SnapshotBackup(server.ask("streaming=true"), bytesPerSecond, progress);
     }
 
     /** The file in which {@link #saveIn} stores a snapshot. */
@@ -55,18 +50,12 @@ public final class SnapshotBackup implements AutoCloseable {
     /** Saves the snapshot. The file gets its final name only after it has been read back and verified. */
     public SnapshotCheck saveIn(Path directory) throws IOException {
         Files.createDirectories(directory);
-        Path draft = Files.createTempFile(directory, "backup", ".part");
-        try {
-            try (FileChannel file = FileChannel.open(draft, StandardOpenOption.WRITE);
-                    OutputStream out = Channels.newOutputStream(file)) {
-                snapshot.transferTo(out);
-                file.force(true);
-            }
-            SnapshotCheck contents = SnapshotCheck.of(draft, bytes -> {});
-            Files.move(draft, fileIn(directory, contents), StandardCopyOption.ATOMIC_MOVE);
+        try (DraftFile draft = new DraftFile(directory)) {
+            snapshot.transferTo(draft);
+            draft.sync();
+            SnapshotCheck contents = SnapshotCheck.of(draft.path(), bytes -> {});
+            draft.publish(fileIn(directory, contents));
             return contents;
-        } finally {
-            Files.deleteIfExists(draft);
         }
     }
 

@@ -1,30 +1,39 @@
 package org.lockstep.backup;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The admin server of a running server, which is asked for its state. */
 public final class SnapshotSource {
     /** As long as / has the ACL that it begins with, anybody who says who he is may have a snapshot. */
     private static final String ANYBODY = "backup:";
+    public static final int DEFAULT_TIMEOUT_SECONDS = 120;
     private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
+    private static final int FORBIDDEN = 403;
+    private static final int CONFLICT = 409;
+    private static final int GONE = 410;
+    private static final int ERROR_BYTES_MAX = 16 << 10;
+    private static final Pattern ERROR = Pattern.compile("\"error\"\\s*:\\s*\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(10)).build();
     private final String server;
     private final String url;
+    private final String credentials;
+    private final Duration timeout;
 
     /** The server says no; the message says why. */
     public static final class RefusedException extends IOException {
@@ -35,47 +44,95 @@ public final class SnapshotSource {
             super(message);
             this.status = status;
         }
-    }
 
-    /** @param server {@code HOST:PORT}, with {@code https://} before it if it speaks TLS */
-    SnapshotSource(String server) {
-        this.server = server;
-        this.url = server.contains("://") ? server : "http://" + server;
-    }
+        static RefusedException gone(String message) {
+            return new RefusedException(GONE, message);
+        }
 
-    /** Asks for a snapshot with these parameters, as the user of the environment variable {@code ZK_AUTH}. */
-    HttpResponse<InputStream> ask(String parameters) throws IOException, InterruptedException {
-        return accepted(http.send(request(parameters), HttpResponse.BodyHandlers.ofInputStream()));
-    }
+        /** Whether the server cannot continue this backup. */
+        boolean isGone() {
+            return status == GONE;
+        }
 
-    /**
-     * The same for an answer that fits into memory, and must have come whole within {@code patience}: a machine that has lost its
-     * power ends no connection.
-     */
-    HttpResponse<InputStream> ask(String parameters, Duration patience) throws IOException, InterruptedException {
-        Future<HttpResponse<InputStream>> asked = http.sendAsync(request(parameters),
-                head -> BodySubscribers.mapping(BodySubscribers.ofByteArray(), ByteArrayInputStream::new));
-        try {
-            return accepted(asked.get(patience.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new HttpTimeoutException("no complete response within " + patience.toSeconds() + " s");
-        } finally {
-            asked.cancel(true);
+        /** Whether the server has prepared itself, and wants the request again. */
+        boolean asksToRepeat() {
+            return status == CONFLICT;
+        }
+
+        boolean isDenied() {
+            return status == UNAUTHORIZED || status == FORBIDDEN;
         }
     }
 
-    private HttpRequest request(String parameters) {
-        return HttpRequest.newBuilder(URI.create(url + "/commands/snapshot?" + parameters))
-                .header("Authorization", "digest " + System.getenv().getOrDefault("ZK_AUTH", ANYBODY)).build();
+    /** Something to be done with one server. */
+    public interface Attempt<T> {
+        T at(SnapshotSource server) throws IOException, InterruptedException;
+    }
+
+    /** As the user of the environment variable {@code ZK_AUTH}. */
+    SnapshotSource(String server) {
+        this(server, System.getenv("ZK_AUTH"), Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS));
+    }
+
+    /**
+     * @param server {@code HOST:PORT}, with {@code https://} before it if it speaks TLS
+     * @param credentials {@code USER:PASSWORD}, or null
+     * @param timeout how long the server may send nothing: a machine that has lost its power ends no connection
+     */
+    public SnapshotSource(String server, String credentials, Duration timeout) {
+        this.server = server;
+        this.url = server.contains("://") ? server : "http://" + server;
+        this.credentials = credentials == null ? ANYBODY : credentials;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Tries the servers in turn until one succeeds.
+     *
+     * @throws IOException at once if the backup directory is at fault; otherwise a denial of access, or else the last failure
+     */
+    public static <T> T fromAny(List<SnapshotSource> servers, Consumer<String> log, Attempt<T> attempt)
+            throws IOException, InterruptedException {
+        IOException failure = null;
+        for (SnapshotSource server : servers) {
+            try {
+                return attempt.at(server);
+            } catch (TargetException | FileSystemException e) {
+                throw e;
+            } catch (IOException e) {
+                if (servers.size() > 1) {
+                    log.accept("Cannot back up " + server + ": " + (e.getMessage() == null ? e : e.getMessage()));
+                }
+                failure = failure instanceof RefusedException refused && refused.isDenied() ? failure : e;
+            }
+        }
+        throw failure;
+    }
+
+    /** Asks for a snapshot with these parameters. */
+    HttpResponse<InputStream> ask(String parameters) throws IOException, InterruptedException {
+        return ask(parameters, timeout);
+    }
+
+    /** The same with a timeout of at most {@code patience}. */
+    HttpResponse<InputStream> ask(String parameters, Duration patience) throws IOException, InterruptedException {
+        Duration limit = patience.compareTo(timeout) < 0 ? patience : timeout;
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/commands/snapshot?" + parameters))
+                .header("Authorization", "digest " + credentials).timeout(limit).build();
+        try {
+            return accepted(http.send(request, head -> new TimedBody(limit)));
+        } catch (HttpTimeoutException e) {
+            throw e instanceof HttpConnectTimeoutException ? e : TimedBody.timedOut(limit);
+        }
     }
 
     private HttpResponse<InputStream> accepted(HttpResponse<InputStream> response) throws IOException {
         if (response.statusCode() != OK || !"application/octet-stream".equals(response.headers().firstValue("Content-Type").orElse(""))) {
             try (InputStream body = response.body()) {
-                throw new RefusedException(response.statusCode(), server + " refused to send a snapshot: "
-                        + new String(body.readAllBytes(), StandardCharsets.UTF_8).strip());
+                String text = new String(body.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
+                Matcher error = ERROR.matcher(text);
+                throw new RefusedException(response.statusCode(),
+                        server + " refused to send a snapshot: " + (error.find() ? error.group(1) : text));
             }
         }
         return response;

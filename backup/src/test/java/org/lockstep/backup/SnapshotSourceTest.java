@@ -34,7 +34,7 @@ class SnapshotSourceTest {
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             CompletableFuture<Socket> silent = CompletableFuture.supplyAsync(() -> answerHalf(port));
             SnapshotSource source = new SnapshotSource("127.0.0.1:" + port.getLocalPort());
-            assertThrows(HttpTimeoutException.class, () -> source.ask("after=1.0.0", Duration.ofSeconds(1)));
+            assertThrows(HttpTimeoutException.class, () -> source.ask("after=1.0.0", Duration.ofSeconds(1)).body().readAllBytes());
             Socket socket = silent.getNow(null); // on a slow machine it may not have come so far
             if (socket != null) {
                 socket.close();

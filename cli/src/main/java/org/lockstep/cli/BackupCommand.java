@@ -1,12 +1,17 @@
 package org.lockstep.cli;
 
 import java.io.IOException;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.backup.ContinuousBackup;
+import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.SnapshotBackup;
 import org.lockstep.backup.SnapshotSource;
+import org.lockstep.backup.TargetException;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.io.Progress;
@@ -24,9 +29,9 @@ import picocli.CommandLine.Option;
             "0:Success.",
             "1:The server refused or could not be reached.",
             "2:Invalid arguments.",
-            "17:The snapshot is damaged or could not be written."
+            "17:The backup is damaged or could not be written."
         },
-        footer = "Set ZK_AUTH=USER:PASSWORD if the ACL of / requires a user. See docs/backup.md.")
+        footer = "Set ZK_AUTH=super:PASSWORD if ACLs protect any znode. See docs/backup.md.")
 final class BackupCommand extends Tool {
     private static final int REFUSED = 1;
     private static final String STANDARD_OUTPUT = "-";
@@ -40,9 +45,16 @@ final class BackupCommand extends Tool {
 
     @Option(
             names = "--server",
-            paramLabel = "HOST:PORT",
-            description = "The admin server (default: ${DEFAULT-VALUE}). Put https:// in front if it uses TLS.")
+            paramLabel = "HOST:PORT,...",
+            description =
+                    "The admin servers of one ensemble (default: ${DEFAULT-VALUE}). The first that answers is used. Put https:// in front of each that uses TLS.")
     private String server = "127.0.0.1:8080";
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "Give up on a server that sends nothing for this long (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = SnapshotSource.DEFAULT_TIMEOUT_SECONDS;
 
     @Option(names = "--rate", paramLabel = "MEGABYTES", description = "Download at most this much per second.")
     private int rate = Integer.MAX_VALUE;
@@ -56,14 +68,27 @@ final class BackupCommand extends Tool {
     @Override
     int run() throws InterruptedException {
         validate();
+        List<SnapshotSource> servers = addresses().stream()
+                .map(address ->
+                        new SnapshotSource(address, System.getenv("ZK_AUTH"), Duration.ofSeconds(timeoutSeconds)))
+                .toList();
         try {
             if (follow) {
-                new ContinuousBackup(server, Path.of(to), rate * MEGABYTE).run(() -> false);
+                new ContinuousBackup(servers, Path.of(to), rate * MEGABYTE, err()::println).run(() -> false);
                 return 0;
             }
-            return save(SnapshotBackup.request(server, rate * MEGABYTE, Progress.ofTerminal()));
+            return save(SnapshotSource.fromAny(
+                    servers,
+                    err()::println,
+                    source -> SnapshotBackup.request(source, rate * MEGABYTE, Progress.ofTerminal())));
         } catch (SnapshotSource.RefusedException e) {
             throw new CommandFailure(REFUSED, e);
+        } catch (TargetException e) {
+            throw new CommandFailure(FAILED, e);
+        } catch (HttpTimeoutException e) {
+            throw new CommandFailure(
+                    REFUSED,
+                    "cannot back up " + server + ": " + e.getMessage() + "; check the server, or raise --timeout");
         } catch (FileSystemException e) {
             throw new CommandFailure(REFUSED, "cannot write to " + to + ": " + CommandFailure.reason(e));
         } catch (IOException e) {
@@ -84,10 +109,25 @@ final class BackupCommand extends Tool {
         if (rate <= 0) {
             throw usageError("--rate must be at least 1.");
         }
-        if (!server.matches("(https?://)?[^/]+:[0-9]{1,5}")
-                || AdminUrl.parse(server, "").isEmpty()) {
-            throw usageError("Invalid --server '" + server + "'; expected HOST:PORT or https://HOST:PORT.");
+        if (timeoutSeconds <= 0) {
+            throw usageError("--timeout must be at least 1.");
         }
+        if (addresses().size() > KeptOrder.SOURCES_MAX) {
+            throw usageError("--server takes at most " + KeptOrder.SOURCES_MAX + " servers.");
+        }
+        for (String address : addresses()) {
+            if (!address.matches("(https?://)?[^/]+:[0-9]{1,5}")
+                    || AdminUrl.parse(address, "").isEmpty()) {
+                throw usageError("Invalid --server '" + address + "'; expected HOST:PORT or https://HOST:PORT.");
+            }
+        }
+    }
+
+    private List<String> addresses() {
+        return List.of(server.split(",", -1)).stream()
+                .map(String::strip)
+                .distinct()
+                .toList();
     }
 
     private int save(SnapshotBackup backup) {

@@ -6,9 +6,12 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.Restore;
+import org.lockstep.backup.Verification;
+import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperDataException;
@@ -24,15 +27,16 @@ import picocli.CommandLine.Parameters;
         header = "Restore a backup, or one subtree of it.",
         customSynopsis = {
             "${COMMAND-FULL-NAME} [OPTIONS] FILE DATADIR",
-            "       ${COMMAND-FULL-NAME} [OPTIONS] --subtree PATH --server HOST:PORT FILE"
+            "       ${COMMAND-FULL-NAME} [OPTIONS] --subtree PATH --server HOST:PORT FILE",
+            "       ${COMMAND-FULL-NAME} --verify FILE|DIR"
         },
         description =
-                "The first form creates a data directory; for an ensemble, give each server a copy. The second form writes to a running ensemble.",
+                "The first form creates a data directory; for an ensemble, give each server a copy. The second form writes to a running ensemble. The third only checks backups.",
         exitCodeList = {
-            "0:Success.",
-            "1:The restore was refused.",
+            "0:Success. With --verify: everything is intact.",
+            "1:The restore was refused, or --verify could not run.",
             "2:Invalid arguments.",
-            "17:FILE is damaged or unreadable."
+            "17:A part of the backup is missing, damaged or unreadable."
         },
         footer = "Set ZK_AUTH=USER:PASSWORD if the subtree's ACLs require a user.%nSee docs/backup.md.")
 final class RestoreCommand extends Tool {
@@ -64,6 +68,11 @@ final class RestoreCommand extends Tool {
     @Option(names = "--delete", description = "With --subtree: delete znodes that are not in the backup.")
     private boolean delete;
 
+    @Option(
+            names = "--verify",
+            description = "Restore nothing. Read FILE, or every backup in DIR, and print what can be restored.")
+    private boolean verify;
+
     private Restore.Point point = Restore.Point.LATEST;
 
     @Option(
@@ -90,7 +99,7 @@ final class RestoreCommand extends Tool {
             paramLabel = "ZXID",
             description = "Restore a --follow backup up to this transaction, such as 0x100000a2f.")
     void toZxid(String zxid) {
-        if (!zxid.matches("0x[0-9a-fA-F]{1,15}")) {
+        if (!zxid.matches("0x[0-7]?[0-9a-fA-F]{1,15}")) {
             throw usageError("Invalid --to-zxid '" + zxid + "'; expected a hexadecimal zxid such as 0x100000a2f.");
         }
         point = new Restore.Point(Long.decode(zxid), Long.MAX_VALUE);
@@ -98,7 +107,10 @@ final class RestoreCommand extends Tool {
 
     @Override
     int run() {
-        Restore restore = new Restore(file, point, Progress.ofTerminal());
+        if (verify) {
+            return verify();
+        }
+        Restore restore = new Restore(file, point, Progress.ofTerminal(), this::warn);
         try {
             if (subtree == null) {
                 toDirectory(restore);
@@ -110,6 +122,26 @@ final class RestoreCommand extends Tool {
             throw new CommandFailure(REFUSED, e);
         } catch (IOException e) {
             throw new CommandFailure(FAILED, "cannot restore " + file + ": " + CommandFailure.reason(e));
+        }
+    }
+
+    private int verify() {
+        if (dataDir != null
+                || subtree != null
+                || server != null
+                || dryRun
+                || delete
+                || !point.equals(Restore.Point.LATEST)) {
+            throw usageError("--verify takes only a backup file or a backup directory.");
+        }
+        try {
+            List<String> problems = new Verification(Progress.ofTerminal()).run(file, out()::println);
+            problems.forEach(this::warn);
+            return problems.isEmpty() ? 0 : FAILED;
+        } catch (ZooKeeperDataException | DataDirectoryException | LogFailedException e) {
+            throw new CommandFailure(REFUSED, e);
+        } catch (IOException e) {
+            throw new CommandFailure(REFUSED, "cannot verify " + file + ": " + CommandFailure.reason(e));
         }
     }
 

@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.backup.ContinuousBackup;
 import org.lockstep.backup.KeptOrder;
+import org.lockstep.backup.SnapshotSource;
 import org.lockstep.compat.admin.AdminHttp;
 import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
@@ -58,6 +61,8 @@ import org.lockstep.wire.door.FreePorts;
 class BackupTest {
     /** A session has to outlast a restore and the start behind it, however slow. */
     private static final int TIMEOUT_MILLIS = 300_000;
+    private static final String SUPER = "super:secret";
+    private static final int ORDER_HEADER_BYTES = 36;
     private static final int BULK = 5000;
     private static final List<org.apache.zookeeper.data.ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
@@ -66,17 +71,20 @@ class BackupTest {
 
     private final int port = FreePorts.next();
     private final int adminPort = FreePorts.next();
+    /** Whom the scripts authenticate as. */
+    private String user = "backup:";
 
     private LockstepProcess server(String name, boolean givesSnapshots) throws Exception {
         return new LockstepProcess(new ServerOptions(Files.createDirectories(directory.resolve(name))).port(port).heapMegabytes(192)
                 .jvmFlag("-Dzookeeper.extendedTypesEnabled=true").jvmFlag("-XX:TieredStopAtLevel=1").set("admin.enableServer", "true")
                 .set("admin.serverAddress", "127.0.0.1").set("admin.serverPort", Integer.toString(adminPort))
                 .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS))
+                .set("DigestAuthenticationProvider.superDigest", TwoEnsembles.SUPER_DIGEST)
                 .set("admin.snapshot.enabled", Boolean.toString(givesSnapshots)));
     }
 
     private String run(String script, int code, String... arguments) throws Exception {
-        ScriptRunner.Run run = new ScriptRunner(Files.createDirectories(directory.resolve("scripts")), script)
+        ScriptRunner.Run run = new ScriptRunner(Files.createDirectories(directory.resolve("scripts")), script).environment("ZK_AUTH", user)
                 .run(arguments[0], List.of(arguments).subList(1, arguments.length).toArray(new String[0]));
         assertEquals(code, run.code(), run::toString);
         return run.out() + run.err();
@@ -159,6 +167,9 @@ class BackupTest {
                 Thread.sleep(1);
             }
             already = acknowledged.get();
+            String denied = run("zkBackup.sh", 1, "--server", "127.0.0.1:" + adminPort, "--to", "-");
+            assertTrue(denied.contains("ZK_AUTH=super:PASSWORD") && !denied.contains("ZKSN"), denied);
+            user = SUPER;
             backup = backUp("--rate", "1");
             int beyond = acknowledged.get() + 2; // the backup may have the one that is under way
             TwoEnsembles.until("a write that the backup lacks", () -> acknowledged.get() >= beyond || load.isDone());
@@ -242,6 +253,7 @@ class BackupTest {
         try (Stream<Path> files = Files.isDirectory(kept) ? Files.list(kept) : Stream.empty()) {
             for (Path file : files.filter(each -> each.getFileName().toString().startsWith("order.")).toList()) {
                 try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+                    in.skipNBytes(ORDER_HEADER_BYTES);
                     for (KeptOrder part = KeptOrder.read(in); part != null; part = KeptOrder.read(in)) {
                         zxid = part.isWhole() ? part.zxid() : zxid;
                     }
@@ -275,7 +287,8 @@ class BackupTest {
             EveryKind.make(client, "/before", true);
             backup = CompletableFuture.runAsync(() -> {
                 try {
-                    new ContinuousBackup("127.0.0.1:" + adminPort, kept, Long.MAX_VALUE).run(enough::get);
+                    SnapshotSource source = new SnapshotSource("127.0.0.1:" + adminPort, SUPER, Duration.ofMinutes(2));
+                    new ContinuousBackup(List.of(source), kept, Long.MAX_VALUE, System.err::println).run(enough::get);
                 } catch (IOException | InterruptedException e) {
                     throw new CompletionException(e);
                 }
@@ -318,6 +331,35 @@ class BackupTest {
         Path alone = Files.copy(state, directory.resolve(state.getFileName()));
         String missing = run("zkRestore.sh", 1, "--to-zxid", "0x" + Long.toHexString(zxid), alone.toString(), other + "-alone");
         assertTrue(missing.contains("is missing, so nothing after zxid"), missing);
+        assertTrue(run("zkRestore.sh", 17, "--verify", alone.toString()).contains("The last restorable moment is"));
+        assertTrue(run("zkRestore.sh", 0, "--verify", kept.toString()).contains("intact, restorable from zxid"));
+    }
+
+    @Test
+    void aFullDiskEndsTheBackupAndLeavesItUsable() throws Exception {
+        Path small = Files.createDirectory(directory.resolve("small"));
+        Command.run("mount", "-t", "tmpfs", "-o", "size=256k", "lockstep-test", small.toString());
+        try (LockstepProcess server = server("one", true)) {
+            server.start();
+            AdminHttp.awaitListening(server, adminPort);
+            ZooKeeper client = TwoEnsembles.connect(server.connectString());
+            String servers = "127.0.0.1:" + FreePorts.next() + ",127.0.0.1:" + adminPort; // the first is down
+            try (ScriptRunner.Running backup = new ScriptRunner(Files.createDirectories(directory.resolve("full")), "zkBackup.sh")
+                    .start("backup", "--follow", "--server", servers, "--to", small.toString())) {
+                client.create("/fits", null, OPEN, CreateMode.PERSISTENT);
+                long fits = lastZxid();
+                TwoEnsembles.until("the backup has the write", () -> keptZxid(small) >= fits);
+                client.create("/large", new byte[500_000], OPEN, CreateMode.PERSISTENT);
+                ScriptRunner.Run ended = backup.await();
+                assertEquals(17, ended.code(), ended::toString);
+                assertTrue(ended.err().contains("cannot write to " + small + ": No space left on device"), ended::toString);
+                assertTrue(run("zkRestore.sh", 0, "--verify", small.toString()).contains("to zxid 0x" + Long.toHexString(fits)));
+            } finally {
+                client.close();
+            }
+        } finally {
+            Command.run("umount", small.toString());
+        }
     }
 
     @Test
@@ -327,7 +369,7 @@ class BackupTest {
         try (LockstepProcess first = server("first", true)) {
             first.start();
             AdminHttp.awaitListening(first, adminPort);
-            new ContinuousBackup(server, kept, Long.MAX_VALUE).run(() -> keptBytes(kept, "order.") > 0);
+            new ContinuousBackup(server, kept, Long.MAX_VALUE).run(() -> keptBytes(kept, "order.") > ORDER_HEADER_BYTES);
             long order = keptBytes(kept, "order.");
             long state = keptBytes(kept, "state.");
             IOException refused = assertThrows(IOException.class, () -> new ContinuousBackup(server, kept, Long.MAX_VALUE).run(() -> true));
