@@ -109,7 +109,9 @@ public final class Verification {
         } catch (IOException e) {
             return nothing + ", and the other backups in " + directory + " cannot be checked: " + reason(e);
         }
-        return latest == null ? nothing + ", nor from any other file in " + directory : nothing + ". " + latest.advice();
+        return latest == null
+                ? nothing + ", nor from any other file in " + directory
+                : nothing + ". " + latest.advice();
     }
 
     private BackupReport check(Path file) throws IOException {

@@ -89,8 +89,9 @@ class BackupDamageTest {
 
     private Path restore(Path file, Restore.Point point) throws IOException {
         Path dataDir = Files.createTempDirectory(directory, "restored");
-        long zxid =
-                new Restore(file, point, QUIET, output::add).toDirectory(dataDir).zxid();
+        long zxid = new Restore(file, point, QUIET, output::add)
+                .toDirectory(dataDir)
+                .zxid();
         return dataDir.resolve("version-2/snapshot." + Long.toHexString(zxid));
     }
 
@@ -103,8 +104,7 @@ class BackupDamageTest {
     private long followAdvice(Path file, String problem) throws IOException {
         String message = failureOf(file);
         assertTrue(message.contains(problem), message);
-        Matcher advice = Pattern.compile(
-                        "last restorable moment is zxid 0x(\\w+).*give (?:--to-zxid (\\w+) )?(.*)")
+        Matcher advice = Pattern.compile("last restorable moment is zxid 0x(\\w+).*give (?:--to-zxid (\\w+) )?(.*)")
                 .matcher(message);
         assertTrue(advice.find(), message);
         Restore.Point point = advice.group(2) == null
