@@ -10,7 +10,7 @@ LOCKSTEP_HOME=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 usage() {
     cat <<TEXT
 Usage: ${0##*/} [OPTION...]
-Creates a server's data directories and its myid file.
+Creates a server's data directories and its myid file, and makes it forget its previous ensemble.
 
   --configfile=FILE  the zoo.cfg that names the directories (default $ZOOCFG)
   --myid=N           this server's id in its server.N line, 0 to 254
@@ -63,6 +63,8 @@ if [[ -n $FORCE ]]; then
     ! find_user_of "$data" || die 1 "Error: a server is using $data as process $PID; stop it first."
     rm -rf "$data/lockstep-3" "${log:-$data}/lockstep-3" || die 1 "Error: cannot delete the old data in $data."
 fi
+# Otherwise the empty server would wait for the ensemble that it remembers.
+rm -f "$ZOOCFG.members" || echo "Warning: cannot delete $ZOOCFG.members; the server may wait for its previous ensemble." >&2
 mkdir -p "$data" "${log:-$data}" || die 1 "Error: cannot create the directories that $ZOOCFG names."
 if [[ -n $MYID ]]; then
     echo "$MYID" >"$data/myid" || die 1 "Error: cannot write $data/myid."

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.UUID;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.log.files.Damage;
@@ -217,6 +218,38 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         } catch (IOException e) {
             throw unusable("cannot quarantine " + directory, e);
         }
+    }
+
+    /**
+     * Moves the files of another server to a folder beside them, and makes a blank disk with an id of its own. Nothing may be open.
+     *
+     * @param serverId the server that the files belong to
+     */
+    public void replaceCopy(StorageOptions options, int serverId) {
+        requireStateClosed();
+        String name = "server-" + serverId + "-" + diskId;
+        try {
+            if (hasOwnLogDirectory()) { // first, as in replaceDisk
+                moveUnique(logDirectory, name);
+            }
+            Path folder = moveUnique(directory, name);
+            format(options);
+            diskId = DirectoryFormat.read(directory);
+            LOG.warn("{} was created by server {}, so it was moved to {}, which you can delete. This server starts with an empty data "
+                    + "directory and gets the data from its ensemble", directory, serverId, folder);
+        } catch (IOException e) {
+            throw unusable("cannot move " + directory + " aside", e);
+        }
+    }
+
+    private static Path moveUnique(Path from, String name) throws IOException {
+        Path to = from.resolveSibling(name);
+        for (int i = 2; Files.exists(to); i++) {
+            to = from.resolveSibling(name + "-" + i);
+        }
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncDirectory(to.getParent());
+        return to;
     }
 
     /** Lets the next start as a member of an ensemble set the state aside, which turned out to be damaged; false when it cannot. */

@@ -102,6 +102,8 @@ public final class LockstepServer implements AutoCloseable {
     private final FatalHandler fatal;
     private final Object configLock = new Object();
     private final EnsembleConfig configured;
+    private final RememberedMembers remembered;
+    private volatile MembershipWatch membershipWatch;
     private volatile ViewRecord decidedBefore;
     private volatile ServerConfig config;
     private volatile EventLoop loop;
@@ -125,6 +127,7 @@ public final class LockstepServer implements AutoCloseable {
     private LockstepServer(ServerConfig config, FatalHandler fatal) {
         this.config = config;
         this.configured = config.ensemble();
+        this.remembered = new RememberedMembers(configured);
         this.idling = new SpinBeforeSleep(TimeUnit.MICROSECONDS.toNanos(config.loneClientSpinMicros()));
         this.select = new PollingSelect(idling);
         this.fatal = fatal;
@@ -205,13 +208,16 @@ public final class LockstepServer implements AutoCloseable {
         keep(() -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly());
         loop = group.next();
         pulse = new Pulse(loop);
-        DataDirectory directory = keep(ServerResources.openDirectory(config));
+        DataDirectory directory = keep(ServerResources.openDirectory(config, configured));
         PeerSecurity security = openPeerSecurity();
         PeerPort port = keep(new PeerPort(new Transports(configured.transport(), loop, select, metrics), security, configured,
                 config.peerPortAttempts()));
-        ServerMembership membership = new ServerMembership(config, configured, port, this::ensembleChanged);
+        ServerMembership membership = new ServerMembership(config, configured, port, remembered, this::ensembleChanged);
         ServerResources resources = new ServerResources(config, membership, port, directory, metrics, exclusions, this::startOver);
-        MemberLog log = resources.openLog();
+        membershipWatch = new MembershipWatch(loop, membership, resources::core, () -> started.complete(null), () -> startOver(0),
+                this::failed);
+        DiskOwnership ownership = new DiskOwnership(config, configured, directory);
+        MemberLog log = resources.openOwnLog(ownership);
         LostWrites lostWrites = LostWrites.decode(log.record(LostWrites.RECORD));
         Recovered found;
         LmdbState store;
@@ -225,6 +231,7 @@ public final class LockstepServer implements AutoCloseable {
             showMembership();
             Position applied = Positions.ofMark(state.mark());
             resources.requireStart(log.recovered(), applied);
+            ownership.claim(log.recovered());
             resources.lookAtLastDeath(log);
             found = resources.fitted(log, applied);
             replica = new Replica(new NettyLoop(loop, idling), state, log, new StoredCheckpoints(store), applied, resources, lostWrites,
@@ -435,6 +442,7 @@ public final class LockstepServer implements AutoCloseable {
         replica.start(found);
         Future<?> watching = loop.scheduleWithFixedDelay(settings::check, SettingsWatch.INTERVAL_MILLIS,
                 SettingsWatch.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        keep(membershipWatch).start();
         keep(() -> onLoop(() -> {
             reaping.cancel(false);
             watching.cancel(false);
@@ -463,6 +471,7 @@ public final class LockstepServer implements AutoCloseable {
 
         @Override
         public void viewBegan(EnsembleView view) {
+            membershipWatch.checkView();
             served.viewBegan(view);
             change.update(unservedSinceNanos == 0 ? 0 : System.nanoTime() - unservedSinceNanos, TimeUnit.NANOSECONDS);
             unservedSinceNanos = 0;
@@ -657,6 +666,7 @@ public final class LockstepServer implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         closeAll();
+        remembered.close();
     }
 
     private void closeAll() {

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.tcp.PeerSecurity;
@@ -22,6 +24,7 @@ final class PeerPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
     private static final int FRAME_BYTES_MIN = 16 << 20;
     private static final int BIND_PAUSE_MILLIS = 1000;
+    private static final Pattern WILDCARD = Pattern.compile("[0.:]+");
 
     private final Transports transports;
     private final @Nullable PeerSecurity security;
@@ -46,15 +49,36 @@ final class PeerPort implements AutoCloseable {
     /**
      * Returns the connections of a new incarnation, and ends those of the previous one. The first call opens the port, and must not
      * be made on the main event loop.
+     *
+     * @return null for a standalone server, except while it has an empty disk and waits for an ensemble to connect
      */
+    @Nullable
     Transport connect(
             ServerMembership membership, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
+        FoundingGuard guard = membership.guard();
+        boolean standalone = membership.ensemble().standalone();
+        if (standalone && guard == null) {
+            return null;
+        }
         Transport before = transport;
-        Transport next = before == null
-                ? open(membership, self, ensembleId, listener)
-                : Transports.reincarnate(before, self, ensembleId, listener);
-        transport = next;
-        return next;
+        if (before != null) {
+            transport = Transports.reincarnate(before, self, ensembleId, listener);
+        } else if (standalone && guard != null && !guard.remembersOthers()) {
+            transport = openIfPossible(membership, self, listener);
+        } else {
+            transport = open(membership, self, ensembleId, listener);
+        }
+        return transport;
+    }
+
+    /** A standalone server does not need its port. If it cannot listen there, no ensemble can be using that address for it. */
+    private @Nullable Transport openIfPossible(ServerMembership membership, MemberId self, TransportListener listener) {
+        try {
+            return transports.open(self, null, tcpOptions(configured.self(), membership), random, listener);
+        } catch (IOException | StartException e) {
+            LOG.info("This standalone server starts without checking for an existing ensemble: {}", e.getMessage());
+            return null;
+        }
     }
 
     /** A reconfig may have given this server an address that it does not have. The others still accept its connections. */
@@ -115,11 +139,21 @@ final class PeerPort implements AutoCloseable {
 
     private TcpOptions tcpOptions(EnsembleServer own, ServerMembership membership) {
         int frameBytes = Math.max(FRAME_BYTES_MIN, 2 * membership.options().slotBytesMax());
-        return TcpOptions.of(own.peerAddress(), membership.ensemble().peers())
+        return TcpOptions.of(listenAddress(own), membership.ensemble().peers())
                 .withListenOnAllIps(configured.listenOnAllIps())
                 .withBounds(frameBytes, 4L * frameBytes)
                 .withSecurity(security)
                 .withElsewhere(configured.peers());
+    }
+
+    /** A server that is configured with a wildcard host keeps it: the ensemble's list has the name that the others use. */
+    private PeerAddress listenAddress(EnsembleServer own) {
+        EnsembleServer line = configured.self();
+        boolean wildcard = !line.addresses().isEmpty()
+                && WILDCARD.matcher(line.address().host()).matches();
+        return wildcard && line.address().quorumPort() == own.address().quorumPort()
+                ? line.peerAddress()
+                : own.peerAddress();
     }
 
     /** Listens at another address from now on, if the port is open. Returns at once, because the name may have to be resolved. */
@@ -134,7 +168,7 @@ final class PeerPort implements AutoCloseable {
     private synchronized void moveToNewest(Transport opened) {
         EnsembleServer self = Objects.requireNonNull(movesTo);
         try {
-            Transports.move(opened, self.peerAddress());
+            Transports.move(opened, listenAddress(self));
             LOG.info("Now listening for the other servers at {}", self.address());
         } catch (IOException e) {
             LOG.warn(
@@ -147,6 +181,7 @@ final class PeerPort implements AutoCloseable {
     @Override
     public void close() {
         Transport opened = transport;
+        transport = null;
         if (opened != null) {
             opened.close();
         }

@@ -1,5 +1,6 @@
 package org.lockstep.server;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,6 +18,8 @@ import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.ensemble.core.member.LoneStart;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.log.DirectoryOwner;
+import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerConfig;
@@ -37,6 +40,8 @@ final class ServerMembership {
     private final EnsembleConfig configured;
     private final PeerPort port;
     private final Consumer<EnsembleConfig> changed;
+    private final RememberedMembers remembered;
+    private final DirectoryOwner owner;
     private EnsembleConfig ensemble;
     private EnsembleOptions options;
     private @Nullable Roster newest;
@@ -44,23 +49,50 @@ final class ServerMembership {
     private @Nullable ViewRecord decided;
     private boolean follows;
     private boolean alone;
+    /** This server belongs to an ensemble that found it, although its zoo.cfg lists no other server. */
+    private boolean joined;
+
+    private @Nullable FoundingGuard guard;
 
     /**
      * @param configured the ensemble as zoo.cfg lists it; {@code config} may have a later list
      * @param changed receives each new list
      */
-    ServerMembership(ServerConfig config, EnsembleConfig configured, PeerPort port, Consumer<EnsembleConfig> changed) {
+    ServerMembership(
+            ServerConfig config,
+            EnsembleConfig configured,
+            PeerPort port,
+            RememberedMembers remembered,
+            Consumer<EnsembleConfig> changed) {
         this.config = config;
         this.configured = configured;
         this.port = port;
         this.changed = changed;
+        this.remembered = remembered;
+        this.owner = new DirectoryOwner(config.dataDir());
+        joined = hasJoined(config, configured);
         use(config.ensemble());
         follows = ensemble.isObserver();
     }
 
+    private static boolean hasJoined(ServerConfig config, EnsembleConfig configured) {
+        return configured.isAlone()
+                && (!configured.standalone() || configured.bootstrapWaitMillis() > 0)
+                && new DirectoryOwner(config.dataDir()).hasJoined();
+    }
+
+    /** Whether the data is to be opened as that of one of several servers, which can repair it. */
+    static boolean hasPeers(ServerConfig config, EnsembleConfig configured) {
+        return !config.ensemble().isAlone() || hasJoined(config, configured);
+    }
+
+    boolean hasPeers() {
+        return !ensemble.isAlone() || joined;
+    }
+
     private void use(EnsembleConfig servers) {
         ensemble = servers;
-        alone = servers.size() == 1;
+        alone = !hasPeers();
         options = servers.options(
                         config.fsyncPolicy(),
                         config.maxUnsyncedMillis(),
@@ -90,7 +122,7 @@ final class ServerMembership {
 
     /** Whether another server can supply the state. The only voter has no source, because observers feed nobody. */
     boolean othersHaveState() {
-        return !alone && (ensemble.size() == 1 || !options.voterIds().equals(List.of(ensemble.myId())));
+        return !alone && (ensemble.isAlone() || !options.voterIds().equals(List.of(ensemble.myId())));
     }
 
     /**
@@ -99,19 +131,13 @@ final class ServerMembership {
      * @param known the newest view that is known to be decided
      */
     void restore(Membership membership, @Nullable ViewRecord known) {
+        if (joined && ensemble.standalone()) {
+            use(configured.with(configured.servers(), configured.version()));
+            changed.accept(ensemble);
+        }
         if (membership.version() > 0) {
             adopt(membership);
             follows = isToFollow(known);
-            if (!ensemble.servers().equals(config.ensemble().servers())) {
-                LOG.info(
-                        "The ensemble's membership was set by a reconfig, version {}: {}. The configuration file lists {}; update "
-                                + "it so that a server with a lost disk can find the others",
-                        Long.toHexString(membership.version()),
-                        ensemble.servers().stream().map(EnsembleServer::line).toList(),
-                        config.ensemble().servers().stream()
-                                .map(EnsembleServer::line)
-                                .toList());
-            }
         }
     }
 
@@ -121,19 +147,16 @@ final class ServerMembership {
         Roster roster = next.roster(membership.version());
         newest = roster;
         versionInForce = membership.isPending() ? versionInForce : membership.version();
-        if (next.self() != null) {
+        if (!next.self()
+                .addresses()
+                .isEmpty()) { // a server without a line cannot follow an ensemble that does not list it
             EnsembleServer before = ensemble.self();
             warnOfClientPort(next.self().clientPort());
             use(next);
             changed.accept(next);
-            if (!next.self().addresses().equals(before.addresses())) {
+            if (next.isListed() && !next.self().addresses().equals(before.addresses())) {
                 port.move(next.self());
             }
-        } else {
-            LOG.warn(
-                    "Membership version {} does not include this server, so it serves no clients. If it is being added, a later "
-                            + "version will. If it is being removed, stop it once the reconfig has succeeded",
-                    Long.toHexString(membership.version()));
         }
         return roster;
     }
@@ -172,7 +195,6 @@ final class ServerMembership {
     void requireStart(DataDirectory directory, MemberId self, Recovered found, Position applied) throws StartException {
         alone &= !othersVote(found);
         if (!alone) {
-            warnOfOtherVoters(found);
             return;
         }
         LoneStart.Obstacle obstacle = LoneStart.of(self, found.withApplied(applied));
@@ -190,8 +212,8 @@ final class ServerMembership {
                 ExitCode.UNABLE_TO_ACCESS_DATADIR,
                 "dataDir " + config.dataDir()
                         + " cannot be used by a standalone server: " + obstacle.text()
-                        + "; list the server.N lines that it was used with, "
-                        + "or use an empty directory",
+                        + "; list the server.N lines that it was used with, or use an empty directory. To serve this data"
+                        + " without the other servers, stop them for good and run zkServer.sh recover (docs/recovery.md)",
                 null);
     }
 
@@ -206,31 +228,70 @@ final class ServerMembership {
                 && (configured.size() > 1 || last.rosterVersion() > 0 && !configured.standalone());
     }
 
-    /** An operator who has edited the list may count on voters that the ensemble does not have. */
-    private void warnOfOtherVoters(Recovered found) {
-        List<Integer> voters = found.installed() == null
-                ? options.voterIds()
-                : found.installed().voters().stream().map(Voter::serverId).toList();
-        if (newest == null && !voters.equals(options.voterIds())) {
+    /** Null unless this server has an empty disk and has not seen a view yet. */
+    @Nullable
+    FoundingGuard guard() {
+        return guard;
+    }
+
+    /**
+     * Takes note of a decided view.
+     *
+     * @return true if this server was alone and has just been found by its ensemble
+     */
+    boolean viewDecided(ViewRecord view, MemberId self) {
+        boolean wasEmpty = guard != null;
+        guard = null;
+        remembered.update(view);
+        List<Integer> voterIds = view.voters().stream().map(Voter::serverId).toList();
+        boolean onlyVoter = voterIds.size() == 1 && view.listsDisk(self.serverId(), self.diskId());
+        if (wasEmpty && alone && !onlyVoter) {
             LOG.warn(
-                    "The configuration lists the voters {}, but those of this ensemble are {}, and only they count when a view is "
-                            + "decided. Use a reconfig to change them",
-                    options.voterIds(),
-                    voters);
+                    "The configuration lists only this server, but it belongs to ensemble {} with the voters {}: joining that"
+                            + " ensemble. Add their server.N lines to the configuration",
+                    view.ensembleId(),
+                    voterIds);
+            setJoined(true);
+            return true;
         }
+        if ((onlyVoter || !configured.isAlone()) && owner.hasJoined()) {
+            setJoined(false);
+        }
+        if (ensemble.standalone()) {
+            port.close();
+        }
+        return false;
+    }
+
+    private void setJoined(boolean value) {
+        try {
+            owner.setJoined(value);
+        } catch (IOException e) {
+            throw DataDirectoryException.unusable(
+                    "dataDir", config.dataDir(), "cannot write to " + config.dataDir(), e);
+        }
+        joined = value;
+        alone = !hasPeers();
     }
 
     /** The core of a new incarnation, which knows every server that this one does. */
     EnsembleMember newCore(MemberId self, Recovered found) {
-        List<Integer> observerIds = options.observerIds().stream()
-                .filter(id -> follows || id != ensemble.myId())
-                .toList();
-        EnsembleMember core = new EnsembleMember(self, options.withObservers(observerIds), found);
+        Set<Integer> observerIds = new TreeSet<>(options.observerIds());
+        observerIds.remove(ensemble.myId());
+        if (follows && !options.voterIds().contains(ensemble.myId())) {
+            observerIds.add(ensemble.myId());
+        }
+        EnsembleMember core = new EnsembleMember(self, options.withObservers(List.copyOf(observerIds)), found);
         if (!ensemble.standalone()) {
             core.adopt(configured.roster(0));
         }
         if (newest != null) {
             core.adopt(newest);
+        }
+        guard = null;
+        if (found.decided() == null && found.applied().equals(Position.START) && configured.bootstrapWaitMillis() > 0) {
+            guard = new FoundingGuard(configured, remembered.get(), joined);
+            guard.prepare(core);
         }
         return core;
     }

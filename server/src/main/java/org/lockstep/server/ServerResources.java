@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntConsumer;
@@ -28,6 +29,7 @@ import org.lockstep.replica.DeadlyRequests;
 import org.lockstep.replica.ReplicaResources;
 import org.lockstep.replica.StateDiffersException;
 import org.lockstep.replica.catchup.LogFit;
+import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.IncomingState;
 import org.lockstep.state.Membership;
@@ -78,15 +80,15 @@ final class ServerResources implements ReplicaResources {
     }
 
     /** Opens the data directory; what a member of an ensemble finds damaged there is set aside. */
-    static DataDirectory openDirectory(ServerConfig config) {
-        return config.ensemble().size() == 1
+    static DataDirectory openDirectory(ServerConfig config, EnsembleConfig configured) {
+        return !ServerMembership.hasPeers(config, configured)
                 ? DataDirectory.open(config.dataDir(), config.dataLogDir(), StorageOptions.DEFAULT)
                 : DataDirectory.openMember(config.dataDir(), config.dataLogDir(), StorageOptions.DEFAULT);
     }
 
     @Override
     public MemberLog openLog() {
-        if (membership.ensemble().size() == 1) {
+        if (!membership.hasPeers()) {
             return LmdbLog.open(directory, config.fsyncPolicy(), StorageOptions.DEFAULT, metrics);
         }
         try {
@@ -98,6 +100,24 @@ final class ServerResources implements ReplicaResources {
             directory.replaceDisk(StorageOptions.DEFAULT, e.getMessage());
             return LmdbLog.openMember(directory, config.fsyncPolicy(), StorageOptions.DEFAULT, metrics);
         }
+    }
+
+    /** Opens the log for the first time. The files of another server are replaced first, if they hold no votes. */
+    MemberLog openOwnLog(DiskOwnership ownership) {
+        MemberLog log = openLog();
+        OptionalInt other;
+        try {
+            other = ownership.replaceableOwner(log.recovered());
+        } catch (RuntimeException e) {
+            log.close();
+            throw e;
+        }
+        if (other.isEmpty()) {
+            return log;
+        }
+        log.close();
+        directory.replaceCopy(StorageOptions.DEFAULT, other.getAsInt());
+        return openLog();
     }
 
     /** Opens the state; a member of an ensemble sets a damaged one aside and begins with an empty one. */
@@ -179,6 +199,11 @@ final class ServerResources implements ReplicaResources {
         return core;
     }
 
+    /** The core of the current incarnation. */
+    EnsembleMember core() {
+        return core;
+    }
+
     private MemberId newSelf() {
         return new MemberId(membership.ensemble().myId(), UUID.fromString(directory.diskId()), random.nextLong());
     }
@@ -244,9 +269,6 @@ final class ServerResources implements ReplicaResources {
 
     @Override
     public Transport connect(EnsembleMember core, TransportListener listener) {
-        if (membership.ensemble().standalone()) {
-            return null;
-        }
         UUID ensembleId = core.decided() == null ? ExpectedEnsemble.of(directory) : core.decided().ensembleId();
         return port.connect(membership, core.self(), ensembleId, listener);
     }

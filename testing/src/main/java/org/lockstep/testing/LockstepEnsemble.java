@@ -54,6 +54,7 @@ public final class LockstepEnsemble implements AutoCloseable {
         List<Integer> ports = IntStream.range(0, size).mapToObj(i -> FreePorts.next()).toList();
         for (int from = 0; from < size; from++) {
             Properties own = new Properties();
+            own.setProperty("bootstrap.wait", "0"); // the ports are new, so no older ensemble can connect
             own.putAll(settings);
             for (int to = 0; to < size; to++) {
                 if (to != from) {

@@ -12,7 +12,7 @@ import org.lockstep.fsync.FsyncPolicy;
 /**
  * Which servers there are, which of them this is, and how long they wait for each other. A single server is an ensemble of one.
  *
- * @param myId this server's id; one of {@code servers}
+ * @param myId this server's id; one of {@code servers}, unless it follows an ensemble that does not list it
  * @param servers in ascending order of their ids
  * @param standalone true when ZooKeeper would run its standalone server: one server, and {@code standaloneEnabled}
  * @param version of the membership: the suffix of the dynamic file's name, else 0
@@ -27,10 +27,14 @@ import org.lockstep.fsync.FsyncPolicy;
  * @param minView views have at least so many members; 1 to the number of voters
  * @param bootstrapExpect so many voters must be there, and blank, to form the first view; a majority to all of them
  * @param transport what carries the order between them
+ * @param configuredSelf this server's line in zoo.cfg
+ * @param bootstrapWaitMillis {@code bootstrap.wait}; 0 when an empty server does not look for an existing ensemble
+ * @param membersFile where this server remembers its ensemble; null when there is no zoo.cfg
  */
 public record EnsembleConfig(int myId, List<EnsembleServer> servers, boolean standalone, long version, boolean listenOnAllIps,
         int initLimitTicks, int syncLimitTicks, int heartbeatMillis, int failureTimeoutMillis, int slowTimeoutMillis,
-        int restartGraceMillis, int minView, int bootstrapExpect, TransportConfig transport) {
+        int restartGraceMillis, int minView, int bootstrapExpect, TransportConfig transport, EnsembleServer configuredSelf,
+        int bootstrapWaitMillis, MembersFile membersFile) {
     /** What a request may grow by on its way into a slot: who sent it, with which identities. */
     private static final int REQUEST_OVERHEAD_BYTES = 1 << 20;
 
@@ -58,8 +62,18 @@ public record EnsembleConfig(int myId, List<EnsembleServer> servers, boolean sta
         return servers.stream().filter(server -> server.id() == id).findFirst().orElse(null);
     }
 
+    /** This server's line; that of zoo.cfg when the ensemble does not list it. */
     public EnsembleServer self() {
-        return server(myId);
+        return isListed() ? server(myId) : configuredSelf;
+    }
+
+    public boolean isListed() {
+        return server(myId) != null;
+    }
+
+    /** Whether this server is the only one. */
+    public boolean isAlone() {
+        return size() == 1 && isListed();
     }
 
     public boolean isObserver() {
@@ -92,7 +106,7 @@ public record EnsembleConfig(int myId, List<EnsembleServer> servers, boolean sta
     /**
      * The same server among these others.
      *
-     * @param all in ascending order of their ids, this one among them
+     * @param all in ascending order of their ids
      * @param newVersion of the membership
      */
     public EnsembleConfig with(List<EnsembleServer> all, long newVersion) {
@@ -100,7 +114,7 @@ public record EnsembleConfig(int myId, List<EnsembleServer> servers, boolean sta
         int majority = voters / 2 + 1;
         return new EnsembleConfig(myId, all, false, newVersion, listenOnAllIps, initLimitTicks, syncLimitTicks, heartbeatMillis,
             failureTimeoutMillis, slowTimeoutMillis, restartGraceMillis, isMajorityView() ? majority : Math.min(minView, voters), voters,
-            transport);
+            transport, configuredSelf, bootstrapWaitMillis, membersFile);
     }
 
     /** Whether views are to have a majority of the voters, however many there are, and no more. */

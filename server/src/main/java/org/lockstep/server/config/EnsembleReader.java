@@ -87,11 +87,24 @@ final class EnsembleReader {
                 + ", so a late heartbeat would look like a failure, and servers would interrupt each other's elections;"
                 + " raise failureTimeout or lower heartbeatMillis"));
         }
-        boolean listenOnAllIps = !standalone && source.flag(Setting.LISTEN_ON_ALL_IPS);
+        boolean listenOnAllIps = standalone ? !servers.isEmpty() && isOn(Setting.LISTEN_ON_ALL_IPS)
+            : source.flag(Setting.LISTEN_ON_ALL_IPS);
         return new EnsembleConfig(own.id(), all, standalone, version(), listenOnAllIps, ticks(Setting.INIT_LIMIT),
             ticks(Setting.SYNC_LIMIT), heartbeat, failureTimeout, source.number(Setting.SLOW_TIMEOUT),
             source.number(Setting.RESTART_GRACE), minView,
-            (Integer) source.value(Setting.BOOTSTRAP_EXPECT, Form.number(majority, voters), voters), transport);
+            (Integer) source.value(Setting.BOOTSTRAP_EXPECT, Form.number(majority, voters), voters), transport, own,
+            bootstrapWait(standalone), source.path() == null ? null : new MembersFile(source.path(), all));
+    }
+
+    /** A standalone server does not load the keys for its peer port, so it must not open a port that is meant to be protected. */
+    private int bootstrapWait(boolean standalone) {
+        int millis = source.number(Setting.BOOTSTRAP_WAIT);
+        return standalone && (servers.isEmpty() || isOn(Setting.QUORUM_TLS) || isOn(Setting.QUORUM_SASL)) ? 0 : millis;
+    }
+
+    /** For a key that a standalone server does not check. */
+    private boolean isOn(Setting setting) {
+        return Boolean.parseBoolean(source.given(setting.key));
     }
 
     /** They only show in {@code conf}; so they stay among the keys that are named as being without effect. */

@@ -23,6 +23,7 @@ public final class Doctor {
                         + ": a power loss can lose acknowledged writes; use durable to prevent that");
             }
             DiskCheck.run(config, report);
+            MembershipCheck.run(config, report);
             PortCheck.run(config, report);
             PeerCheck.run(config, report);
             MachineCheck.run(report);

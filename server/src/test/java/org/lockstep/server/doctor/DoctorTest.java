@@ -16,12 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.DirectoryOwner;
+import org.lockstep.log.files.StorageOptions;
 import org.lockstep.server.LockstepServer;
+import org.lockstep.server.config.ConfigFiles;
+import org.lockstep.server.config.MembersFile;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.FreePorts;
 
@@ -139,6 +145,24 @@ class DoctorTest {
             assertSays(text, "ok +other servers +server 2 at .* is reachable");
             assertSays(text, "warn +other servers +server 3 at 127.0.0.1:" + silent + " is not reachable .*");
         }
+    }
+
+    @Test
+    void aCopiedDirectoryAndARememberedEnsembleAreReported() throws Exception {
+        Path data = Files.createDirectories(directory.resolve("data"));
+        String[] lines = {"standaloneEnabled=false", "server.1=127.0.0.1:" + FreePorts.next() + ":1"};
+        examine(lines);
+        MembersFile file = ConfigFiles.read(directory.resolve("zoo.cfg")).ensemble().membersFile();
+        Files.writeString(file.path(), file.text(new MembersFile.Members(UUID.randomUUID(), List.of(1, 2, 3), List.of())));
+        assertSays(examine(lines), "warn +membership .* is empty, so the server will wait for ensemble .*zoo.cfg.members");
+
+        DataDirectory.open(data, StorageOptions.DEFAULT).close();
+        new DirectoryOwner(data).setServerId(2);
+        String text = examine(lines);
+        assertFalse(healthy);
+        assertSays(text, "FAIL +membership .* belongs to server 2, but this is server 1; .*");
+        assertSays(text, "warn +membership +the configuration lists the voters \\[1], but the ensemble last had \\[1, 2, 3].*");
+        assertSays(examine(), "warn +membership .* last ran as server 2 of an ensemble.*zkServer.sh recover");
     }
 
     @Test

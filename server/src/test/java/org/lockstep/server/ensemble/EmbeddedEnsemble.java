@@ -1,5 +1,7 @@
 package org.lockstep.server.ensemble;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.io.Writer;
 import java.net.InetAddress;
@@ -25,6 +27,9 @@ import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ConfigFiles;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.serving.TestClient;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.FreePorts;
 
 /**
@@ -78,6 +83,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     /** Nobody is voted out for standing still some seconds. Each change of view takes seconds then: for tests that have none. */
     public EmbeddedEnsemble patient() {
         return with("failureTimeout", "6000");
+    }
+
+    /** Lets any client change the membership, down to one server. */
+    public EmbeddedEnsemble reconfigurable() {
+        return with("reconfigEnabled", "true").with("standaloneEnabled", "false").with("skipACL", "yes");
     }
 
     /** This server is an observer, and no voter. */
@@ -230,6 +240,28 @@ public final class EmbeddedEnsemble implements AutoCloseable {
                 }
                 Thread.sleep(10);
             }
+        }
+    }
+
+    /** Sends a reconfig through server {@code via}, and fails unless it succeeds. Either list may be null. */
+    public void reconfig(int via, String joining, String leaving) throws Exception {
+        try (TestClient client = client(via)) {
+            JuteWriter body = new JuteWriter().writeString(joining).writeString(leaving).writeString(null).writeLong(-1);
+            assertEquals(ErrorCode.OK, client.call(OpCode.RECONFIG, body).err(), "reconfig +" + joining + " -" + leaving);
+        }
+    }
+
+    /** Creates a znode through this server. */
+    public void create(int id, String path) throws Exception {
+        try (TestClient client = client(id)) {
+            assertEquals(ErrorCode.OK, client.create(path, "").err(), path);
+        }
+    }
+
+    /** Whether this server has the znode; waits until it serves. */
+    public boolean has(int id, String path) throws Exception {
+        try (TestClient client = client(id)) {
+            return client.call(OpCode.EXISTS, TestClient.getBody(path, false)).err() == ErrorCode.OK;
         }
     }
 
