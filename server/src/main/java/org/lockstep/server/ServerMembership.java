@@ -195,6 +195,7 @@ final class ServerMembership {
     void requireStart(DataDirectory directory, MemberId self, Recovered found, Position applied) throws StartException {
         alone &= !othersVote(found);
         if (!alone) {
+            warnOfOtherVoters(found);
             return;
         }
         LoneStart.Obstacle obstacle = LoneStart.of(self, found.withApplied(applied));
@@ -226,6 +227,20 @@ final class ServerMembership {
         return last != null
                 && last.majority() > 1
                 && (configured.size() > 1 || last.rosterVersion() > 0 && !configured.standalone());
+    }
+
+    /** An operator who has edited the list may count on voters that the ensemble does not have. */
+    private void warnOfOtherVoters(Recovered found) {
+        List<Integer> voters = found.installed() == null
+                ? options.voterIds()
+                : found.installed().voters().stream().map(Voter::serverId).toList();
+        if (newest == null && !voters.equals(options.voterIds())) {
+            LOG.warn(
+                    "The configuration lists the voters {}, but those of this ensemble are {}, and only they count when a view is "
+                            + "decided. The ensemble adopts a list once a majority of its voters has been restarted with it",
+                    options.voterIds(),
+                    voters);
+        }
     }
 
     /** Null unless this server has an empty disk and has not seen a view yet. */
