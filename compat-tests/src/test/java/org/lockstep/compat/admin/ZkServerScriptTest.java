@@ -93,6 +93,25 @@ class ZkServerScriptTest {
         assertEquals(0, script("status").code());
     }
 
+    /** An upgrade may leave the first release's script in charge, in a unit file or a runbook. */
+    @Test
+    void theScriptOfTheFirstReleaseStopsThisServer() throws Exception {
+        Path oldBin = Files.createDirectories(directory.resolve("old/bin"));
+        for (String name : List.of("zkServer.sh", "zkEnv.sh")) {
+            Process git = new ProcessBuilder("git", "show", "be3bb47:bin/" + name).redirectOutput(oldBin.resolve(name).toFile()).start();
+            assertEquals(0, git.waitFor(), "the git history lacks release be3bb47");
+        }
+        assertEquals(0, script("start").code());
+        ProcessHandle server = ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip())).orElseThrow();
+        try {
+            Run stop = new ScriptRunner(directory, oldBin.resolve("zkServer.sh").toString()).run("stop", config.toString());
+            assertTrue(server.info().arguments().isEmpty(), "the server still runs: " + stop);
+            assertEquals("Stopping zookeeper ... STOPPED\n", stop.out());
+        } finally {
+            server.destroyForcibly();
+        }
+    }
+
     /** SIGHUP would end a process that does not handle it, and nobody who sends it knows how far the start has come. */
     @Test
     void whoIsToldToReloadWhileItStartsDoesSoAfterwards() throws Exception {
