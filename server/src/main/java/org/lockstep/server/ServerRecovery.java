@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.config.ServerList;
 import org.lockstep.zkfiles.recovery.Findings;
 import org.lockstep.zkfiles.recovery.Recovery;
 import org.lockstep.zkfiles.recovery.RecoveryException;
@@ -24,6 +25,7 @@ public final class ServerRecovery {
             throw new RecoveryException("the configuration lists server " + config.serverId() + " as an observer, but"
                     + " the recovered server must vote: remove :observer from its line on every server");
         }
-        return recovery.prepareFromSurvivor(config.serverId(), settings(config), Instant.now());
+        String serverLines = config.ensemble().size() == 1 ? null : ServerList.write(config.ensemble().servers());
+        return recovery.prepareFromSurvivor(config.serverId(), serverLines, settings(config), Instant.now());
     }
 }

@@ -99,8 +99,13 @@ public final class Recovery implements AutoCloseable {
         return DataDirectory.exists(directory.dataDir());
     }
 
-    /** Builds a directory that has all usable data of the old one, and {@code serverId} as its only voter. */
-    public Findings prepareFromSurvivor(int serverId, Survivor.Settings settings, Instant now) throws IOException {
+    /**
+     * Builds a directory that has all usable data of the old one, and {@code serverId} as its only voter.
+     *
+     * @param serverLines all servers of the new ensemble, which get their votes as after a reconfig; null if there is
+     *     no other
+     */
+    public Findings prepareFromSurvivor(int serverId, @Nullable String serverLines, Survivor.Settings settings, Instant now) throws IOException {
         if (!hasData()) {
             throw new RecoveryException(directory.dataDir() + " contains no Lockstep data: run this on a server whose"
                     + " disk survived, or use --join");
@@ -114,7 +119,7 @@ public final class Recovery implements AutoCloseable {
             StateViews.begin(state, view);
             LostWrites lostWrites = survivor.lostWrites();
             lostWrites.add(findings.safeZxid(), state.lastZxid());
-            Path stateFile = survivor.finish(Founding.place(view));
+            Path stateFile = survivor.finish(Founding.place(view), serverLines);
             replacement.create(Founding.of(self.diskId(), view, self, null));
             complete(stateFile, lostWrites);
             prepared = new Outcome(view.ensembleId(), true);

@@ -27,6 +27,7 @@ import org.lockstep.replica.DeadlyRequests;
 import org.lockstep.replica.OfflineReplay;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
+import org.lockstep.state.InitialMembership;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.StateOptions;
 import org.lockstep.wire.MalformedRecordException;
@@ -320,8 +321,11 @@ public final class Survivor implements AutoCloseable {
     }
 
     /** Writes the state as standing at {@code position}, closes it and returns its file. */
-    Path finish(Position position) {
+    Path finish(Position position, @Nullable String serverLines) {
         OfflineReplay.checkpoint(state, position, store::write);
+        if (serverLines != null) {
+            store.write(new InitialMembership(state, serverLines));
+        }
         close();
         return work.stateFile();
     }

@@ -1,0 +1,184 @@
+package org.lockstep.server.ensemble;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.server.ServerRecovery;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.serving.TestClient;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
+import org.lockstep.zkfiles.recovery.Findings;
+import org.lockstep.zkfiles.recovery.Findings.Coverage;
+import org.lockstep.zkfiles.recovery.Recovery;
+import org.lockstep.zkfiles.recovery.RecoveryException;
+
+/** Servers start from a recovered directory. */
+class RecoveryTest {
+    @TempDir
+    private Path temp;
+
+    private EmbeddedEnsemble ensemble;
+    private Findings findings;
+
+    @AfterEach
+    void stopServers() {
+        ensemble.close();
+        assertEquals(List.of(), ensemble.failures);
+    }
+
+    private UUID recover(int id) throws Exception {
+        ServerConfig config = ensemble.config(id);
+        try (Recovery recovery = Recovery.open(config.dataDir(), config.dataLogDir())) {
+            findings = ServerRecovery.prepare(recovery, config);
+            return recovery.commit().outcome().ensembleId();
+        }
+    }
+
+    private void join(int id, UUID ensembleId) throws Exception {
+        ServerConfig config = ensemble.config(id);
+        try (Recovery recovery = Recovery.open(config.dataDir(), config.dataLogDir())) {
+            recovery.prepareToJoin(ensembleId);
+            recovery.commit();
+        }
+    }
+
+    private TestClient resume(int id, TestClient session, long lastZxidSeen) throws IOException {
+        return new TestClient(ensemble.clientPort(id), session.sessionId, session.password, lastZxidSeen);
+    }
+
+    private static boolean exists(TestClient client, String path) throws IOException {
+        return client.call(OpCode.EXISTS, TestClient.getBody(path, false)).err() == ErrorCode.OK;
+    }
+
+    private static long createEphemeral(TestClient client, String path) throws IOException {
+        JuteWriter body = TestClient.createBody(path, "");
+        body.setInt(body.length() - Integer.BYTES, 1);
+        TestClient.Frame reply = client.call(OpCode.CREATE, body);
+        assertEquals(ErrorCode.OK, reply.err());
+        return reply.zxid();
+    }
+
+    private static String membership(TestClient client) throws Exception {
+        TestClient.Frame reply = client.call(OpCode.GET_DATA, TestClient.getBody("/zookeeper/config", false));
+        return new String(reply.body().readBuffer(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void oldDisksCannotMixInAndOnlySessionsThatSawLostWritesExpire() throws Exception {
+        ensemble = new EmbeddedEnsemble(temp, "durable", 3)
+                .with("featureLevel", "1")
+                .with(1, "dataLogDir", temp.resolve("log1").toString());
+        ensemble.form();
+        TestClient kept = ensemble.client(2);
+        TestClient sawMore = ensemble.client(3);
+        createEphemeral(sawMore, "/saw-more");
+        long keptZxid = createEphemeral(kept, "/kept");
+        ensemble.stop(1);
+        ensemble.awaitView(2, 2, 3);
+        long lostZxid = sawMore.create("/lost", "").zxid();
+        kept.close();
+        sawMore.close();
+
+        // Servers 2 and 3 go on with the old data, and server 4 is listed by the new ensemble.
+        UUID recovered = ensemble(1, 2, 4).recover(1);
+        assertTrue(findings.laterViewPossible());
+        assertThrows(RecoveryException.class, () -> join(1, recovered));
+        join(4, recovered);
+        try (LogLines log = new LogLines()) {
+            ensemble.start(4);
+            ensemble.await("the blank server is refused", () -> log.has("server 4 belongs to ensemble " + recovered));
+            ensemble.start(1);
+            ensemble.await("the old disk is refused", () -> log.containing("zkServer.sh recover --join").stream()
+                    .anyMatch(line -> line.contains("server 1") && line.contains("server 2")));
+        }
+        assertEquals(List.of(2, 3), ensemble.server(2).memberIds().stream().sorted().toList());
+
+        ensemble.stop(2);
+        join(2, recovered);
+        ensemble.start(2);
+        ensemble.awaitView(65_536, 1, 2, 4);
+
+        Exception expired = assertThrows(IOException.class, () -> resume(4, sawMore, lostZxid));
+        assertEquals("session expired", expired.getMessage());
+        try (TestClient resumed = resume(2, kept, keptZxid)) {
+            assertTrue(exists(resumed, "/kept"));
+            assertFalse(exists(resumed, "/lost"));
+            ensemble.await("the expired session's ephemeral is gone", () -> !exists(resumed, "/saw-more"));
+            ensemble.stop(1); // the other two are voters
+            assertTrue(resumed.create("/after", "").zxid() > lostZxid);
+        }
+    }
+
+    private RecoveryTest ensemble(int... ids) {
+        for (int id : ids) {
+            ensemble.listing(id, ids);
+        }
+        return this;
+    }
+
+    @Test
+    void anObserverBecomesStandaloneAndGrowsWithoutTheReconfiguredServers() throws Exception {
+        ensemble = new EmbeddedEnsemble(temp, "durable", 3)
+                .withObserver(3)
+                .with("bootstrap.wait", "0")
+                .with("reconfigEnabled", "true")
+                .with("skipACL", "yes");
+        ensemble.startAll();
+        try (TestClient client = ensemble.client(3)) {
+            JuteWriter addObserver = new JuteWriter()
+                    .writeString(ensemble.line(9, "observer"))
+                    .writeString(null)
+                    .writeString(null)
+                    .writeLong(-1);
+            try (TestClient admin = ensemble.client(1)) {
+                assertEquals(ErrorCode.OK, admin.call(OpCode.RECONFIG, addObserver).err());
+            }
+            client.create("/data", "");
+            ensemble.await("the observer has the change", () -> membership(client).contains("server.9"));
+        }
+        List.of(3, 1, 2).forEach(ensemble::stop);
+
+        Exception observer = assertThrows(RecoveryException.class, () -> recover(3));
+        assertTrue(observer.getMessage().contains("remove :observer"), observer::getMessage);
+        ensemble.withObserver(0).listing(3);
+        recover(3);
+        assertEquals(Coverage.NOT_A_MEMBER, findings.coverage());
+        assertEquals(2, findings.featureLevel());
+        ensemble.start(3);
+        try (TestClient client = ensemble.client(3)) {
+            assertTrue(exists(client, "/data"));
+            assertEquals("", membership(client));
+        }
+        ensemble.stop(3);
+
+        // From a standalone directory to three servers: one is simply wiped, and one still has its old disk.
+        ensemble(1, 2, 3).recover(3);
+        assertEquals(Coverage.COMPLETE, findings.coverage());
+        assertFalse(findings.laterViewPossible());
+        ensemble.wipe(1);
+        ensemble.start(2);
+        ensemble.start(1);
+        ensemble.start(3);
+        try (TestClient client = ensemble.client(1)) {
+            assertTrue(exists(client, "/data"));
+            assertFalse(membership(client).contains("server.9"));
+        }
+        assertEquals(0, ensemble.server(2).viewId());
+        try (LogLines log = new LogLines()) {
+            ensemble.restart(2);
+            ensemble.await("the old disk is still refused", () -> log.has("server 2 belongs to ensemble"));
+        }
+    }
+}
