@@ -370,6 +370,9 @@ final class Requests {
             }
             if (opcode == OpCode.SYNC) {
                 holdUntilFlushed(connection);
+            } else if (reply.needsBarrier) {
+                connection.hold();
+                order.awaitBarrier(connection::release);
             }
             if (reply.err == ErrorCode.NOT_READ_ONLY) {
                 tellOfLimit(connection, Refusal.READ_ONLY, "this ensemble follows a running ZooKeeper and is read-only until it "

@@ -101,6 +101,11 @@ final class DeskClient implements Closeable {
         }
     }
 
+    /** Whether the server has sent something that was not read yet. */
+    boolean hasInput() throws IOException {
+        return in.available() > 0;
+    }
+
     int call(int opcode, JuteWriter body) throws IOException {
         ask(opcode, body);
         return answer().err();

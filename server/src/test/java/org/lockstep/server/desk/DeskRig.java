@@ -94,6 +94,7 @@ final class DeskRig implements AutoCloseable {
         /** The opcodes of all that it has put into the order. */
         final List<Integer> submitted = new ArrayList<>();
         private final Deque<Entry> own = new ArrayDeque<>();
+        private final Deque<Runnable> barriers = new ArrayDeque<>();
         private final List<Entry> held = new ArrayList<>();
         private final BatchWriter batch = new BatchWriter();
         private final BatchReader reader = new BatchReader();
@@ -298,6 +299,23 @@ final class DeskRig implements AutoCloseable {
         @Override
         public boolean awaitFlush(Runnable released) {
             return false;
+        }
+
+        @Override
+        public void awaitBarrier(Runnable released) {
+            barriers.add(released);
+        }
+
+        /** Completes the oldest barrier. */
+        void completeBarrier() {
+            run(() -> {
+                barriers.remove().run();
+                after.run();
+            });
+        }
+
+        int pendingBarriers() {
+            return on(barriers::size);
         }
 
         @Override
