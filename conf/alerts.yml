@@ -91,3 +91,16 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.instance }} acknowledges writes before they are fsynced (fsyncPolicy)"
+      - alert: WritesStayUnsynced
+        expr: lockstep_unsynced_age_ms > 5000
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports acknowledged writes that are not fsynced after {{ $value }} ms"
+          description: "A power loss of all servers could lose them. Look for a slow disk on any member, and check maxUnsyncedMillis."
+      - alert: AcknowledgedWritesLost
+        expr: lockstep_refused_lost_writes_total > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has expired {{ $value }} sessions that saw writes which no longer exist"
+          description: "All servers lost power, or their volumes lost data. The alert lasts until this server restarts."

@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.replica.Exposure;
 import org.lockstep.replica.Replica;
 import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.ConnectionFacts;
@@ -255,6 +256,11 @@ final class LiveServerFacts implements ServerFacts {
     @Override
     public boolean isDiskLow() {
         return desk.isDiskLow();
+    }
+
+    @Override
+    public Exposure exposure() {
+        return replica.exposure();
     }
 
     @Override

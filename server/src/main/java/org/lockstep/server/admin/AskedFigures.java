@@ -73,6 +73,11 @@ final class AskedFigures {
                     server -> server.settings().inForce().featureLevel()),
             gauge("settings_differences", "settings", "[Replicated settings](operations.md#replicated-settings) that a reachable server"
                     + " has configured differently from what is in force", server -> server.settings().differences().size()),
+            gauge("lockstep_unsynced_writes", "writes",
+                    "Upper bound on the acknowledged writes that a power loss of all servers would lose; 0 under `durable`",
+                    server -> server.exposure().writes()),
+            gauge("lockstep_unsynced_age_ms", "ms", "Age of the oldest of these writes; 0 if there is none",
+                    server -> server.exposure().ageMillis()),
             gauge("auth_failed_count", "requests", "Failed authentication attempts", server -> server.stats().authFailedCount()),
             gauge("last_client_response_size", "bytes", "Size of the latest reply; -1 before the first",
                     server -> server.stats().lastReplyBytes()),

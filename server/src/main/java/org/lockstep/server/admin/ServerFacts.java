@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.lockstep.replica.Exposure;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.traffic.TrafficCounts;
 import org.lockstep.state.Identities;
@@ -129,6 +130,9 @@ public interface ServerFacts {
 
     /** Whether what adds to the data is refused, as the disk of this server or of another is nearly full. */
     boolean isDiskLow();
+
+    /** The acknowledged writes that a power loss of all servers could lose now. */
+    Exposure exposure();
 
     /** The metrics that {@code mntr} shows besides. */
     MetricRegistry metrics();

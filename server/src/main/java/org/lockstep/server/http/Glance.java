@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.lockstep.replica.Exposure;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.EnsembleStatus.Role;
 import org.lockstep.server.admin.ServerFacts;
@@ -46,6 +47,9 @@ final class Glance {
         data.put("fsync_policy_unsafe", self.settings().inForce().fsyncPolicy().isLazy());
         data.put("feature_level", self.settings().inForce().featureLevel());
         data.put("settings_differences", self.settings().differences());
+        Exposure exposure = self.exposure();
+        data.put("unsynced_writes", exposure.writes());
+        data.put("unsynced_age_ms", exposure.ageMillis());
         data.put("uptime", self.uptimeMillis());
         data.put("last_zxid", "0x" + Long.toHexString(self.lastZxid()));
         data.put("connections", self.connectionCount());

@@ -137,6 +137,11 @@ function showMigration(migration) {
     byId('migration').textContent = migration ? 'This ensemble ' + migration.text + '.' : '';
 }
 
+/** Acknowledged writes that some member has not fsynced. */
+function exposure({unsynced_writes: writes, unsynced_age_ms: ageMillis}) {
+    return writes ? whole.format(writes) + (writes === 1 ? ' write, ' : ' writes, ') + latency(1000 * ageMillis) : 'Nothing';
+}
+
 function showFigures(status) {
     const figures = status.serving ? [
         ['Connections', whole.format(status.connections)],
@@ -149,6 +154,7 @@ function showFigures(status) {
         ['Last zxid', status.last_zxid],
         ['Uptime', duration(status.uptime)],
         ['Fsync policy', status.fsync_policy, status.fsync_policy_unsafe ? 'warn' : ''],
+        ['At risk in a power loss', exposure(status), status.unsynced_writes ? 'warn' : ''],
     ] : [];
     if (status.disk_free_bytes !== null) {
         figures.push(['Free disk space', bytes(status.disk_free_bytes), status.disk_low ? 'bad' : '']);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Consumer;
+import org.lockstep.replica.Exposure;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.traffic.TrafficCounts;
@@ -219,6 +220,11 @@ public final class FakeServer implements ServerFacts {
     @Override
     public boolean isDiskLow() {
         return false;
+    }
+
+    @Override
+    public Exposure exposure() {
+        return Exposure.NONE;
     }
 
     @Override

@@ -1,0 +1,77 @@
+package org.lockstep.server.ensemble;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The files of an idle, running server, as kill -9 would leave them. Under a non-durable policy only the write-ahead
+ * files hold unsynced data, so changing them gives what a volume or a machine can lose.
+ */
+final class DiskSnapshot {
+    private static final int PAGE_BYTES = 4096;
+
+    private final Path directory;
+    private final Map<String, byte[]> files;
+
+    private DiskSnapshot(Path directory, Map<String, byte[]> files) {
+        this.directory = directory;
+        this.files = files;
+    }
+
+    /** A server that has just joined a view fsyncs on its next 25 ms tick, whatever maxUnsyncedMillis says. */
+    static void letFirstFsyncPass() throws InterruptedException {
+        Thread.sleep(50);
+    }
+
+    static DiskSnapshot of(Path dataDir) throws IOException {
+        Path directory = dataDir.resolve("lockstep-3");
+        Map<String, byte[]> files = new HashMap<>();
+        for (String name : new String[] {"state.mdb", "log.mdb", "tail.0", "tail.1", "tail.boot", "applying"}) {
+            files.put(name, Files.readAllBytes(directory.resolve(name)));
+        }
+        return new DiskSnapshot(directory, files);
+    }
+
+    /** Whether the log database, whose commits are all fsynced, contains this text. */
+    boolean hasFsynced(String text) {
+        return new String(files.get("log.mdb"), StandardCharsets.ISO_8859_1).contains(text);
+    }
+
+    /** With the write-ahead files of an earlier snapshot: the latest appends are lost, without a trace in them. */
+    DiskSnapshot withTailsOf(DiskSnapshot earlier) {
+        return with("tail.0", earlier.files.get("tail.0")).with("tail.1", earlier.files.get("tail.1"));
+    }
+
+    /** Without a page in the middle of what was appended since an earlier snapshot. */
+    DiskSnapshot withHoleSince(DiskSnapshot earlier) {
+        String name = Arrays.equals(files.get("tail.0"), earlier.files.get("tail.0")) ? "tail.1" : "tail.0";
+        byte[] bytes = files.get(name).clone();
+        int from = (Arrays.mismatch(bytes, earlier.files.get(name)) / PAGE_BYTES + 1) * PAGE_BYTES;
+        Arrays.fill(bytes, from, from + PAGE_BYTES, (byte) 0);
+        return with(name, bytes);
+    }
+
+    /** After a power loss: the write-ahead files are empty, and belong to another boot. */
+    DiskSnapshot afterPowerLoss() {
+        byte[] empty = {};
+        return with("tail.0", empty).with("tail.1", empty).with("tail.boot", empty).with("applying", empty);
+    }
+
+    private DiskSnapshot with(String name, byte[] content) {
+        Map<String, byte[]> changed = new HashMap<>(files);
+        changed.put(name, content);
+        return new DiskSnapshot(directory, changed);
+    }
+
+    /** Puts the files back; the server must be stopped. */
+    void restore() throws IOException {
+        for (Map.Entry<String, byte[]> file : files.entrySet()) {
+            Files.write(directory.resolve(file.getKey()), file.getValue());
+        }
+    }
+}
