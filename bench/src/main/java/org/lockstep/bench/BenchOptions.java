@@ -60,6 +60,11 @@ public record BenchOptions(
                 newReadPercent, batch, prefix, json, heap, heapPid, quiet, tls);
     }
 
+    public BenchOptions withPrefix(String newPrefix) {
+        return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, seconds, warmupSeconds, count,
+                readPercent, batch, newPrefix, json, heap, heapPid, quiet, tls);
+    }
+
     public BenchOptions withQuiet(boolean newQuiet) {
         return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, seconds, warmupSeconds, count,
                 readPercent, batch, prefix, json, heap, heapPid, newQuiet, tls);

@@ -131,6 +131,7 @@ final class CompareCommand implements BenchCommand {
                 "Benchmarks for one server: " + String.join(" ", Contest.names(1)),
                 "Benchmarks for ensembles: " + String.join(" ", Contest.names(3)),
                 "Topics of --report: " + String.join(" ", ReportTopic.words()),
+                "--only " + BarrierCost.NAME + " compares no-sync with and without barrierPaths.",
                 "",
                 "These benchmarks run only when named; --only " + Greed.ALL + " runs them all. Each of ten clients:"));
         for (Greed greed : Greed.values()) {
@@ -167,11 +168,12 @@ final class CompareCommand implements BenchCommand {
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             throw new UsageException("--dir " + directory + ": not a writable directory");
         }
-        List<Side> pair = pair();
+        Set<String> selection = selection(size);
+        List<Side> pair = selection.contains(BarrierCost.NAME) ? barrierPair(selection) : pair();
         Defaults defaults = defaults(size);
         return new ComparisonOptions(
                 size,
-                selection(size),
+                selection,
                 policies == null ? Set.copyOf(POLICIES) : choose("--policies", policies, POLICIES),
                 pair.get(0),
                 pair.get(1),
@@ -212,6 +214,7 @@ final class CompareCommand implements BenchCommand {
             return choose(option, value, standard);
         }
         List<String> known = new ArrayList<>(standard);
+        known.add(BarrierCost.NAME);
         known.add(Greed.ALL);
         known.addAll(Greed.words());
         Set<String> chosen = choose(option, value, known);
@@ -230,6 +233,14 @@ final class CompareCommand implements BenchCommand {
             chosen.add(word);
         }
         return chosen;
+    }
+
+    private List<Side> barrierPair(Set<String> selection) throws UsageException {
+        if (selection.size() > 1 || sides != null || before != null || policies != null) {
+            throw new UsageException("--only " + BarrierCost.NAME + ": compares Lockstep with itself under no-sync, so it"
+                    + " cannot be combined with other benchmarks, --sides, --before or --policies");
+        }
+        return List.of(Side.LOCKSTEP, Side.BARRIERS);
     }
 
     private List<Side> pair() throws UsageException {

@@ -55,6 +55,9 @@ final class Comparison {
                 new LoadRunner(options, directory, progress).runIsolated(contest, rows);
             }
         }
+        if (options.only().contains(BarrierCost.NAME)) {
+            rows.addAll(new BarrierCost(options, directory, progress).run());
+        }
         boolean heap = options.only().contains(Contest.HEAP);
         boolean restart = options.only().contains(Contest.RESTART);
         if ((heap || restart) && options.policies().contains("durable")) {
@@ -79,7 +82,7 @@ final class Comparison {
     }
 
     private void print(Machine machine) {
-        if (options.baseline() != Side.APACHE) {
+        if (options.baseline() != Side.APACHE && !options.only().contains(BarrierCost.NAME)) {
             rows.forEach(Score::forgetRatio);
         }
         if (options.json()) {

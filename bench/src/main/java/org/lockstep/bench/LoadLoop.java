@@ -24,15 +24,23 @@ final class LoadLoop {
     private final BenchOptions options;
     private final Workload workload;
     private final Meter meter;
+    /** Null for none. Its connections come after those of the main workload. */
+    private final MinorityLoad minority;
     private final List<Connection> connections = new ArrayList<>();
     private final Consumer<SelectionKey> onReady = this::onReady;
 
     private boolean issuing = true;
     private long requestsLeft;
     private long lastReplyNanos;
+    private int nextMinority;
     private IOException failure;
 
     LoadLoop(BenchOptions options, Workload workload, Meter meter) {
+        this(options, workload, meter, null);
+    }
+
+    LoadLoop(BenchOptions options, Workload workload, Meter meter, MinorityLoad minority) {
+        this.minority = minority;
         this.options = options;
         this.workload = workload;
         this.meter = meter;
@@ -46,19 +54,27 @@ final class LoadLoop {
      */
     BenchResult run() throws IOException {
         try (Selector selector = Selector.open()) {
-            for (int i = 0; i < options.connections(); i++) {
+            for (int i = 0; i < options.connections() + (minority == null ? 0 : minority.connections()); i++) {
                 Connection connection = new Connection(i, options.servers().get(i % options.servers().size()), options.tls(),
-                        options.depth(), workload.requestBytesMax(), CONNECT_TIMEOUT_MILLIS);
+                        options.depth(), workloadOf(i).requestBytesMax(), CONNECT_TIMEOUT_MILLIS);
                 connections.add(connection);
                 connection.key = connection.channel.register(selector, SelectionKey.OP_READ, connection);
             }
             lastReplyNanos = System.nanoTime();
             meter.start(lastReplyNanos);
+            if (minority != null) {
+                minority.meter().start(lastReplyNanos);
+            }
             for (Connection connection : connections) {
                 send(connection);
             }
             long now = System.nanoTime();
             while (meter.tick(now) && !(requestsLeft == 0 && idle())) {
+                if (minority != null) { // its requests fall due without a reply on its connections
+                    minority.meter().tick(now);
+                    nextMinority = (nextMinority + 1) % minority.connections();
+                    send(connections.get(options.connections() + nextMinority));
+                }
                 now = select(selector);
             }
             BenchResult result = meter.result(now, workload.operationsPerRequest());
@@ -69,6 +85,14 @@ final class LoadLoop {
                 connection.close();
             }
         }
+    }
+
+    private boolean isMinority(int connection) {
+        return connection >= options.connections();
+    }
+
+    private Workload workloadOf(int connection) {
+        return isMinority(connection) ? minority.workload() : workload;
     }
 
     private long select(Selector selector) throws IOException {
@@ -169,7 +193,8 @@ final class LoadLoop {
         }
         lastReplyNanos = now;
         if (issuing) {
-            meter.reply(now - sent, workload.errorOf(in, at, length));
+            int error = workloadOf(connection.index).errorOf(in, at, length);
+            (isMinority(connection.index) ? minority.meter() : meter).reply(now - sent, error);
         }
     }
 
@@ -177,8 +202,13 @@ final class LoadLoop {
     private void send(Connection connection) throws IOException {
         ByteBuffer out = connection.out;
         if (issuing) {
-            for (int room = options.depth() - connection.inFlight(); room > 0 && requestsLeft > 0; room--, requestsLeft--) {
-                workload.append(out, connection.index, connection.nextXid());
+            int room = options.depth() - connection.inFlight();
+            if (isMinority(connection.index)) {
+                room = minority.take(room, meter.repliesInAll());
+            }
+            Workload own = workloadOf(connection.index);
+            for (; room > 0 && requestsLeft > 0; room--, requestsLeft--) {
+                own.append(out, connection.index, connection.nextXid());
             }
             connection.stamp(System.nanoTime());
         }

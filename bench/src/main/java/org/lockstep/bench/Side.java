@@ -48,6 +48,18 @@ enum Side {
             return LOCKSTEP.process(options);
         }
     },
+    /** With a barrier path, which only {@link BarrierCost} writes to. */
+    BARRIERS("Lockstep, barrierPaths", EnsembleProcesses.Kind.LOCKSTEP) {
+        @Override
+        void configure(ServerOptions options, String policy) {
+            LOCKSTEP.configure(options.set("barrierPaths", BarrierCost.PATH), policy);
+        }
+
+        @Override
+        ServerProcess process(ServerOptions options) {
+            return LOCKSTEP.process(options);
+        }
+    },
     /** Another build of Lockstep, for those who have changed it. */
     BEFORE("Lockstep before", EnsembleProcesses.Kind.LOCKSTEP) {
         @Override
