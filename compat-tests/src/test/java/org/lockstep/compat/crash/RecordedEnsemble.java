@@ -23,6 +23,7 @@ import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.wire.Acl;
+import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -35,6 +36,8 @@ import org.lockstep.wire.Perms;
  */
 final class RecordedEnsemble {
     static final int SIZE = 3;
+    /** With an {@link Operator}, one more client for each server creates nodes below this path. */
+    static final String LOCKS = WorkloadClient.ROOT + "/locks";
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int SESSION_MILLIS = 20_000;
     private static final int DEPTH = 8;
@@ -47,7 +50,16 @@ final class RecordedEnsemble {
         DIES,
         FROZEN,
         /** Its disk does not end a flush any more. */
-        DISK_HANGS
+        DISK_HANGS,
+        NONE
+    }
+
+    /** What an operator does to the servers while they are under load. */
+    interface Operator {
+        void configure(ServerOptions options);
+
+        /** The servers are killed when this returns. */
+        void operate(EnsembleProcesses servers) throws Exception;
     }
 
     private final Path directory;
@@ -58,6 +70,7 @@ final class RecordedEnsemble {
     private final String[] newest = new String[SIZE];
     private final List<ServerOptions> options = new ArrayList<>();
     private volatile boolean over;
+    private Operator operator;
 
     /** A node's zxid, and when a client was told. */
     private record Known(long zxid, long nanos) {}
@@ -77,17 +90,32 @@ final class RecordedEnsemble {
      */
     static RecordedEnsemble make(Path directory, long seed, Trouble trouble, Path base, Map<String, Long> before)
             throws Exception {
-        RecordedEnsemble made = new RecordedEnsemble(Files.createDirectories(directory), seed, trouble, before);
+        return new RecordedEnsemble(Files.createDirectories(directory), seed, trouble, before).record(base, seed);
+    }
+
+    /** Lets blank servers run for as long as {@code operator} works on them. */
+    static RecordedEnsemble make(Path directory, long seed, Operator operator) throws Exception {
+        RecordedEnsemble made = new RecordedEnsemble(Files.createDirectories(directory), seed, Trouble.NONE, Map.of());
+        made.operator = operator;
+        return made.record(null, seed);
+    }
+
+    private RecordedEnsemble record(Path base, long seed) throws Exception {
         try (EnsembleProcesses servers = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, SIZE,
-                EnsembleProcesses.Place.LOOPBACK, directory, each -> made.configure(each, seed))) {
-            made.run(servers, base, seed);
+                EnsembleProcesses.Place.LOOPBACK, directory, each -> configure(each, seed))) {
+            run(servers, base, seed);
+        } finally {
+            over = true;
         }
-        return made;
+        return this;
     }
 
     private void configure(ServerOptions each, long seed) {
         KilledEnsemble.configure(each, FsyncPolicy.DURABLE);
         each.jvmFlag("-Dlockstep.bootId=recorded-" + seed);
+        if (operator != null) {
+            operator.configure(each);
+        }
         options.add(each);
     }
 
@@ -117,13 +145,20 @@ final class RecordedEnsemble {
             int port = servers.server(i).port();
             clients.execute(() -> stayConnected(port, client -> write(client, own, seed)));
             clients.execute(() -> stayConnected(port, this::look));
+            if (operator != null) {
+                clients.execute(() -> stayConnected(port, this::writeLocks));
+            }
         }
         awaitFirst(servers);
         if (!atStart) {
             Files.createFile(arm);
         }
-        makeTrouble(servers.server(victim), victim + 1);
-        Thread.sleep(500 + random.nextInt(1500));
+        if (operator != null) {
+            operator.operate(servers);
+        } else {
+            makeTrouble(servers.server(victim), victim + 1);
+            Thread.sleep(500 + random.nextInt(1500));
+        }
         servers.killAll();
         over = true;
         clients.shutdown();
@@ -203,7 +238,23 @@ final class RecordedEnsemble {
                 }
                 known.putIfAbsent(underWay.poll(), new Known(reply.zxid(), reply.receivedNanos()));
             }
-            Thread.sleep(i % 4 == 0 ? 1 : 0);
+            Thread.sleep(operator != null ? 3 : i % 4 == 0 ? 1 : 0);
+        }
+    }
+
+    /** Rarely, so that most other writes are not fsynced for a while. */
+    private void writeLocks(RawClient client) throws IOException, InterruptedException {
+        for (int i = 0; !over; i++) {
+            String path = i == 0 ? LOCKS : LOCKS + "/" + client.sessionId() + "-" + i;
+            client.send(OpCode.CREATE, body(path, 0));
+            client.flush();
+            RawClient.Reply reply = client.receive();
+            if (reply.error() == 0) {
+                known.put(path, new Known(reply.zxid(), reply.receivedNanos()));
+            } else if (reply.error() == ErrorCode.NO_NODE) {
+                i = -1; // no writer has created the root yet
+            }
+            Thread.sleep(150);
         }
     }
 
@@ -252,6 +303,11 @@ final class RecordedEnsemble {
             }
         });
         return told;
+    }
+
+    /** When a client was first told of this node. */
+    long timeOf(String path) {
+        return known.get(path).nanos();
     }
 
     /** When clients were told of a node, in order. */

@@ -1,14 +1,17 @@
 package org.lockstep.compat.crash;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -38,6 +41,7 @@ final class RestartedEnsemble {
     private final int[] ports;
     private final LockstepServer[] servers;
     private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final Map<Integer, Map<String, String>> settings = new HashMap<>();
     private boolean lostAnEnd;
 
     RestartedEnsemble(int size, FsyncPolicy policy, Path scratch) {
@@ -65,8 +69,9 @@ final class RestartedEnsemble {
     String check(Map<String, Long> acknowledged) throws Exception {
         failures.clear();
         try {
-            startAll();
-            String wrong = awaitView();
+            List<Integer> all = IntStream.rangeClosed(1, size).boxed().toList();
+            start(all);
+            String wrong = awaitView(all);
             for (int id = 1; id <= size && wrong == null; id++) {
                 wrong = check(id, acknowledged);
             }
@@ -74,23 +79,50 @@ final class RestartedEnsemble {
         } catch (StartException e) {
             return e.getMessage();
         } finally {
-            for (int id = 1; id <= size; id++) {
-                if (servers[id] != null) {
-                    servers[id].close();
-                    servers[id] = null;
-                }
-                ImageCheckers.deleteTree(dataDir(id));
-            }
+            endRound();
         }
     }
 
-    private void startAll() throws Exception {
+    /** More keys for the configuration of server {@code id}. */
+    void configure(int id, Map<String, String> keys) {
+        settings.put(id, keys);
+    }
+
+    /** Starts all servers but {@code late}, and that one once they serve. Returns the paths on which all of them agree. */
+    Set<String> pathsAfterRestart(int late) throws Exception {
+        failures.clear();
+        try {
+            List<Integer> early = IntStream.rangeClosed(1, size).filter(id -> id != late).boxed().toList();
+            start(early);
+            assertNull(awaitView(early));
+            start(List.of(late));
+            assertNull(awaitView(IntStream.rangeClosed(1, size).boxed().toList()));
+            try (RawClient client = new RawClient(ports[2 * early.get(0)], SESSION_MILLIS)) {
+                Set<String> paths = NodeView.readTree(client).keySet();
+                assertNull(awaitEqualStates());
+                return paths;
+            }
+        } finally {
+            endRound();
+        }
+    }
+
+    private void endRound() throws IOException {
+        for (int id = 1; id <= size; id++) {
+            if (servers[id] != null) {
+                servers[id].close();
+                servers[id] = null;
+            }
+            ImageCheckers.deleteTree(dataDir(id));
+        }
+    }
+
+    private void start(List<Integer> ids) throws Exception {
         ExecutorService starters = Executors.newFixedThreadPool(size);
         try {
             List<Future<LockstepServer>> starting = new ArrayList<>();
-            for (int id = 1; id <= size; id++) {
-                int started = id;
-                starting.add(starters.submit(() -> servers[started] = start(started)));
+            for (int id : ids) {
+                starting.add(starters.submit(() -> servers[id] = start(id)));
             }
             for (Future<LockstepServer> each : starting) {
                 each.get();
@@ -113,6 +145,7 @@ final class RestartedEnsemble {
         config.setProperty("initLimit", "10");
         config.setProperty("syncLimit", "5");
         config.setProperty("fsyncPolicy", policy.key());
+        config.putAll(settings.getOrDefault(id, Map.of()));
         for (int peer = 1; peer <= size && size > 1; peer++) {
             config.setProperty("server." + peer, "127.0.0.1:" + ports[2 * peer + 1] + ":1");
         }
@@ -120,8 +153,8 @@ final class RestartedEnsemble {
                 (what, cause) -> failures.add("server " + id + " ended: " + what + ": " + cause));
     }
 
-    /** Waits for a view of all, as long as there is something new. */
-    private String awaitView() throws InterruptedException {
+    /** Waits for a view of these servers, as long as there is something new. */
+    private String awaitView(List<Integer> ids) throws InterruptedException {
         long lastNews = System.nanoTime();
         long known = -1;
         while (true) {
@@ -131,9 +164,9 @@ final class RestartedEnsemble {
             StringBuilder where = new StringBuilder();
             int serving = 0;
             long applied = 0;
-            for (int id = 1; id <= size; id++) {
+            for (int id : ids) {
                 try {
-                    serving += servers[id].memberIds().size() == size ? 1 : 0;
+                    serving += servers[id].memberIds().size() == ids.size() ? 1 : 0;
                     applied += servers[id].nodeCount();
                     where.append(" server ").append(id).append(" in view ").append(servers[id].viewId()).append(" of ")
                             .append(servers[id].memberIds()).append(", began anew ").append(servers[id].startOverCount());
@@ -141,7 +174,7 @@ final class RestartedEnsemble {
                     where.append(" server ").append(id).append(" starts over"); // its event loop is just being replaced
                 }
             }
-            if (serving == size) {
+            if (serving == ids.size()) {
                 return null;
             }
             long now = serving * 1_000_000L + applied;
