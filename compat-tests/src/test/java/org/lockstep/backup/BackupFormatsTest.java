@@ -26,6 +26,14 @@ class BackupFormatsTest {
             new StateOptions(true, false, true, false, true, StateOptions.DEFAULTS.cacheBytesMax());
 
     @Test
+    void version2AddsAHeaderToTheLogFile() throws IOException {
+        OrderHeader header = new OrderHeader(0xc5, 4096, 0x9_0000_0001L);
+        GoldenFile golden = GoldenFile.of("backup", 2).add("log header", header.encode());
+        golden.verify();
+        assertEquals(header, OrderHeader.decode(golden.stored("log header")));
+    }
+
+    @Test
     void version1(@TempDir Path dataDir) throws IOException {
         GoldenFile golden = GoldenFile.of("backup", 1);
         ByteArrayOutputStream stateFile = new ByteArrayOutputStream();

@@ -5,6 +5,9 @@ import static org.lockstep.compat.formats.Samples.utf8;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.StateViews;
 import org.lockstep.state.AclList;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
@@ -25,7 +28,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 
 /**
- * A log with every kind of entry of feature level 1. Applying it records each entry's result, zxid and digest. Servers of
+ * A log with every kind of entry of a feature level. Applying it records each entry's result, zxid and digest. Servers of
  * two releases apply the same log in a rolling upgrade, so these must never change.
  */
 public final class FixedLog {
@@ -67,6 +70,53 @@ public final class FixedLog {
         log.quotas();
         log.serverEntries();
         log.sessionEnds();
+    }
+
+    /** Applies to an empty state the entries that feature level 2 adds, and those that its settings decide. */
+    static void applyLevel2(StateMachine machine, GoldenFile results) throws MalformedRecordException {
+        FixedLog log = new FixedLog(machine, results);
+        StateViews.begin(machine, levelTwoView(1, 0));
+        log.apply("create session", OpCode.CREATE_SESSION, out -> owner(out, 10_000));
+        log.quotas();
+        log.session = 0;
+        log.apply(
+                "record lists",
+                OpCode.CHANGE_MEMBERSHIP,
+                MembershipChange.recordLists(new byte[0], utf8("lists")).encode());
+        log.changeMembership(MembershipChange.Kind.ADOPTION, 2);
+        log.session = FIRST_SESSION;
+        log.identities = SUPER;
+        log.changeMembership(MembershipChange.Kind.RECONFIG, 3);
+    }
+
+    private void changeMembership(MembershipChange.Kind kind, int nextViewId) throws MalformedRecordException {
+        byte[] before = utf8("server." + (nextViewId - 1) + "=host:1:2");
+        byte[] after = utf8("server." + nextViewId + "=host:1:2");
+        apply(
+                kind.name(),
+                OpCode.CHANGE_MEMBERSHIP,
+                new MembershipChange(0, machine.membership().version(), before, after, kind).encode());
+        long version = machine.membership().version();
+        StateViews.begin(machine, levelTwoView(nextViewId, version));
+        session = 0;
+        apply(
+                "publish",
+                OpCode.CHANGE_MEMBERSHIP,
+                MembershipChange.publish(version).encode());
+    }
+
+    private static ViewRecord levelTwoView(int viewId, long rosterVersion) {
+        Roster roster = rosterVersion == 0 ? null : new Roster(rosterVersion, List.of(1, 2), List.of(), List.of());
+        return new ViewRecord(
+                viewId,
+                Samples.ENSEMBLE,
+                Samples.MEMBERS,
+                Samples.VOTERS,
+                ViewRecord.Origin.SURVIVORS,
+                Samples.FIRST,
+                Samples.TRIM,
+                roster,
+                Samples.SETTINGS);
     }
 
     private void migration() throws MalformedRecordException {

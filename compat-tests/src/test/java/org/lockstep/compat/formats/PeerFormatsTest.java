@@ -11,7 +11,11 @@ import static org.lockstep.compat.formats.Samples.TRIM;
 import static org.lockstep.compat.formats.Samples.VIEW;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.codec.MessageCodec;
@@ -24,8 +28,12 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Row;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.ServerSettings.Activation;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.fsync.FsyncPolicy;
 
 /** The messages that servers exchange, and the records that they store about their ensemble. */
 class PeerFormatsTest {
@@ -64,6 +72,44 @@ class PeerFormatsTest {
                 new Message.CloseForwards(8, FIRST, 5),
                 new Message.ForwardsClosed(8, FIRST, 5, 200),
                 new Message.Fenced(5));
+    }
+
+    /** What version 3 adds. Each flag is set in one sample of its own. */
+    private static List<Message> messagesOfLevel2() {
+        List<Message> messages = new ArrayList<>();
+        messages.add(new Message.Lease(1000, 900, 0x2222, 250_000_000));
+        messages.add(new Message.Decided(Samples.VIEW_OF_LEVEL_2));
+        for (int flag = 0; flag < 5; flag++) {
+            FsyncPolicy policy = List.of(FsyncPolicy.DURABLE, FsyncPolicy.NO_SYNC, FsyncPolicy.WRITE_BARRIER)
+                    .get(flag % 3);
+            Activation activation = List.of(Activation.WAITING, Activation.READY, Activation.REQUESTED)
+                    .get(flag % 3);
+            SharedSettings wanted =
+                    new SharedSettings(2, policy, List.of("/a"), flag == 0, flag == 1, flag == 2, flag == 3, flag == 4);
+            messages.add(new Message.Settings(new ServerSettings(wanted, activation, Map.of("key", "value"))));
+        }
+        return messages;
+    }
+
+    @Test
+    void everyKindOfMessageHasASample() {
+        Set<Class<?>> missing = new HashSet<>(List.of(Message.class.getPermittedSubclasses()));
+        messagesOfLevel1().forEach(message -> missing.remove(message.getClass()));
+        messagesOfLevel2().forEach(message -> missing.remove(message.getClass()));
+        assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    void messagesOfProtocolVersion3() throws Exception {
+        verify(GoldenFile.of("peer-messages", 3), messagesOfLevel2());
+    }
+
+    @Test
+    void recordsOfFormat2() throws Exception {
+        GoldenFile golden = GoldenFile.of("ensemble-records", 2);
+        add(golden, "view with settings", Samples.VIEW_OF_LEVEL_2);
+        add(golden, "accepted view", new AcceptorRecord(8, FIRST_VIEW, BALLOT, EARLIER, Samples.VIEW_OF_LEVEL_2, null));
+        golden.verify();
     }
 
     @Test

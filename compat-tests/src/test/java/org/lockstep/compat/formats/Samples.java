@@ -10,10 +10,12 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
+import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Founding;
 import org.lockstep.log.files.StorageOptions;
@@ -41,6 +43,10 @@ public final class Samples {
             new ViewRecord(1, ENSEMBLE, MEMBERS, VOTERS, ViewRecord.Origin.BOOTSTRAP, null, Trim.nothing(0));
     public static final ViewRecord VIEW =
             new ViewRecord(8, ENSEMBLE, MEMBERS, VOTERS, ViewRecord.Origin.SURVIVORS, SECOND, TRIM, ROSTER);
+    public static final SharedSettings SETTINGS = new SharedSettings(
+            2, FsyncPolicy.WRITE_BARRIER, List.of("/config", "/locks"), false, true, true, false, true);
+    public static final ViewRecord VIEW_OF_LEVEL_2 =
+            new ViewRecord(8, ENSEMBLE, MEMBERS, VOTERS, ViewRecord.Origin.SURVIVORS, SECOND, TRIM, ROSTER, SETTINGS);
     public static final Slot SLOT = new Slot(new Position(8, 3, 1), utf8("payload"));
 
     private Samples() {}

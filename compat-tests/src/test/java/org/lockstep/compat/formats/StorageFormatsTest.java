@@ -33,6 +33,7 @@ import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateExport;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.StateMachine;
+import org.lockstep.state.StateOptions;
 
 /** The files of a data directory, as the real writers leave them, and the results of log entries. */
 class StorageFormatsTest {
@@ -128,6 +129,22 @@ class StorageFormatsTest {
             }
         }
         chunks.verify();
+    }
+
+    @Test
+    void resultsAndStateOfFeatureLevel2() throws Exception {
+        GoldenFile results = GoldenFile.of("log-entries", 2);
+        GoldenFile database = GoldenFile.of("state-database", 4);
+        try (DataDirectory directory = Samples.newDirectory(dataDir)) {
+            try (LmdbState state = LmdbState.open(directory, STORAGE, new MetricRegistry())) {
+                StateMachine machine = new StateMachine(state, StateOptions.DEFAULTS);
+                FixedLog.applyLevel2(machine, results);
+                results.verify();
+                state.write(machine.freeze(Positions.toMark(Samples.POSITION)));
+            }
+            addTables(database, directory.stateFile(), "meta");
+        }
+        database.verify();
     }
 
     private static Slot slot(long index, int rank, byte[] payload) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.compat.formats.GoldenFile;
 import org.lockstep.compat.formats.Samples;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.PeerAddress;
 
 /** The hello and the framing of peer connections. In this package because they are not public. */
 class HandshakeFormatsTest {
@@ -55,6 +56,15 @@ class HandshakeFormatsTest {
         assertEquals(Samples.FIRST, read.member());
         assertEquals(2, read.peerId());
         assertEquals(Samples.ENSEMBLE, read.ensembleId());
+    }
+
+    @Test
+    void protocolVersion3() throws Exception {
+        PeerAddress address = new PeerAddress(1, "one.example", 2888);
+        Hello hello = new Hello(Hello.Kind.ORDER, Samples.FIRST, 2, Samples.ENSEMBLE, null, null, 2, 3, address);
+        GoldenFile golden = GoldenFile.of("peer-handshake", 3).add("hello", hello.encode());
+        golden.verify();
+        assertEquals(hello, Hello.decode(golden.stored("hello")));
     }
 
     private static byte[] release(ByteBuf frame) {
