@@ -38,7 +38,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /**
  * The steps of docs/migration.md and backup.md, by the scripts of {@code bin/}, while clients write: from ZooKeeper to Lockstep, a backup, a
- * mistake and its remedy, an upgrade, and back to ZooKeeper.
+ * mistake and its remedy, a rolling restart, and back to ZooKeeper.
  */
 @Tag("slow")
 class OperatorsDayTest {
@@ -128,7 +128,7 @@ class OperatorsDayTest {
             List<Long> sessions = clients.sessionIds();
             moveToLockstep(clients);
             restoreWhatWasDeleted(client);
-            upgrade(clients);
+            restartOneByOne(clients);
             clients.stop();
             Map<String, String> before = TreeText.of(client);
             moveBack();
@@ -207,7 +207,7 @@ class OperatorsDayTest {
     }
 
     /** One server after the other; the backup goes on as well. */
-    private void upgrade(LiveClients clients) throws Exception {
+    private void restartOneByOne(LiveClients clients) throws Exception {
         for (int server = 1; server <= SERVERS; server++) {
             run("zkServer.sh", "stop", config(server).toString());
             TwoEnsembles.requireWrites("clients write", clients);

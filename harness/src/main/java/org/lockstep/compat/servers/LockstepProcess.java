@@ -5,16 +5,16 @@ import java.util.Properties;
 
 /** Lockstep, from the classes on this JVM's class path or another build. {@code fsyncPolicy} is set as any other key of zoo.cfg. */
 public final class LockstepProcess extends ServerProcess {
-    private final String otherJars;
+    private final ServerOptions options;
 
     public LockstepProcess(ServerOptions options) {
         super(options);
-        otherJars = options.lockstepJars();
+        this.options = options;
     }
 
     @Override
     protected String classPath(String given) {
-        return otherJars == null ? given : otherJars;
+        return options.lockstepJars() == null ? given : options.lockstepJars();
     }
 
     @Override
@@ -37,7 +37,7 @@ public final class LockstepProcess extends ServerProcess {
 
     @Override
     protected ServerProcess another(ServerOptions others) {
-        return new LockstepProcess(others.lockstepJars(otherJars));
+        return new LockstepProcess(others.lockstepJars(options.lockstepJars()));
     }
 
     @Override

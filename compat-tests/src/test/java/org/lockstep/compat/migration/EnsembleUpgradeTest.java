@@ -1,0 +1,267 @@
+package org.lockstep.compat.migration;
+
+import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+
+/** The procedures of docs/upgrading.md for three servers, with the real earlier releases. */
+@Tag("slow")
+class EnsembleUpgradeTest {
+    private static final int SERVERS = 3;
+    private static final String FEATURE_LEVEL = "zk_feature_level";
+    /** Enough for earlier releases to compare their digests. */
+    private static final int BURST_WRITES = 1500;
+
+    private enum Build {
+        OLD,
+        NEW
+    }
+
+    private enum Stop {
+        CLEAN,
+        KILL,
+        WIPE
+    }
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    private final List<ServerOptions> options = new ArrayList<>();
+    private final List<Build> builds = new ArrayList<>(List.of(Build.OLD, Build.OLD, Build.OLD));
+    private final Set<Build> coordinatorsOfMixedViews = EnumSet.noneOf(Build.class);
+    private Release old;
+    private EnsembleProcesses ensemble;
+
+    private void start(Release release) throws Exception {
+        old = release;
+        ensemble = new EnsembleProcesses(
+                EnsembleProcesses.Kind.LOCKSTEP,
+                SERVERS,
+                EnsembleProcesses.Place.LOOPBACK,
+                directory,
+                each -> options.add(old.install(each)
+                        .patient()
+                        .heapMegabytes(192)
+                        .set("maxSessionTimeout", Integer.toString(LiveClients.TIMEOUT_MILLIS))
+                        .set("extendedTypesEnabled", "true")
+                        .set("checkpointMillis", "200")
+                        .set("logKeptBytes", "64k")));
+        ensemble.start();
+    }
+
+    @AfterEach
+    void killServers() {
+        if (ensemble != null) {
+            ensemble.close();
+        }
+    }
+
+    @Test
+    void aRollingUpgradeAndTheWayBackLoseNothingAndActivationShutsTheOldReleaseOut() throws Exception {
+        start(Release.latest());
+        String servers = ensemble.connectString();
+        ZooKeeper owner = TwoEnsembles.connect(servers);
+        EveryKind.make(owner, "/app", true);
+        Map<String, String> app = TreeText.of(owner, "/app");
+        try (LiveClients writers = new LiveClients(servers, 3);
+                LockHolders locks = new LockHolders(servers, 2)) {
+            for (Build target : List.of(Build.NEW, Build.OLD)) {
+                // Both peers of the first server run the other build, so its state is copied across releases.
+                replace(0, Stop.WIPE, target, writers, locks);
+                writeThroughEveryServer();
+                replace(1, Stop.KILL, target, writers, locks);
+                replace(2, Stop.CLEAN, target, writers, locks);
+            }
+            assertEquals(EnumSet.allOf(Build.class), coordinatorsOfMixedViews);
+
+            options.get(0).set("featureLevel", "2");
+            for (int index = 0; index < SERVERS; index++) {
+                assertFalse(Files.exists(ensemble.server(0).dataDir().resolve("lockstep-4")), "activated too early");
+                replace(index, Stop.CLEAN, Build.NEW, writers, locks);
+            }
+            awaitFeatureLevel2();
+            assertWorking(writers, locks);
+
+            writers.stop();
+            locks.stop();
+            assertEqualTreesWithoutRepair();
+            assertEquals(0, writers.expired());
+            assertEquals(0, writers.backwards());
+            TwoEnsembles.until("the reader is connected", () -> owner.getState().isConnected());
+            assertEquals(Set.of(), writers.missing(owner));
+            TreeText.assertSame(app, TreeText.of(owner, "/app"));
+            System.out.printf(
+                    "%s writes and %s lock acquisitions; longest pause %s ms%n",
+                    writers.count(), locks.acquisitions(), writers.takeLongestGapMillis());
+        } finally {
+            owner.close();
+        }
+        assertOldReleaseIsShutOut();
+    }
+
+    /** The releases feed a session's end into the rolling digest in different orders, and server 1 applies it late. */
+    @Test
+    void aServerThatMissedTheEndOfASessionSurvivesTheFullStopUpgradeFromTheFirstRelease() throws Exception {
+        start(Release.first());
+        ZooKeeper client = TwoEnsembles.connect(ensemble.server(1).connectString());
+        client.create("/ephemeral", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        ensemble.server(0).stop();
+        client.close();
+        ensemble.server(1).stop();
+        ensemble.server(2).stop();
+
+        options.forEach(Release::installThisBuild);
+        options.get(0).set("featureLevel", "2");
+        ensemble.start();
+        awaitFeatureLevel2();
+        writeThroughEveryServer();
+        for (int index = 0; index < SERVERS; index++) {
+            ServerProcess server = ensemble.server(index);
+            TwoEnsembles.until("states are compared", () -> Release.metric(server, "zk_state_digests_compared") > 0);
+        }
+        assertNull(assertEqualTreesWithoutRepair().get("/ephemeral"));
+
+        ensemble.server(0).stop();
+        old.assertRefusesDirectory(ensemble.server(0), options.get(0));
+    }
+
+    private void replace(int index, Stop how, Build build, LiveClients writers, LockHolders locks) throws Exception {
+        ServerProcess server = ensemble.server(index);
+        assertTrue(server.isAlive(), server::logTail);
+        if (how == Stop.KILL) {
+            server.kill();
+        } else {
+            server.stop();
+        }
+        // Writes resume once the two others have a view of their own, whose first member coordinates the next one.
+        assertWorking(writers, locks);
+        builds.set(index, build);
+        if (builds.contains(Build.OLD) && builds.contains(Build.NEW)) {
+            coordinatorsOfMixedViews.add(builds.get(ensemble.leader(ServerProcess.PATIENCE)));
+        }
+        if (build == Build.OLD) {
+            old.install(options.get(index));
+        } else {
+            Release.installThisBuild(options.get(index));
+        }
+        if (how == Stop.WIPE) {
+            startWithStateCopy(server);
+        } else {
+            server.start();
+        }
+        awaitFullView();
+        assertWorking(writers, locks);
+    }
+
+    /** A blank server copies a state only once its peers have deleted the start of their logs. */
+    private void startWithStateCopy(ServerProcess server) throws Exception {
+        int logged = server.log().length();
+        TwoEnsembles.until("a state is copied", () -> {
+            server.kill();
+            server.wipe();
+            write(ensemble.server(1), 200, 50_000);
+            return server.start().log().indexOf("Copying the state of server", logged) >= 0;
+        });
+    }
+
+    private void awaitFullView() throws Exception {
+        for (int index = 0; index < SERVERS; index++) {
+            ServerProcess server = ensemble.server(index);
+            TwoEnsembles.until("all servers are in the view", () -> {
+                assertTrue(server.isAlive(), server::logTail);
+                return Release.metric(server, "zk_lockstep_view_members") == SERVERS;
+            });
+        }
+    }
+
+    private void awaitFeatureLevel2() throws Exception {
+        for (int index = 0; index < SERVERS; index++) {
+            ServerProcess server = ensemble.server(index);
+            TwoEnsembles.until("feature level 2 is active", () -> Release.metric(server, FEATURE_LEVEL) == 2);
+        }
+    }
+
+    private static void assertWorking(LiveClients writers, LockHolders locks) throws Exception {
+        TwoEnsembles.requireWrites("clients write", writers);
+        locks.assertWorking();
+    }
+
+    private void writeThroughEveryServer() throws Exception {
+        for (int index = 0; index < SERVERS; index++) {
+            write(ensemble.server(index), BURST_WRITES, 1);
+        }
+    }
+
+    private static void write(ServerProcess server, int count, int bytes) throws Exception {
+        ZooKeeper client = TwoEnsembles.connect(server.connectString());
+        try {
+            String path = client.create("/burst-", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
+            for (int i = 1; i < count; i++) {
+                client.setData(path, new byte[bytes], -1, null, null);
+            }
+            assertEquals(count, client.setData(path, null, -1).getVersion());
+        } finally {
+            client.close();
+        }
+    }
+
+    /** Returns the tree that all servers have. None may have exited, or found its state to differ on the way. */
+    private Map<String, String> assertEqualTreesWithoutRepair() throws Exception {
+        List<Map<String, String>> trees = new ArrayList<>();
+        for (int index = 0; index < SERVERS; index++) {
+            ServerProcess server = ensemble.server(index);
+            assertTrue(server.isAlive(), server::logTail);
+            assertEquals(
+                    List.of(),
+                    server.log()
+                            .lines()
+                            .filter(line -> line.contains(" ERROR "))
+                            .toList());
+            ZooKeeper client = TwoEnsembles.connect(server.connectString());
+            try {
+                client.sync("/");
+                trees.add(TreeText.of(client));
+            } finally {
+                client.close();
+            }
+            // Empty containers are deleted at any time.
+            trees.get(index).keySet().removeAll(List.of("/", "/lock"));
+            TreeText.assertSame(trees.get(0), trees.get(index));
+        }
+        return trees.get(0);
+    }
+
+    private void assertOldReleaseIsShutOut() throws Exception {
+        ServerProcess server = ensemble.server(2);
+        server.stop();
+        old.assertRefusesDirectory(server, options.get(2));
+
+        server.wipe();
+        server.launch();
+        String refusal = "too old for feature level 2: upgrade the older server";
+        TwoEnsembles.until(
+                "the old server is told why it is refused", () -> server.log().contains(refusal));
+        assertFalse(server.isServing());
+        write(ensemble.server(0), 1, 1);
+    }
+}

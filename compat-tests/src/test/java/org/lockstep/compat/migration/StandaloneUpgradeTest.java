@@ -1,0 +1,233 @@
+package org.lockstep.compat.migration;
+
+import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.servers.LockstepProcess;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.wire.door.FreePorts;
+
+/** What the real earlier releases stored opens whole. A standalone server has no peer that could hide a loss. */
+@Tag("slow")
+class StandaloneUpgradeTest {
+    private static final int LONG_ACL_ENTRIES = 1200;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    private ServerOptions options;
+    private ServerProcess server;
+    private ZooKeeper client;
+
+    static Stream<Arguments> releasesAndPolicies() throws Exception {
+        return Release.all().stream()
+                .flatMap(release ->
+                        Stream.of("durable", "no-sync", "write-barrier").map(policy -> Arguments.of(release, policy)));
+    }
+
+    private ServerOptions options(String name) throws IOException {
+        return new ServerOptions(Files.createDirectories(directory.resolve(name)))
+                .heapMegabytes(192)
+                .set("maxSessionTimeout", Integer.toString(LiveClients.TIMEOUT_MILLIS))
+                .set("extendedTypesEnabled", "true");
+    }
+
+    private void start(ServerOptions given) throws Exception {
+        options = given;
+        server = new LockstepProcess(options).start();
+        client = TwoEnsembles.connect(server.connectString());
+    }
+
+    @AfterEach
+    void killServer() throws InterruptedException {
+        if (client != null) {
+            client.close();
+        }
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesAndPolicies")
+    void dataAndSessionsSurviveKillAndUpgrade(Release release, String policy) throws Exception {
+        ServerOptions given = release.install(options("server")).set("fsyncPolicy", policy);
+        if (release.equals(Release.first())) {
+            addLinesThatTheFirstReleaseIgnored(given);
+        }
+        start(given);
+        EveryKind.make(client, "/checkpointed", true);
+        Path state = server.dataDir().resolve("lockstep-3/state.mdb");
+        TwoEnsembles.until("the large znode is in a checkpoint", () -> Files.size(state) > 300_000);
+        EveryKind.make(client, "/logged", true);
+        if (release.equals(Release.first())) {
+            createWithLongAcl("/old-acl");
+        }
+
+        Release.installThisBuild(options);
+        assertSurvivesRestart(true);
+        createWithLongAcl("/new-acl");
+    }
+
+    private static void addLinesThatTheFirstReleaseIgnored(ServerOptions options) {
+        options.set("admin.enableServer", "true")
+                .set("admin.serverPort", "-1")
+                .set("admin.idleTimeout", "0")
+                .set("admin.portUnification", "true")
+                .set("admin.forceHttps", "true")
+                .set("portUnification", "true")
+                .set("largeRequestMaxBytes", "0")
+                .set("audit.impl.class", "org.example.Audit")
+                .jvmFlag("-Dzookeeper.authProvider.1=org.example.Missing");
+    }
+
+    private void createWithLongAcl(String path) throws Exception {
+        List<ACL> acl = new ArrayList<>(OPEN_ACL_UNSAFE);
+        while (acl.size() < LONG_ACL_ENTRIES) {
+            acl.add(new ACL(ZooDefs.Perms.READ, new Id("digest", "user" + acl.size() + ":hash")));
+        }
+        client.create(path, null, acl, CreateMode.PERSISTENT);
+        assertEquals(acl, client.getACL(path, null));
+    }
+
+    @Test
+    void aServerCanGoBackUntilTheNewFeatureLevelIsActive() throws Exception {
+        Release old = Release.latest();
+        start(old.install(options("server")));
+        EveryKind.make(client, "/old", true);
+        Release.installThisBuild(options);
+        assertSurvivesRestart(false);
+        assertEquals(1, Release.metric(server, "zk_feature_level"));
+
+        EveryKind.make(client, "/new", true);
+        old.install(options);
+        assertSurvivesRestart(true);
+
+        EveryKind.make(client, "/old-again", true);
+        Release.installThisBuild(options).set("featureLevel", "2");
+        assertSurvivesRestart(false);
+        TwoEnsembles.until("feature level 2 is active", () -> Release.metric(server, "zk_feature_level") == 2);
+        assertEquals(
+                List.of(),
+                server.log().lines().filter(line -> line.contains(" ERROR ")).toList());
+        client.close();
+        server.stop();
+        old.assertRefusesDirectory(server, options);
+    }
+
+    /** The tree includes the client's ephemerals, and is read with the same session. */
+    private void assertSurvivesRestart(boolean kill) throws Exception {
+        Map<String, String> before = TreeText.of(client);
+        if (kill) {
+            server.kill();
+        } else {
+            server.stop();
+        }
+        server.start();
+        TwoEnsembles.until("the session resumes", () -> {
+            try {
+                return client.exists("/", false) != null;
+            } catch (KeeperException.ConnectionLossException e) {
+                return false;
+            }
+        });
+        TreeText.assertSame(before, TreeText.of(client));
+    }
+
+    @Test
+    void backupsOfTheLatestReleaseAreRestored() throws Exception {
+        Release old = Release.latest();
+        String adminPort = Integer.toString(FreePorts.next());
+        start(old.install(options("server"))
+                .set("admin.enableServer", "true")
+                .set("admin.serverAddress", ServerProcess.HOST)
+                .set("admin.serverPort", adminPort));
+        String admin = ServerProcess.HOST + ":" + adminPort;
+        EveryKind.make(client, "/before", true);
+
+        Path output = directory.resolve("backup.log");
+        Path followed = directory.resolve("followed");
+        Process follow =
+                old.startScript(output, "zkBackup.sh", "--follow", "--server", admin, "--to", followed.toString());
+        try {
+            TwoEnsembles.until("the backup has a state", () -> {
+                assertTrue(follow.isAlive(), Files.readString(output));
+                return find(followed, "order.") != null;
+            });
+            EveryKind.make(client, "/after", true);
+            String zxid =
+                    "0x" + Long.toHexString(client.setData("/after", null, -1).getMzxid());
+            String state = find(followed, "state.").toString();
+            TwoEnsembles.until(
+                    "the backup has the last write",
+                    () -> restore("point-in-time", "--to-zxid", zxid, state).code() == 0);
+        } finally {
+            follow.destroyForcibly().waitFor();
+        }
+
+        Path snapshots = directory.resolve("snapshots");
+        Process snapshot = old.startScript(output, "zkBackup.sh", "--server", admin, "--to", snapshots.toString());
+        try {
+            assertTrue(snapshot.waitFor(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            assertEquals(0, snapshot.exitValue(), Files.readString(output));
+        } finally {
+            snapshot.destroyForcibly();
+        }
+        ScriptRunner.Run restored =
+                restore("snapshot", find(snapshots, "snapshot.").toString());
+        assertEquals(0, restored.code(), restored::toString);
+
+        Map<String, String> expected = TreeText.of(client);
+        for (String name : List.of("point-in-time", "snapshot")) {
+            killServer();
+            start(options(name));
+            TreeText.assertSame(expected, TreeText.of(client));
+        }
+    }
+
+    /** Restores with this build's script, into the data directory of the server {@code name}. */
+    private ScriptRunner.Run restore(String name, String... arguments) throws Exception {
+        Path home = Files.createDirectories(directory.resolve(name));
+        String[] rest = Stream.concat(
+                        Stream.of(arguments).skip(1),
+                        Stream.of(home.resolve("data").toString()))
+                .toArray(String[]::new);
+        return new ScriptRunner(home, "zkRestore.sh").run(arguments[0], rest);
+    }
+
+    private static Path find(Path backups, String prefix) throws IOException {
+        if (!Files.isDirectory(backups)) {
+            return null;
+        }
+        try (Stream<Path> files = Files.list(backups)) {
+            return files.filter(file -> file.getFileName().toString().matches("\\Q" + prefix + "\\E[0-9a-f]+"))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+}
