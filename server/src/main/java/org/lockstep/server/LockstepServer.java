@@ -37,13 +37,11 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.tcp.PeerSecurity;
 import org.lockstep.log.DataDirectory;
-import org.lockstep.log.QuietThread;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateImport;
-import org.lockstep.log.znodes.StateScrub;
 import org.lockstep.metrics.Meters;
 import org.lockstep.rdma.transport.PollingSelect;
 import org.lockstep.replica.EnsembleView;
@@ -236,7 +234,7 @@ public final class LockstepServer implements AutoCloseable {
             found = resources.fitted(log, applied);
             replica = new Replica(new NettyLoop(loop, idling), state, log, new StoredCheckpoints(store), applied, resources, lostWrites,
                     ConfiguredOptions.replica(config, membership.options().slotBytesMax()), metrics,
-                    new StateMending(resources, () -> startOver(0), this::failed));
+                    new StateMending(resources, store, () -> startOver(0), this::failed));
         } catch (RuntimeException | StartException e) {
             log.close();
             if (resources.noteDamage(e)) {
@@ -256,7 +254,7 @@ public final class LockstepServer implements AutoCloseable {
             });
         }
         openDoor();
-        keep(new StateScrub(store, resources::scrubGrowthBytesMax, QuietThread::lowerCaller, stateFailed));
+        keep(new ScrubbedStateFile(store, replica, loop, config.scrubIntervalMillis(), resources::scrubGrowthBytesMax, metrics));
         startMillis = System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime();
     }
 

@@ -142,11 +142,6 @@ final class ServerResources implements ReplicaResources {
         return damage && membership.othersHaveState() && directory.condemnState();
     }
 
-    /** Whether the file of the state has turned out to be damaged since it was opened. */
-    boolean isStateDamaged() {
-        return store.isDamaged();
-    }
-
     /**
      * What the core is told of this disk. A log that does not go on from where the state stands is no base for this server: one
      * of them was damaged, or is an older copy. And a disk made in place of a damaged one is not blank like a new one.

@@ -453,6 +453,11 @@ public final class ServerConfig {
         return (Integer) values.get(Setting.CHECKPOINT_MILLIS);
     }
 
+    /** 0 for no periodic scrub. */
+    public int scrubIntervalMillis() {
+        return (Integer) values.get(Setting.SCRUB_INTERVAL_MILLIS);
+    }
+
     /** When less is free where the data lies, requests that add to it are refused; 0 for never. */
     public long diskReserveBytes() {
         return (Long) values.get(Setting.DISK_RESERVE_BYTES);

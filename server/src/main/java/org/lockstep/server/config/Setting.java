@@ -207,6 +207,8 @@ public enum Setting {
             + " keep up easily"),
     CHECKPOINT_BYTES(MEMORY, "checkpointBytes", bytes(1 << 16, 1L << 50), "16m", RESTART,
         "Volume of changes that triggers an earlier checkpoint"),
+    SCRUB_INTERVAL_MILLIS(MEMORY, "scrubIntervalMillis", number(0, Integer.MAX_VALUE), "3600000", RESTART,
+        "Time (ms) between background checks of the whole state file; 0 checks only at the start and on suspicion"),
     LOG_KEPT_BYTES(MEMORY, "logKeptBytes", bytes(1 << 16, 1L << 50), "1g", RESTART,
         "Approximate amount of log kept for absent or slow servers. A server further behind copies the whole state"),
     CACHE_BYTES(MEMORY, "cacheBytes", bytes(0, 1L << 50), "16m", RESTART,
