@@ -20,8 +20,8 @@ _lockstep_words() {
         status:*) echo --config -o --output ;;
         top:*) echo --config -n -d --iterations --delay ;;
         doctor:*) echo --config ;;
-        backup:*) echo --to --server --rate --follow ;;
-        restore:*) echo --subtree --server --dry-run --delete --to-time --to-zxid ;;
+        backup:*) echo --to --server --timeout --rate --follow ;;
+        restore:*) echo --subtree --server --dry-run --delete --to-time --to-zxid --verify ;;
         import:*) echo --log-dir --id --check ;;
         export:*) echo --log-dir --zoo-cfg ;;
         recover:*) echo --config --dry-run --yes --join ;;

@@ -175,7 +175,8 @@ class OperatorsDayTest {
 
     private void restoreWhatWasDeleted(ZooKeeper client) throws Exception {
         Path backups = directory.resolve("backups");
-        begin("zkBackup.sh", "--follow", "--server", "127.0.0.1:" + adminPort(1), "--to", backups.toString());
+        running.add(script("zkBackup.sh").environment("ZK_AUTH", "super:secret")
+                .start("zkBackup.sh", "--follow", "--server", "127.0.0.1:" + adminPort(1), "--to", backups.toString()));
         TwoEnsembles.until("the backup has begun", () -> {
             requireRunning();
             return running.get(0).said().contains("later transactions go to");
