@@ -7,7 +7,6 @@ import org.lockstep.wire.OpCode;
  * each on both servers; {@code docs/compatibility.md} tells users.
  *
  * <ul>
- *   <li>deleteContainer needs DELETE on the parent. ZooKeeper closes the connection. Programs do not send it.
  *   <li>A resumption with a wrong password leaves the live connection alone. Programs try it only on sessions that nobody is
  *       attached to.
  *   <li>createSession is no request for clients. Programs do not send it.

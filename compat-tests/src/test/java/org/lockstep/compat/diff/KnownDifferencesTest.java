@@ -53,12 +53,13 @@ class KnownDifferencesTest {
     }
 
     @Test
-    void deleteContainerNeedsDeleteOnTheParent() throws IOException {
-        List<Acl> noDelete = List.of(new Acl(Perms.ALL & ~Perms.DELETE, new Id("world", "anyone")));
-        assertLastAnswers("was closed by the server", "err=-102",
-                Requests.create(NODE, null, noDelete, 0),
-                Requests.create(CHILD, null, Requests.OPEN_ACL, 0),
-                Requests.path(OpCode.DELETE_CONTAINER, CHILD));
+    void deleteContainerClosesTheConnectionOnBothServers() throws IOException {
+        Comparison comparison = run(List.of(CONNECT,
+                burst(Requests.create(NODE, null, Requests.OPEN_ACL, 0)),
+                burst(Requests.create(CHILD, null, Requests.OPEN_ACL, 0)),
+                burst(Requests.path(OpCode.DELETE_CONTAINER, CHILD))));
+        assertTrue(comparison.isEqual(), comparison::trace);
+        assertTrue(comparison.actual().get(3).get(0).contains("was closed by the server"), comparison::trace);
     }
 
     @Test

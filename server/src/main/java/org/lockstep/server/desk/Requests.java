@@ -149,6 +149,8 @@ final class Requests {
             turnAway(connection, xid);
         } else if (!largeRequests.admit(connection, length)) {
             connection.cutOff(Refusal.LARGE_REQUEST, "its request would take the requests in flight above largeRequestMaxBytes");
+        } else if (opcode == OpCode.DELETE_CONTAINER) {
+            connection.cutOff(Refusal.MALFORMED, "deleteContainer is not a request for clients; use delete");
         } else if (type.isOrdered() && type.isFromClients()) {
             if (throttle.enter(connection, opcode)) {
                 receiveAdmitted(connection, xid, opcode, frame, offset, length, nowNanos);
