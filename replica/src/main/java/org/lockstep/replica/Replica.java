@@ -128,6 +128,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.medium = new Medium(loop, state, store, this.log, options, resources.isObserver(), () -> followed.isAhead(),
                 () -> view.hasUnkeptLosses() || applier.isInSlot(), this::roomMade, fatal);
         this.copies = new OrderCopies(loop, this.log, medium, state, applier::applied, view::record);
+        copies.resume(log);
         this.held = new HeldRequest(loop, resources.deadlyRequests(), this.log, applier, medium, resources::otherServerIds,
                 this::goOn);
         this.replay = new Replay(loop, this.log, state, applier, medium, held, this::startOver, fatal);
