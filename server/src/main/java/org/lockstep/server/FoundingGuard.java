@@ -77,7 +77,7 @@ final class FoundingGuard {
     private IntPredicate present(EnsembleMember core) {
         List<Integer> voterIds = configured.voterIds();
         boolean expectsAll = configured.bootstrapExpect() == voterIds.size();
-        return id -> core.hears(id) || expectsAll && voterIds.contains(id);
+        return id -> core.hearsWithoutView(id) || expectsAll && voterIds.contains(id);
     }
 
     private boolean mayFound(IntPredicate present, boolean waited) {

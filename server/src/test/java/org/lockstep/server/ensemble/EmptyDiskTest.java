@@ -163,11 +163,13 @@ class EmptyDiskTest {
             ensemble.start(2);
             Thread.sleep(1000); // longer than they need to form a view
             assertRefusesClients(ensemble, 1);
+            List<String> attemptsToFound = log.containing("is coordinating view 1 ");
             ensemble.start(3);
 
             ensemble.await("the survivor names the way out", () -> log.has("zkServer.sh recover"));
             assertRefusesClients(ensemble, 1);
             assertRefusesClients(ensemble, 2);
+            assertEquals(attemptsToFound, log.containing("is coordinating view 1 "));
 
             stopAndWipe(ensemble, 1, 2, 3);
             ensemble.with("bootstrap.wait", SHORT_WAIT).start(1);

@@ -170,6 +170,13 @@ public final class Peers {
         return hears(serverId, now) && !clones.isClone(serverId == self.serverId() ? self : of(serverId).member);
     }
 
+    /** Whether this server has recently reported that it knows no view. Always true for the own one. */
+    public boolean hearsWithoutView(int serverId, long now) {
+        Peer peer = of(serverId);
+        return serverId == self.serverId()
+                || peer != null && peer.status != null && isFresh(peer.statusAt, now) && peer.status.decidedViewId() == 0;
+    }
+
     /** Whether a majority of the voters, with this one, was heard of late. */
     public boolean hearsMajority(long now) {
         int count = electorate.counts(self.serverId()) ? 1 : 0;

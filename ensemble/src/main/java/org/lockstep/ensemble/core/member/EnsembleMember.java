@@ -126,6 +126,11 @@ public final class EnsembleMember {
         return context.peers.hears(serverId, context.now);
     }
 
+    /** Whether that server has recently reported that it knows no view. Always true for the own one. */
+    public boolean hearsWithoutView(int serverId) {
+        return context.peers.hearsWithoutView(serverId, context.now);
+    }
+
     /** Whether clients are served here: by a live member that hears a majority, or by an observer that has caught up. */
     public boolean serves() {
         return lifecycle.serves();
