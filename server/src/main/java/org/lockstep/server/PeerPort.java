@@ -22,7 +22,9 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class PeerPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
-    private static final int FRAME_BYTES_MIN = 16 << 20;
+    /** What a frame holds besides its largest slot: fields, and the smaller slots that a follower is sent with it. */
+    private static final int FRAME_MARGIN_BYTES = 3 << 20;
+
     private static final int BIND_PAUSE_MILLIS = 1000;
     private static final Pattern WILDCARD = Pattern.compile("[0.:]+");
 
@@ -138,10 +140,10 @@ final class PeerPort implements AutoCloseable {
     }
 
     private TcpOptions tcpOptions(EnsembleServer own, ServerMembership membership) {
-        int frameBytes = Math.max(FRAME_BYTES_MIN, 2 * membership.options().slotBytesMax());
+        int frameBytes = membership.options().slotBytesMax() + FRAME_MARGIN_BYTES;
         return TcpOptions.of(listenAddress(own), membership.ensemble().peers())
                 .withListenOnAllIps(configured.listenOnAllIps())
-                .withBounds(frameBytes, 4L * frameBytes)
+                .withBounds(frameBytes, 2L * frameBytes)
                 .withSecurity(security)
                 .withElsewhere(configured.peers());
     }

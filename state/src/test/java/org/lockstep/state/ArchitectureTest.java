@@ -16,7 +16,7 @@ class ArchitectureTest {
     void theStateMachineKnowsOnlyRecordsAndTheJdk() {
         noClasses().that().resideInAPackage("org.lockstep.state..")
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.state..", "org.lockstep.wire",
-                        "java..")
+                        "java..", "org.jspecify..")
                 .check(classes);
     }
 }

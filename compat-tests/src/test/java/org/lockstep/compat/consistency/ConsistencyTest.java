@@ -16,13 +16,15 @@ import org.lockstep.compat.consistency.Operation.Status;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
+import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.NetworkLab;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 
 /**
  * Three servers, clients at all of them, and a nemesis that kills them, stops them and cuts them off. Everything that the clients
- * saw must be explained by one correct service. Each fsync policy has its share of the time: from one to the next all servers are
- * killed and started with another.
+ * saw must be explained by one correct service. Each fsync policy has its share of the time: from one to the next, every
+ * replicated setting and the failure timeout are changed by a rolling restart, with a kill of all servers in the middle.
  *
  * <p>System properties: {@code consistency.seconds} (80), {@code consistency.seed} (1), {@code consistency.servers} (3), {@code
  * consistency.policy} the servers' fsync policies, separated by commas, {@code compat.server} {@code lockstep} or {@code apache};
@@ -70,13 +72,41 @@ class ConsistencyTest {
         }
     }
 
-    private void setPolicy(String policy) {
-        for (ServerOptions options : servers) {
-            if (KIND == Kind.LOCKSTEP) {
-                options.set("fsyncPolicy", policy);
+    private void configure(ServerOptions options, int round) {
+        String policy = POLICIES.get(round);
+        if (KIND != Kind.LOCKSTEP) {
+            options.set("forceSync", policy.equals("durable") ? "yes" : "no");
+            return;
+        }
+        options.set("fsyncPolicy", policy);
+        if (round > 0) {
+            boolean odd = round % 2 == 1;
+            options.set("barrierPaths", odd ? LockWorker.LOCKS : RegisterWorker.REGISTERS).set("skipACL", odd ? "yes" : "no")
+                    .set("DigestAuthenticationProvider.enabled", String.valueOf(!odd)).set("failureTimeout", odd ? "2000" : "1000");
+            Stream.of("enforceQuota", "extendedTypesEnabled", "reconfigEnabled").forEach(key -> options.set(key, String.valueOf(odd)));
+        }
+    }
+
+    private void rollingChange(Nemesis nemesis, ConsistencyRun run, int round) throws Exception {
+        for (int server = 0; server < SERVERS; server++) {
+            configure(servers.get(server), round);
+            if (server == 1) {
+                nemesis.chooseNext(Nemesis.Fault.KILL_ALL);
+                nemesis.strike();
             } else {
-                options.set("forceSync", policy.equals("durable") ? "yes" : "no");
+                nemesis.restart(server);
             }
+            run.awaitProgress();
+        }
+    }
+
+    /** Every server has the last settings in force, has seen its digest match, and never had to replace its state. */
+    private static void assertOneState(EnsembleProcesses ensemble) throws Exception {
+        for (int server = 0; server < SERVERS; server++) {
+            ServerProcess process = ensemble.server(server);
+            String metrics = FourLetterWord.ask(process.host(), process.port(), "mntr", (int) PATIENCE.toMillis());
+            assertTrue(metrics.contains("zk_settings_differences\t0\n") && metrics.contains("zk_storage_set_aside\t0\n")
+                    && !metrics.contains("zk_state_digests_compared\t0\n"), metrics);
         }
     }
 
@@ -84,14 +114,14 @@ class ConsistencyTest {
     void whatClientsSawIsExplainedByOneCorrectService() throws Exception {
         Place place = place();
         try (EnsembleProcesses ensemble = new EnsembleProcesses(KIND, SERVERS, place, directory, this::settings)) {
-            setPolicy(POLICIES.get(0));
+            servers.forEach(options -> configure(options, 0));
             ensemble.launch();
             ensemble.awaitServing(Nemesis.BACK_MAX);
             Nemesis nemesis = new Nemesis(ensemble, SEED);
             try (ConsistencyRun run = new ConsistencyRun(ensemble.addresses(), SEED)) {
                 run.start();
-                for (String policy : POLICIES) {
-                    suffer(ensemble, nemesis, run, policy);
+                for (int round = 0; round < POLICIES.size(); round++) {
+                    suffer(ensemble, nemesis, run, round);
                 }
                 // A slow machine takes longer for the work that there must be.
                 long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -103,6 +133,9 @@ class ConsistencyTest {
                 report(run, nemesis);
                 assertEquals(List.of(), violations, ensemble::logTails);
                 assertNotIdle(run, nemesis);
+                if (KIND == Kind.LOCKSTEP) {
+                    assertOneState(ensemble);
+                }
                 if (place == Place.SEPARATE_HOSTS) {
                     assertTrue(nemesis.partitions() >= POLICIES.size(), () -> "only " + nemesis.partitions() + " partitions");
                 }
@@ -122,15 +155,13 @@ class ConsistencyTest {
         return Place.SEPARATE_HOSTS;
     }
 
-    /** This policy's share of the time; the servers begin with it anew, but for the first. */
-    private void suffer(EnsembleProcesses ensemble, Nemesis nemesis, ConsistencyRun run, String policy) throws Exception {
-        System.out.println("fsync policy " + policy);
-        if (!policy.equals(POLICIES.get(0))) {
-            setPolicy(policy);
-            nemesis.restartAll();
-            run.awaitProgress();
-        }
+    /** This policy's share of the time; it includes the change from the policy before. */
+    private void suffer(EnsembleProcesses ensemble, Nemesis nemesis, ConsistencyRun run, int round) throws Exception {
+        System.out.println("fsync policy " + POLICIES.get(round));
         long deadline = System.nanoTime() + SECONDS * 1_000_000_000L / POLICIES.size();
+        if (round > 0) {
+            rollingChange(nemesis, run, round);
+        }
         if (ensemble.canCut()) {
             nemesis.chooseNext(Nemesis.Fault.CUT_FROM_PEERS); // the seed alone might choose no partition
         }

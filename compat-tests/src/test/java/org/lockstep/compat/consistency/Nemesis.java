@@ -115,11 +115,11 @@ final class Nemesis {
         mend(victim);
     }
 
-    /** kill -9 of all, who start at once again, with the settings of now. */
-    void restartAll() throws IOException {
-        done.merge(Fault.KILL_ALL, 1, Integer::sum);
-        ensemble.killAll();
-        mend(0);
+    /** kill -9 of one, which starts at once again, with the settings of now. */
+    void restart(int server) throws IOException {
+        done.merge(Fault.KILL, 1, Integer::sum);
+        ensemble.server(server).kill();
+        mend(server);
     }
 
     /** Lets the cut last its time, and longer if the isolated server has not stopped serving by then. */

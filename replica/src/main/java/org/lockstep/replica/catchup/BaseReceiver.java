@@ -42,7 +42,7 @@ final class BaseReceiver implements BulkReceiver {
         this.value = value;
         this.upTo = from;
         this.stream = stream;
-        this.parts = new RangeReader(2 * slotBytesMax + (4 << 20));
+        this.parts = new RangeReader(slotBytesMax + (8 << 20));
         this.outcome = outcome;
         this.stalls = new StallDetector(loop);
     }

@@ -37,6 +37,8 @@ public record EnsembleConfig(int myId, List<EnsembleServer> servers, boolean sta
         int bootstrapWaitMillis, MembersFile membersFile) {
     /** What a request may grow by on its way into a slot: who sent it, with which identities. */
     private static final int REQUEST_OVERHEAD_BYTES = 1 << 20;
+    /** Slots of this size are accepted from other servers, whose {@code jute.maxbuffer} may be larger than this one's. */
+    private static final int SLOT_BYTES_MIN = 61 << 20;
 
     public EnsembleConfig {
         servers = List.copyOf(servers);
@@ -146,7 +148,7 @@ public record EnsembleConfig(int myId, List<EnsembleServer> servers, boolean sta
     public EnsembleOptions options(FsyncPolicy policy, int maxUnsyncedMillis, int requestBytesMax, UUID ensembleId) {
         EnsembleOptions defaults = EnsembleOptions.of(voterIds(), policy, ensembleId);
         int slotBytesMax = (int) Math.min(Integer.MAX_VALUE - 8L,
-            Math.max(defaults.slotBytesMax(), (long) requestBytesMax + REQUEST_OVERHEAD_BYTES));
+            Math.max(SLOT_BYTES_MIN, (long) requestBytesMax + REQUEST_OVERHEAD_BYTES));
         return new EnsembleOptions(voterIds(), policy, nanos(heartbeatMillis), nanos(failureTimeoutMillis),
             nanos(slowTimeoutMillis), nanos(restartGraceMillis), nanos(maxUnsyncedMillis), nanos(patienceMillis()), minView,
             bootstrapExpect, defaults.windowSlots(), defaults.windowBytes(), slotBytesMax, ensembleId);

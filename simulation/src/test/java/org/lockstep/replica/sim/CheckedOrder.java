@@ -76,8 +76,12 @@ final class CheckedOrder implements InvocationHandler {
     }
 
     private Pending checked(Pending pending, int opcode, long sessionId, int xid) {
-        if (opcode == OpCode.SYNC && simulation.config().policy() == FsyncPolicy.WRITE_BARRIER) {
-            return onSuccess(() -> syncs.put(xid, replica.applied()), pending);
+        if (opcode == OpCode.SYNC) {
+            return onSuccess(() -> {
+                if (simulation.settings().policyOf(replica.state().lastZxid()) == FsyncPolicy.WRITE_BARRIER) {
+                    syncs.put(xid, replica.applied());
+                }
+            }, pending);
         }
         if (opcode == OpCode.CLOSE_SESSION) {
             return onSuccess(() -> closes.add(xid), pending);

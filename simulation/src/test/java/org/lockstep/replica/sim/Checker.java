@@ -175,7 +175,7 @@ final class Checker {
         for (int id = 1; id <= simulation.servers(); id++) {
             LostWrites lost = simulation.machine(id).lostWrites();
             if (lost != null && lost.includes(zxid)) {
-                require(simulation.config().policy().isLazy(), "under durable the write 0x%x is forgotten", zxid);
+                require(simulation.settings().policyOf(zxid).isLazy(), "under durable the write 0x%x is forgotten", zxid);
                 return true;
             }
         }

@@ -22,7 +22,7 @@ import org.lockstep.ensemble.core.ViewRecord;
  * and of it a beginning at most, or under the lazy policies nothing, outlives the machine.
  */
 final class LogDisk {
-    final boolean lazy;
+    boolean lazy;
     final TreeMap<Position, Slot> main = new TreeMap<>();
     final TreeMap<Position, Slot> tail = new TreeMap<>();
     final TreeMap<Long, ViewRecord> views = new TreeMap<>();
@@ -160,6 +160,7 @@ final class LogDisk {
         views.tailMap(view.viewId(), true).clear();
         views.put(view.viewId(), view);
         installed = view;
+        lazy = view.settings() == null ? lazy : view.settings().fsyncPolicy().isLazy();
         installedAs = as;
         deletedLast = new long[view.members().size()];
         Arrays.fill(deletedLast, -1);

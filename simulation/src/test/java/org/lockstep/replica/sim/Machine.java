@@ -25,7 +25,6 @@ import org.lockstep.state.IncomingState;
 import org.lockstep.state.Membership;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateMachine;
-import org.lockstep.state.StateOptions;
 
 /** A machine with its disk, on which a server is started, killed and started again. */
 final class Machine {
@@ -98,6 +97,11 @@ final class Machine {
         return disk;
     }
 
+    /** The log has installed {@code view}. */
+    void installed(ViewRecord view) {
+        simulation.settings().installed(view);
+    }
+
     /** How long the next thing takes that waits for the disk. */
     long diskNanos() {
         return 10_000 + world.some(diskNanos);
@@ -160,7 +164,7 @@ final class Machine {
 
     /** As a start would find it now. */
     StateMachine storedState() {
-        return new StateMachine(stored, new StateOptions(false, true, true, false, true, 1 << 20));
+        return new StateMachine(stored, simulation.settings().stateOptions(serverId));
     }
 
     /** Who serves clients; null while the server is down. */
@@ -210,6 +214,7 @@ final class Machine {
         }, applied, new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
         desk = simulation.desks().open(simulation, this, begun, replica, lostWrites);
         replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0);
+        simulation.settings().configure(serverId, replica);
         replica.start(found);
     }
 

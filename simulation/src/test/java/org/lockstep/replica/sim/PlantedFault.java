@@ -25,6 +25,7 @@ enum PlantedFault {
             "is read as of .*, when .* was known", 28),
     REPLAY_ENDS_EARLY("Replay", "            if (part.slots().isEmpty()) {\n                finish();",
             "            if (true) {\n finish();", "has another state at", 304),
+    OWN_SETTINGS_DECIDE_RESULTS("StateViews", "settings == null ? null : optionsOf(settings)", "null", "has another state at", 1),
     FAILED_FLUSH_TAKEN_FOR_DONE(true, "order/TailFile", "channel.force(false);",
             "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }", "keeps an I/O error to itself", 19),
     PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 11);

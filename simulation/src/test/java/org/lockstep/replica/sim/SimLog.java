@@ -149,13 +149,23 @@ final class SimLog implements MemberLog {
             throw new IllegalStateException("view " + view.viewId() + " is to be installed and was not staged");
         }
         step(() -> {
-            inMain(log -> log.install(view, as, base, cut));
-            switch (base) {
-                case LOG -> disk.install(view, as, null, null, cut);
-                case STAGED -> disk.install(view, as, disk.copy.base(), disk.copy.from(), cut);
-                case EMPTY -> disk.install(view, as, new TreeMap<>(), Position.START, cut);
+            try {
+                inMain(log -> log.install(view, as, base, cut));
+            } finally { // switching the tail to another policy can fail after the view is committed
+                if (real == null || view.equals(real.installed())) {
+                    installInModel(view, as, base, cut);
+                }
             }
         });
+    }
+
+    private void installInModel(ViewRecord view, MemberId as, Effect.Base base, Trim cut) {
+        switch (base) {
+            case LOG -> disk.install(view, as, null, null, cut);
+            case STAGED -> disk.install(view, as, disk.copy.base(), disk.copy.from(), cut);
+            case EMPTY -> disk.install(view, as, new TreeMap<>(), Position.START, cut);
+        }
+        process.machine().installed(view);
     }
 
     @Override

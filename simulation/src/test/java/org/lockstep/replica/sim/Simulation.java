@@ -23,6 +23,7 @@ final class Simulation {
     private final Histories histories;
     private final Farewells farewells;
     private final Nemesis nemesis;
+    private final SimSettings settings;
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
 
@@ -49,6 +50,7 @@ final class Simulation {
         this.farewells = new Farewells(checker);
         this.network = new Network(world, checker, config.servers(), config.delayNanos());
         this.nemesis = new Nemesis(this);
+        this.settings = new SimSettings(this, config);
         this.machines = new Machine[config.servers() + 1];
         for (int id = 1; id < machines.length; id++) {
             machines[id] = new Machine(this, config, id);
@@ -87,6 +89,10 @@ final class Simulation {
         return nemesis;
     }
 
+    SimSettings settings() {
+        return settings;
+    }
+
     int servers() {
         return config.servers();
     }
@@ -121,6 +127,7 @@ final class Simulation {
             addClient();
         }
         nemesis.start();
+        settings.start();
         world.runUntil(config.calmNanos());
         calm();
         world.runUntil(config.endNanos());

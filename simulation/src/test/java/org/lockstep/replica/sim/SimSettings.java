@@ -1,0 +1,135 @@
+package org.lockstep.replica.sim;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.lockstep.ensemble.core.ServerSettings.Activation;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.Replica;
+import org.lockstep.state.Identities;
+import org.lockstep.state.StateOptions;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
+
+/**
+ * Plays the operator who edits the servers' replicated settings. By seed, a run stays at feature level 1, is upgraded on the
+ * way, stays at level 2 with equal settings, or has its settings changed all the time, on one server or on all in turn.
+ */
+final class SimSettings {
+    private static final byte[] RECONFIG = new JuteWriter()
+            .writeString(null)
+            .writeString(null)
+            .writeString(null)
+            .writeLong(-1)
+            .toByteArray();
+
+    private final Simulation simulation;
+    private final SimConfig config;
+    private final SplittableRandom random;
+    private final SharedSettings[] wanted;
+    private final Map<Long, FsyncPolicy> policyOfView = new HashMap<>();
+
+    SimSettings(Simulation simulation, SimConfig config) {
+        this.simulation = simulation;
+        this.config = config;
+        random = new SplittableRandom(~config.seed());
+        wanted = new SharedSettings[config.servers() + 1];
+        int level = config.seed() % 4 == 3 ? 1 : 2;
+        Arrays.fill(wanted, new SharedSettings(level, config.policy(), List.of(), false, true, true, true, false));
+    }
+
+    void start() {
+        if (config.faults().isEmpty()) {
+            return;
+        }
+        if (config.seed() % 4 == 1) {
+            changeLater();
+            probeLater();
+        } else if (config.seed() % 8 == 3) {
+            simulation.world().after(random.nextLong(config.calmNanos()), () -> roll(wanted[1].withFeatureLevel(2)));
+        }
+    }
+
+    private void changeLater() {
+        later(3 * World.SECOND, () -> {
+            SharedSettings next = new SharedSettings(
+                    2,
+                    FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)],
+                    List.of(),
+                    random.nextBoolean(),
+                    random.nextBoolean(),
+                    random.nextBoolean(),
+                    random.nextBoolean(),
+                    random.nextBoolean());
+            if (random.nextInt(3) == 0) {
+                set(1 + random.nextInt(config.servers()), next);
+            } else {
+                roll(next);
+            }
+            changeLater();
+        });
+    }
+
+    /** Orders a request whose result depends on a setting, so that servers that use different values get different digests. */
+    private void probeLater() {
+        later(World.SECOND, () -> {
+            Machine machine = simulation.machine(1 + random.nextInt(config.servers()));
+            if (machine.isUp()) {
+                machine.process().execute(() -> probe(machine));
+            }
+            probeLater();
+        });
+    }
+
+    private static void probe(Machine machine) {
+        if (machine.desk() != null && machine.desk().isServing()) {
+            machine.replica()
+                    .submit(reply -> {}, OpCode.RECONFIG, 0, 0, 0, Identities.NONE.encoded(), RECONFIG, 0, RECONFIG.length);
+        }
+    }
+
+    private void later(long nanosMax, Runnable action) {
+        if (simulation.world().now() < config.calmNanos()) {
+            simulation.world().after(1 + random.nextLong(nanosMax), action);
+        }
+    }
+
+    private void roll(SharedSettings next) {
+        for (int id = 1; id <= config.servers(); id++) {
+            int serverId = id;
+            simulation.world().after(1 + random.nextLong(World.SECOND), () -> set(serverId, next));
+        }
+    }
+
+    private void set(int serverId, SharedSettings next) {
+        wanted[serverId] = next;
+        Machine machine = simulation.machine(serverId);
+        if (machine.isUp()) {
+            machine.process().execute(() -> configure(serverId, machine.replica()));
+        }
+    }
+
+    void configure(int serverId, Replica replica) {
+        replica.configure(wanted[serverId], Activation.READY);
+    }
+
+    /** What this server opens its state with. */
+    StateOptions stateOptions(int serverId) {
+        SharedSettings own = wanted[serverId];
+        return new StateOptions(
+                own.skipAcl(), own.extendedTypes(), own.enforceQuota(), own.reconfigEnabled(), own.digestAuth(), 1 << 20);
+    }
+
+    void installed(ViewRecord view) {
+        policyOfView.put(view.viewId(), ViewRecord.policyOf(view, config.policy()));
+    }
+
+    /** The policy under which this write was acknowledged. */
+    FsyncPolicy policyOf(long zxid) {
+        return policyOfView.getOrDefault(zxid >>> Integer.SIZE, config.policy());
+    }
+}
