@@ -155,7 +155,8 @@ final class Checker {
             restarts++;
         }
         if (view.origin() == ViewRecord.Origin.RESTART_CUT) {
-            require(config.policy().isLazy(), "view %d forgets the tail under durable", view.viewId());
+            require(ViewRecord.policyOf(decided.get(view.viewId() - 1), config.policy()).isLazy(),
+                    "view %d forgets the tail under durable", view.viewId());
             cuts++;
         }
         for (MemberId member : view.members()) {

@@ -13,7 +13,6 @@ final class DiskQueue {
 
     private final Simulation simulation;
     private final SimNode node;
-    private final boolean lazy;
     private final long flushNanos;
     private final ArrayDeque<Item> waiting = new ArrayDeque<>();
     private List<Item> running = List.of();
@@ -30,7 +29,6 @@ final class DiskQueue {
     DiskQueue(Simulation simulation, SimConfig config, SimNode node) {
         this.simulation = simulation;
         this.node = node;
-        lazy = config.policy().isLazy();
         flushNanos = config.machines().flushNanos();
         int factorMax = (int) Math.min(config.trouble().unequalDisks(), SLOW_FLUSH_NANOS / flushNanos);
         ownSlowness = 1 + simulation.random().nextInt(1 + factorMax);
@@ -57,11 +55,11 @@ final class DiskQueue {
     }
 
     private boolean needsFlush(Item item) {
-        return !lazy || !(item.effect() instanceof Effect.Secure);
+        return !node.disk().isLazy() || !(item.effect() instanceof Effect.Secure);
     }
 
     void add(Effect effect, long process) {
-        if (!lazy && effect instanceof Effect.Secure secure) {
+        if (!node.disk().isLazy() && effect instanceof Effect.Secure secure) {
             // Into the page cache at once, whatever the medium is doing; the flush waits for its turn.
             simulation.after(WRITE_NANOS, () -> node.written(process, secure.slot()));
         }
@@ -89,7 +87,7 @@ final class DiskQueue {
             batch.add(waiting.poll());
         }
         running = batch;
-        long nanos = secures && lazy ? WRITE_NANOS : flushNanos / 2 + simulation.random().nextLong(flushNanos);
+        long nanos = secures && node.disk().isLazy() ? WRITE_NANOS : flushNanos / 2 + simulation.random().nextLong(flushNanos);
         long mine = ++ticket;
         simulation.after(nanos * slowness, () -> done(mine));
     }

@@ -10,6 +10,10 @@ enum Fault {
     LATE_MAJORITY,
     /** No fault, but a request for other voters. */
     OTHER_VOTERS,
+    /** A server is restarted with other settings, or with another release. */
+    OTHER_SETTINGS,
+    /** A server lives on, but a proxy closes its connections as if it had exited, and accepts no new ones for a while. */
+    PROXY_CLOSES,
     /** A server is added as a voter while it is down. Before it is back, another voter's disk is replaced. */
     ABSENT_VOTER,
     /** A server is added as a voter with a copy of a member's disk, which an operator replaces some seconds later. */

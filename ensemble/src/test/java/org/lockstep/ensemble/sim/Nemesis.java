@@ -65,6 +65,11 @@ final class Nemesis {
             case LYING_DISK -> lie(victim);
             case LATE_MAJORITY -> lateMajority(victim);
             case OTHER_VOTERS -> changeVoters(victim);
+            case OTHER_SETTINGS -> {
+                down(victim, false);
+                simulation.settings().change(victim);
+            }
+            case PROXY_CLOSES -> closeByProxy(victim);
             case ABSENT_VOTER -> growth.addAbsentVoter();
             case CLONED_VOTER -> growth.addClonedVoter();
             default -> throw new IllegalArgumentException(fault.toString());
@@ -184,6 +189,19 @@ final class Nemesis {
             }
         }
         simulation.after(span(50, 3000), simulation.network()::heal);
+    }
+
+    private void closeByProxy(int victim) {
+        SimNode node = simulation.node(victim);
+        for (int other = 1; other <= config.servers() && node.isUp(); other++) {
+            if (other != victim) {
+                simulation.network().cut(victim, other);
+                simulation.network().cut(other, victim);
+                simulation.network().breakLink(victim, other);
+                simulation.node(other).processGone(node.self());
+            }
+        }
+        simulation.after(span(300, 1500), simulation.network()::heal);
     }
 
     private void cutOneWay(int victim) {

@@ -48,8 +48,9 @@ class PlantedBugTest {
             case RESENDS_OWN_TWICE, CLOSED_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 2);
             case READS_DO_NOT_WAIT -> new Expected(STALE_READ, 1);
             case READS_WITHOUT_LEASE -> new Expected(STALE_READ, 81);
-            // A stale read would be the direct symptom, but no known seed produces one.
-            case LEASES_NOT_AWAITED -> new Expected(NO_RECOVERY, 720);
+            case LEASES_NOT_AWAITED, DISCONNECT_ENDS_LEASE -> new Expected(STALE_READ, 1);
+            case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 1);
+            case OWN_FSYNC_POLICY -> new Expected("forgets the tail under durable", 2);
             case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 18);
             case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 23);
             case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did", 11);

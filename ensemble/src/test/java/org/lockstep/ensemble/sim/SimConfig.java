@@ -16,6 +16,8 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         long endNanos) {
     static final long MILLI = 1_000_000;
     static final long SECOND = 1000 * MILLI;
+    static final long FAILURE_TIMEOUT_NANOS = 400 * MILLI;
+    private static final Set<Fault> OF_OPERATORS = EnumSet.of(Fault.OTHER_SETTINGS, Fault.PROXY_CLOSES);
     private static final Lasting[] LASTING = {Lasting.NOTHING, Lasting.DEAD, Lasting.DEAF, Lasting.MUTE, Lasting.STUCK_DISK};
     /**
      * One seed in so many has a disk that lies, and no other fault: more than one disk at a time is more than the protocol bears.
@@ -64,6 +66,9 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
                 machines(random, members), endNanos);
         if (seed % LYING_EVERY == LYING_SEED) {
             return config.with(false, EnumSet.of(Fault.LYING_DISK), 0, 10);
+        }
+        if (seed % 10 == 0 || seed % 10 == 9) {
+            config.trouble.faults().addAll(OF_OPERATORS);
         }
         boolean onlyFlushes = policy.isLazy() && config.trouble.lasting == Lasting.STUCK_DISK && seed % 5 == 3;
         return onlyFlushes ? config.withLasting(Lasting.HUNG_FLUSHES) : config;
@@ -124,7 +129,8 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     private static Trouble trouble(SplittableRandom random) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : Fault.values()) {
-            if (fault != Fault.LYING_DISK && fault != Fault.LATE_MAJORITY && !VOTER_CHANGES.contains(fault) && random.nextInt(5) < 2) {
+            if (fault != Fault.LYING_DISK && fault != Fault.LATE_MAJORITY && !VOTER_CHANGES.contains(fault)
+                    && !OF_OPERATORS.contains(fault) && random.nextInt(5) < 2) {
                 faults.add(fault);
             }
         }
@@ -162,7 +168,9 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
             case ABSENT_VOTER_COUNTED -> growing(seed, Fault.ABSENT_VOTER, bug, endNanos);
             case CLONES_ADMITTED -> growing(seed, Fault.CLONED_VOTER, bug, endNanos);
             case FORWARDS_BEFORE_CLOSED, CLOSED_FORWARDS_KEPT -> withObserver();
-            case LEASES_NOT_AWAITED -> withoutRest(EnumSet.of(Fault.CUT_BOTH_WAYS, Fault.CUT_ONE_WAY, Fault.PAUSE, Fault.SLOW_DISK));
+            case LEASES_NOT_AWAITED, DISCONNECT_ENDS_LEASE -> withReads(EnumSet.of(Fault.PROXY_CLOSES));
+            case LEASE_BY_OWN_TIMEOUT -> withReads(EnumSet.of(Fault.OTHER_SETTINGS, Fault.PROXY_CLOSES));
+            case OWN_FSYNC_POLICY -> with(false, EnumSet.of(Fault.OTHER_SETTINGS, Fault.POWER_ALL), 0, 10);
             default -> this;
         };
     }
@@ -190,9 +198,9 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         return new SimConfig(seed, members, observers, other, bug, chosen, load, machines, endNanos);
     }
 
-    /** With a fault every tenth of a second, and more reads. */
-    private SimConfig withoutRest(Set<Fault> faults) {
-        Trouble chosen = new Trouble(faults, 100 * MILLI, 0, 100, trouble.overtakes(), Lasting.NOTHING);
+    /** With these faults, quick disks and more reads. */
+    private SimConfig withReads(Set<Fault> faults) {
+        Trouble chosen = new Trouble(faults, SECOND, 0, 0, trouble.overtakes(), Lasting.NOTHING);
         Load often = new Load(10 * MILLI, 2, load.barrierEvery(), load.pipeline());
         return new SimConfig(seed, members, 0, policy, bug, chosen, often, machines, endNanos);
     }
@@ -220,14 +228,14 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     }
 
     EnsembleOptions options() {
-        return options(1);
+        return options(1, policy, FAILURE_TIMEOUT_NANOS);
     }
 
     /**
      * As the configuration of this server has them: one that is to come later lists itself as well, and those that it may find there
      * instead of the first ones.
      */
-    EnsembleOptions options(int serverId) {
+    EnsembleOptions options(int serverId, FsyncPolicy ownPolicy, long failureTimeoutNanos) {
         List<Integer> ids = new ArrayList<>();
         for (int i = 1; i <= members; i++) {
             ids.add(i);
@@ -236,7 +244,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         if (comesLater) {
             ids.add(serverId);
         }
-        return new EnsembleOptions(ids, policy, 50 * MILLI, 400 * MILLI, 1500 * MILLI, 1000 * MILLI, 100 * MILLI,
+        return new EnsembleOptions(ids, ownPolicy, 50 * MILLI, failureTimeoutNanos, 1500 * MILLI, 1000 * MILLI, 100 * MILLI,
                 machines.patienceNanos(), ids.size() / 2 + 1, comesLater ? ids.size() : machines.bootstrapExpect(),
                 machines.window(), 1 << 20, 1 << 20, new UUID(seed, 1)).withObservers(comesLater ? observerIds().stream().filter(id -> id != serverId).toList()
                         : changesVoters() ? List.of() : observerIds());

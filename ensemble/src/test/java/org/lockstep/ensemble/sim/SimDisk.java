@@ -21,6 +21,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.fsync.FsyncPolicy;
 
 /**
  * A server's disk. The <i>main</i> log and the records survive everything; the <i>tail</i>, which is written and not flushed,
@@ -29,7 +30,8 @@ import org.lockstep.ensemble.core.member.PlantedBug;
  */
 final class SimDisk {
     final UUID diskId;
-    private final boolean lazy;
+    private boolean lazy;
+    private FsyncPolicy configured;
     private final PlantedBug bug;
     private ViewRecord installed;
     private MemberId installedAs;
@@ -51,6 +53,15 @@ final class SimDisk {
         this.diskId = diskId;
         this.lazy = lazy;
         this.bug = bug;
+    }
+
+    /** A process starts with this policy; the log uses it only for views that it installs and that have none. */
+    void configure(FsyncPolicy policy) {
+        configured = policy;
+    }
+
+    boolean isLazy() {
+        return lazy;
     }
 
     ViewRecord installed() {
@@ -282,6 +293,7 @@ final class SimDisk {
             state = base;
         }
         installed = install.view();
+        lazy = (bug == PlantedBug.OWN_FSYNC_POLICY ? configured : ViewRecord.policyOf(installed, configured)).isLazy();
         installedAs = install.as();
         main = new TreeMap<>();
         tail = new TreeMap<>();

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.AcceptorRecord;
@@ -14,8 +13,6 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.ServerSettings;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
@@ -32,7 +29,6 @@ final class SimNode {
 
     private final Simulation simulation;
     private final SimConfig config;
-    private final EnsembleOptions options;
     private final int serverId;
     private SimDisk disk;
     private SimDisk backup;
@@ -62,7 +58,6 @@ final class SimNode {
     SimNode(Simulation simulation, SimConfig config, int serverId) {
         this.simulation = simulation;
         this.config = config;
-        this.options = config.options(serverId);
         this.serverId = serverId;
         this.queue = new DiskQueue(simulation, config, this);
         this.following = new SimFollowing(simulation, this);
@@ -124,11 +119,10 @@ final class SimNode {
         incarnations++;
         process++;
         self = new MemberId(serverId, disk.diskId, incarnations);
+        EnsembleOptions options = simulation.settings().options(serverId);
+        disk.configure(options.policy());
         core = PlantedRules.member(self, options, disk.recover(), config.bug());
-        if (config.changesVoters()) {
-            core.configure(new ServerSettings(SharedSettings.of(config.levelOfChanges(), config.policy()),
-                    ServerSettings.Activation.READY, Map.of()));
-        }
+        simulation.settings().configure(serverId, core);
         core.setExclusions(exclusions);
         exclusions = 0;
         if (core.decided() != null) {
@@ -378,7 +372,7 @@ final class SimNode {
     }
 
     private void report(Effect effect) {
-        if (effect instanceof Effect.Secure secure && config.policy().isLazy()) {
+        if (effect instanceof Effect.Secure secure && disk.isLazy()) {
             core.secured(secure.slot().position());
         } else if (effect instanceof Effect.Secure secure) {
             core.flushed(secure.slot().position());
@@ -497,7 +491,10 @@ final class SimNode {
         } else if (send.message() instanceof Message.Accepted accepted) {
             simulation.checker().onAccepted(self, accepted);
         }
-        simulation.network().send(serverId, send.serverId(), send.message());
+        Message message = simulation.settings().translate(serverId, send.serverId(), send.message());
+        if (message != null) {
+            simulation.network().send(serverId, send.serverId(), message);
+        }
     }
 
     private void leave(Effect.Excluded excluded) {
@@ -614,6 +611,7 @@ final class SimNode {
 
     private void beginView(Effect.BeginView begin) {
         simulation.trace(serverId, "begins view", begin.view().viewId());
+        simulation.settings().checkMember(serverId, begin.view());
         if (begin.fromDisk()) {
             dropClients();
             simulation.checker().onStateFollowed(self, applied, disk.base());

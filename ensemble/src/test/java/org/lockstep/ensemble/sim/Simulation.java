@@ -29,6 +29,7 @@ final class Simulation {
     private final Checker checker;
     private final Freshness freshness = new Freshness();
     private final Nemesis nemesis;
+    private final SimSettings settings;
     private final PrintStream trace;
     private long now;
     private long sequence;
@@ -56,6 +57,7 @@ final class Simulation {
         network = new Network(this, config);
         clients = new Clients(this, config);
         nemesis = new Nemesis(this, config);
+        settings = new SimSettings(this, config);
         for (int i = 1; i < nodes.length; i++) {
             nodes[i] = new SimNode(this, config, i);
         }
@@ -79,6 +81,10 @@ final class Simulation {
 
     Checker checker() {
         return checker;
+    }
+
+    SimSettings settings() {
+        return settings;
     }
 
     Freshness freshness() {
@@ -172,6 +178,7 @@ final class Simulation {
 
     private void endFaults() {
         trace(0, "faults end", 0);
+        settings.calm();
         network.heal();
         for (int i = 1; i < nodes.length; i++) {
             nodes[i].slowDown(1);

@@ -25,12 +25,14 @@ import org.lockstep.wire.Paths;
 /** The state as of the last checkpoint, on a server's disk; and copies of it on their way to another one. */
 final class StateDisk implements StateBase, Checkpoint.Sink {
     private static final int NODE = -1;
+    private static final int END = -2;
 
     private final TreeMap<String, byte[]> nodes = new TreeMap<>();
     private final TreeMap<String, TreeSet<String>> children = new TreeMap<>();
     private final Map<Table, TreeMap<String, byte[]>> tables = new EnumMap<>(Table.class);
     private final NodeCodec codec = new NodeCodec();
     private byte[] mark;
+    private boolean complete;
 
     StateDisk() {
         for (Table table : Table.values()) {
@@ -116,6 +118,7 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
             for (Table table : new Table[] {Table.SESSIONS, Table.EPHEMERALS, Table.REAPABLES, Table.QUOTAS, Table.META}) {
                 disk.tables.get(table).forEach((key, value) -> all.add(part(table.ordinal(), key, value)));
             }
+            all.add(part(END, "", new byte[0]));
             parts = all.iterator();
         }
 
@@ -167,10 +170,9 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
                 }
             }
 
-            /** The two entries of that table come last. */
             @Override
             public boolean isWhole() {
-                return disk.tables.get(Table.META).size() == 2;
+                return disk.complete;
             }
 
             @Override
@@ -193,7 +195,9 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
             int kind = in.readInt();
             String key = in.readString();
             byte[] value = in.readBuffer();
-            if (kind == NODE) {
+            if (kind == END) {
+                complete = true;
+            } else if (kind == NODE) {
                 put(key, value);
             } else {
                 tables.get(Table.values()[kind]).put(key, value);

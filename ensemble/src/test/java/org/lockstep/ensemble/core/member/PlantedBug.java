@@ -41,6 +41,11 @@ public enum PlantedBug {
     CLOSED_FORWARDS_KEPT,
     READS_WITHOUT_LEASE,
     LEASES_NOT_AWAITED,
+    DISCONNECT_ENDS_LEASE,
+    /** A voter derives the duration of a lease from its own failure timeout. */
+    LEASE_BY_OWN_TIMEOUT,
+    /** A member uses the fsync policy of its configuration instead of the view's. */
+    OWN_FSYNC_POLICY,
     /** In the simulated server: a read does not wait for what is secured and not applied. */
     READS_DO_NOT_WAIT,
     /** In the simulated disk. */

@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Leases;
 import org.lockstep.ensemble.core.context.Rules;
+import org.lockstep.fsync.FsyncPolicy;
 
 /** The rules with one of them broken. */
 public final class PlantedRules extends Rules {
@@ -179,6 +180,21 @@ public final class PlantedRules extends Rules {
     @Override
     public boolean awaitsLeases(Leases leases, ViewRecord previous, ViewRecord next) {
         return bug != PlantedBug.LEASES_NOT_AWAITED && super.awaitsLeases(leases, previous, next);
+    }
+
+    @Override
+    public boolean disconnectEndsLease() {
+        return bug == PlantedBug.DISCONNECT_ENDS_LEASE;
+    }
+
+    @Override
+    public long leaseNanos(long statedNanos, long ownFailureTimeoutNanos) {
+        return bug == PlantedBug.LEASE_BY_OWN_TIMEOUT ? ownFailureTimeoutNanos * 8 / 10 : statedNanos;
+    }
+
+    @Override
+    public FsyncPolicy fsyncPolicy(ViewRecord view, FsyncPolicy configured) {
+        return bug == PlantedBug.OWN_FSYNC_POLICY ? configured : super.fsyncPolicy(view, configured);
     }
 
     @Override

@@ -1,0 +1,99 @@
+package org.lockstep.ensemble.sim;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.lockstep.ensemble.codec.ProtocolVersions;
+import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.fsync.FsyncPolicy;
+
+/**
+ * Each server's configuration and release. {@link Fault#OTHER_SETTINGS} restarts a server with another fsync policy and failure
+ * timeout. In an upgrade run it restarts the server with the other release instead; the older one speaks protocol version 2.
+ */
+final class SimSettings {
+    private static final long LONG_TIMEOUT_NANOS = 4 * SimConfig.SECOND;
+
+    private final Simulation simulation;
+    private final SimConfig config;
+    private final boolean upgrades;
+    private final int level;
+    private final FsyncPolicy[] policies;
+    private final boolean[] patient;
+    private final boolean[] old;
+    private FsyncPolicy target;
+
+    SimSettings(Simulation simulation, SimConfig config) {
+        this.simulation = simulation;
+        this.config = config;
+        boolean changes = config.trouble().faults().contains(Fault.OTHER_SETTINGS);
+        upgrades = changes && !config.changesVoters() && config.seed() % 20 == 0;
+        level = config.changesVoters() ? config.levelOfChanges() : changes ? 2 : 0;
+        policies = new FsyncPolicy[config.servers() + 1];
+        patient = new boolean[policies.length];
+        old = new boolean[policies.length];
+        Arrays.fill(policies, config.policy());
+        Arrays.fill(old, upgrades);
+        target = config.policy();
+    }
+
+    EnsembleOptions options(int serverId) {
+        return config.options(
+                serverId, policies[serverId], patient[serverId] ? LONG_TIMEOUT_NANOS : SimConfig.FAILURE_TIMEOUT_NANOS);
+    }
+
+    void configure(int serverId, EnsembleMember core) {
+        if (level > 0 && !old[serverId]) {
+            SharedSettings wanted = SharedSettings.of(level, policies[serverId]);
+            core.configure(new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of()));
+        }
+    }
+
+    /** What arrives when {@code message} is sent between these servers; null for nothing. */
+    Message translate(int from, int to, Message message) {
+        return old[from] || old[to] ? ProtocolVersions.translate(message, ProtocolVersions.OLDEST) : message;
+    }
+
+    /** Changes the configuration of a server that has just been stopped. */
+    void change(int serverId) {
+        SplittableRandom random = simulation.random();
+        if (upgrades) {
+            // Going back is safe only while another voter holds the level down.
+            boolean heldBack = IntStream.rangeClosed(1, config.members()).anyMatch(id -> id != serverId && old[id]);
+            old[serverId] = heldBack && random.nextInt(4) == 0;
+            return;
+        }
+        patient[serverId] = random.nextInt(3) == 0;
+        if (level == 2) {
+            target = random.nextInt(4) == 0 ? FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)] : target;
+            policies[serverId] = target;
+        }
+    }
+
+    /** The faults end: long timeouts would only slow the recovery, and an old observer could not follow. */
+    void calm() {
+        for (int id = 1; id < policies.length; id++) {
+            if (patient[id] || old[id]) {
+                simulation.node(id).kill(false);
+                patient[id] = false;
+                old[id] = false;
+            }
+        }
+    }
+
+    /** No voter serves under a weaker policy than it is configured for. */
+    void checkMember(int serverId, ViewRecord view) {
+        if (ViewRecord.policyOf(view, policies[serverId]).number() > policies[serverId].number()) {
+            throw new SimulationFailure("server " + serverId + " is configured for " + policies[serverId] + ", but begins " + view);
+        }
+        if (old[serverId] && view.featureLevel() > 1) {
+            throw new SimulationFailure("server " + serverId + " runs the old release, but begins " + view);
+        }
+    }
+}
