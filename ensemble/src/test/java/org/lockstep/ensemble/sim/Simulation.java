@@ -290,7 +290,7 @@ final class Simulation {
         ViewRecord last = checker.lastDecided();
         for (int i = 1; i <= config.members(); i++) {
             SimDisk disk = nodes[i].disk();
-            if (last == null || disk.isDamaged() || !last.listsDisk(i, disk.diskId) || disk.installed() == null) {
+            if (last == null || disk.recover().damaged() || !last.listsDisk(i, disk.diskId) || disk.installed() == null) {
                 return false;
             }
         }
