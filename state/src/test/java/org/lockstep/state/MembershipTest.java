@@ -2,9 +2,12 @@ package org.lockstep.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.lockstep.state.MembershipChange.Kind;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
 
@@ -58,6 +61,85 @@ class MembershipTest {
         assertEquals(ErrorCode.OK, change(rig, "old", "new")); // and may be taken back itself
         rig.machine.beginView(3, rig.machine.membership().version());
         assertFalse(rig.machine.membership().isPending());
+    }
+
+    private static int order(Rig rig, long sessionId, Kind kind, String before, String text) {
+        return send(rig, sessionId, new MembershipChange(ErrorCode.OK, rig.machine.membership().version(), Rig.bytes(before),
+                Rig.bytes(text), kind));
+    }
+
+    private static int send(Rig rig, long sessionId, MembershipChange change) {
+        rig.sessionId = sessionId;
+        return rig.apply(OpCode.CHANGE_MEMBERSHIP, change.encode());
+    }
+
+    private static void publish(Rig rig) {
+        assertEquals(ErrorCode.OK, send(rig, 0, MembershipChange.publish(rig.machine.membership().version())));
+    }
+
+    @Test
+    void clientsSeeAChangeOnlyOnceItIsInForce() {
+        Rig rig = rigShowing(TEXT);
+        Recorder watcher = new Recorder();
+        rig.read(OpCode.GET_DATA, CONFIG, watcher);
+        assertEquals(ErrorCode.OK, order(rig, Rig.SESSION, Kind.RECONFIG, "old", "new"));
+        Rig.Stat promised = rig.replyReader(in -> {
+            in.readBuffer();
+            return Rig.Stat.read(in);
+        });
+        long version = rig.machine.membership().version();
+        publish(rig);
+        rig.machine.beginView(2, version);
+        long seen = rig.machine.lastZxid();
+        assertEquals(TEXT, rig.data(CONFIG));
+        assertEquals(List.of(), watcher.take());
+        assertEquals(ErrorCode.RECONFIG_IN_PROGRESS, order(rig, Rig.SESSION, Kind.RECONFIG, "new", "other"));
+
+        rig.timeMillis++;
+        publish(rig);
+        assertEquals("newversion=" + Long.toHexString(version), rig.data(CONFIG));
+        assertEquals(promised, rig.stat(CONFIG));
+        assertEquals(1, watcher.take().size());
+        rig.read(OpCode.SET_WATCHES, Rig.body(out -> out.writeLong(seen).writeStrings(List.of(CONFIG)).writeInt(0).writeInt(0)), watcher);
+        assertEquals(1, watcher.take().size(), "a client that reconnects has missed the change, although it has seen a later zxid");
+    }
+
+    @Test
+    void clientsNeverSeeAChangeThatIsRolledBack() {
+        Rig rig = rigShowing(TEXT);
+        Recorder watcher = new Recorder();
+        rig.read(OpCode.GET_DATA, CONFIG, watcher);
+        assertEquals(ErrorCode.OK, order(rig, Rig.SESSION, Kind.RECONFIG, "old", "new"));
+        long lateVersion = rig.machine.membership().version();
+        assertEquals(ErrorCode.OK, order(rig, 0, Kind.RECONFIG, "new", "old"));
+        rig.machine.beginView(2, lateVersion);
+        publish(rig);
+        rig.machine.beginView(3, rig.machine.membership().version());
+        publish(rig);
+        assertTrue(rig.machine.membership().isSettled());
+        assertEquals(TEXT, rig.data(CONFIG));
+        assertEquals(List.of(), watcher.take());
+        assertEquals(0, rig.machine.membership().reconfigVersion());
+    }
+
+    @Test
+    void anAdoptionIsNoReconfigAndOutlastsARestart() {
+        Rig rig = rigShowing(TEXT);
+        long zxid = rig.machine.lastZxid();
+        assertEquals(ErrorCode.OK, send(rig, 0, MembershipChange.recordLists(new byte[0], Rig.bytes("lists"))));
+        assertEquals(ErrorCode.BAD_VERSION, send(rig, 0, MembershipChange.recordLists(new byte[0], Rig.bytes("outdated"))));
+        assertEquals(zxid, rig.machine.lastZxid());
+        rig.checkpoint();
+        rig = new Rig(rig.base, StateOptions.DEFAULTS);
+        assertEquals(ErrorCode.RECONFIG_IN_PROGRESS, order(rig, 0, Kind.RECONFIG, "old", "new"));
+        assertEquals(ErrorCode.OK, order(rig, 0, Kind.ADOPTION, "old", "new"));
+        rig.checkpoint();
+        rig = new Rig(rig.base, StateOptions.DEFAULTS);
+        rig.machine.beginView(2, rig.machine.membership().version());
+        publish(rig);
+        Membership now = rig.machine.membership();
+        assertEquals(List.of(now.version(), 0L), List.of(now.publishedVersion(), now.reconfigVersion()));
+        assertEquals("lists", new String(now.configuredLists(), StandardCharsets.UTF_8));
     }
 
     @Test

@@ -101,6 +101,31 @@ public final class ServerList {
             .orElseThrow(() -> new ConfigException("\"" + line + "\" is not a server line"));
     }
 
+    /** A server's own line may say where it listens instead of where the others find it. */
+    public static boolean hasWildcardHost(EnsembleServer server) {
+        String host = server.address().host();
+        return host.equals("0.0.0.0") || host.matches("[0:]*:[0:]*");
+    }
+
+    public static EnsembleServer asVoter(EnsembleServer line) {
+        return combined(line, false, line);
+    }
+
+    /** {@code line} with the client addresses of {@code other}. */
+    public static EnsembleServer withClientPorts(EnsembleServer line, EnsembleServer other) {
+        return combined(line, line.observer(), other);
+    }
+
+    /** {@code line} with the peer addresses of {@code other}. */
+    static EnsembleServer withAddresses(EnsembleServer line, EnsembleServer other) {
+        return combined(other, line.observer(), line);
+    }
+
+    private static EnsembleServer combined(EnsembleServer peer, boolean observer, EnsembleServer client) {
+        return new EnsembleServer(peer.id(), peer.addresses(), observer, client.clientHost(), client.clientPort(), client.secureHost(),
+            client.securePort());
+    }
+
     /** The ids of those that vote, in the order given. */
     public static List<Integer> voterIds(List<EnsembleServer> servers) {
         return servers.stream().filter(server -> !server.observer()).map(EnsembleServer::id).toList();
