@@ -4,11 +4,13 @@
 # it must be.
 set -uo pipefail
 
-MODEL=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/lockstep.pml
-readonly MODEL
+MODELS=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+readonly MODELS
 readonly MEGABYTES=${MODEL_MEGABYTES:-4000}
+# These passes of -O2 double the compile time of a verifier and do not make it faster.
+readonly FAST="-O2 -fno-tree-pre -fno-gcse -fno-tree-vrp -fno-code-hoisting -fno-schedule-insns2 -fno-thread-jumps -fno-tree-vectorize"
 
-# What is searched to the end. VIEWS, MEMBERS and so on are explained in the model.
+# What is searched to the end. VIEWS, MEMBERS and so on are explained in the models; -DMODEL names one other than lockstep.pml.
 readonly SOUND=(
     "steady   -DSLOTS=2 -DINDEXES=2 -DBALLOTS=1 -DCRASHES=1"
     "rivals   -DSLOTS=1 -DINDEXES=2 -DBALLOTS=2 -DCRASHES=2 -DAT_ONCE"
@@ -18,6 +20,8 @@ readonly SOUND=(
     "damage   -DSLOTS=1 -DINDEXES=1 -DBALLOTS=1 -DCRASHES=3 -DAT_ONCE -DFLUSHED_LATER -DDAMAGE=SEEN"
     "torn     -DSLOTS=1 -DINDEXES=1 -DBALLOTS=1 -DCRASHES=3 -DAT_ONCE -DFLUSHED_LATER -DDAMAGE=UNSEEN -DSPARE=1"
     "five     -DSLOTS=1 -DINDEXES=1 -DBALLOTS=1 -DCRASHES=3 -DAT_ONCE -DFLUSHED_LATER -DVOTERS=5"
+    "voters   -DMODEL=membership -DWIPES=1"
+    "changes  -DMODEL=membership -DWIPES=1 -DVIEWS=2 -DBALLOTS=1 -DLEASE=1"
 )
 
 # Each planted error, the configuration in which it shows, and what it breaks.
@@ -47,6 +51,10 @@ readonly BUGS=(
     "NONE_TO_SPARE                torn   lost -DSPARE=0"
     "DELIVERS_BY_VIEW_MAJORITY    five   lost"
     "FLUSHES_COUNTED_IN_VIEW      five   stuck"
+    "ABSENT_VOTER_COUNTED         voters stuck"
+    "OLD_VOTERS_NOT_ASKED         voters successors"
+    "GUEST_VOTES                  voters uncovered"
+    "LEASE_NOT_INHERITED          changes stale"
 )
 
 # What the sound model must be able to reach: else its soundness says nothing.
@@ -57,6 +65,8 @@ readonly GOALS=(
     "CUT                          steady reached"
     "LAST_VIEW                    chain  reached"
     "SPREAD                       power  reached"
+    "LATE_VOTER                   changes reached"
+    "CHANGE_PROPOSED_AGAIN        voters reached"
 )
 
 # What the assertions say, as spin repeats them.
@@ -66,6 +76,8 @@ declare -rA BROKEN=(
     [successors]='value\[.*==value\['
     [base]='staged(Part)?\[|logged\[.*>=trim'
     [stuck]='^\(stuck==0\)'
+    [uncovered]='^ *\(uncovered==0\)'
+    [stale]='^ *\(stale==0\)'
     [reached]='^ *\(goal==0\)'
     [extra]='logged\[.*<=trim'
 )
@@ -92,16 +104,18 @@ flags_of() {
 
 # search NAME OPTIMISE FLAG...: leaves the verifier's words in $work/NAME/out. The last of two equal flags counts.
 search() {
-    local name=$1 optimise=$2 flag
+    local name=$1 optimise flag
+    read -ra optimise <<<"$2"
     shift 2
     local -A last=()
     for flag in "$@"; do
         last[${flag%%=*}]=$flag
     done
+    local model=${last[-DMODEL]:-lockstep}
     mkdir -p "$work/$name"
     cd "$work/$name" || exit 1
-    spin -a "${last[@]}" "$MODEL" >spin 2>&1 || fail "$name: spin does not take the model: $(head -n 3 spin)"
-    gcc "$optimise" -w -DSAFETY -DNOFAIR -DMEMLIM="$MEGABYTES" -o pan pan.c || fail "$name: the verifier does not compile"
+    spin -a "${last[@]}" "$MODELS/${model#*=}.pml" >spin 2>&1 || fail "$name: spin does not take the model: $(head -n 3 spin)"
+    gcc "${optimise[@]}" -w -DSAFETY -DNOFAIR -DMEMLIM="$MEGABYTES" -o pan pan.c || fail "$name: the verifier does not compile"
     ./pan -m10000 -w23 >out 2>&1
     cd "$OLDPWD" || exit 1
 }
@@ -109,7 +123,9 @@ search() {
 must_be_sound() {
     local name=$1 out=$work/$1/out begun=$SECONDS found flags
     flags_of "$name"
-    search "$name" -O2 "${flags[@]}"
+    local level=$FAST
+    [[ ${flags[0]} == -DMODEL=membership ]] && level=-O0 # so small that optimizing takes longer than searching
+    search "$name" "$level" "${flags[@]}"
     grep -q 'errors: 0' "$out" || fail "$name: $(grep -m1 'pan:1:' "$out" || tail -n 5 "$out")"
     ! grep -qE 'Search not completed|max search depth too small|out of memory' "$out" || fail "$name: not searched to the end"
     found=$(awk '/states, stored/ { print $1 }' "$out")
