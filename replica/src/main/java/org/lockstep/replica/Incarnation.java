@@ -513,7 +513,8 @@ final class Incarnation implements TransportListener {
             transport.setEnsembleId(begin.view().ensembleId());
             transport.beginView(begin.view());
         } else if (transport != null && effect instanceof Effect.FollowView follow) {
-            transport.setEnsembleId(follow.view().ensembleId());
+            // An old view may have another id: a standalone server draws a new one when it takes another server id.
+            transport.setEnsembleId((core.decided() == null ? follow.view() : core.decided()).ensembleId());
         } else if (transport != null && effect instanceof Effect.StandsIn standsIn) {
             transport.setEnsembleId(standsIn.view().ensembleId());
         }

@@ -8,7 +8,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -64,6 +63,8 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.Setting;
 import org.lockstep.server.desk.ClientDesk;
 import org.lockstep.server.desk.Reaper;
+import org.lockstep.server.membership.MembershipKeeper;
+import org.lockstep.server.membership.MembershipReporter;
 import org.lockstep.server.provider.Providers;
 import org.lockstep.server.sasl.PeerSasl;
 import org.lockstep.server.sasl.SaslLogin;
@@ -102,6 +103,8 @@ public final class LockstepServer implements AutoCloseable {
     private final EnsembleConfig configured;
     private final RememberedMembers remembered;
     private volatile MembershipWatch membershipWatch;
+    private final MembershipReporter reporter;
+    private volatile MembershipKeeper keeper;
     private volatile ViewRecord decidedBefore;
     private volatile ServerConfig config;
     private volatile EventLoop loop;
@@ -126,6 +129,7 @@ public final class LockstepServer implements AutoCloseable {
         this.config = config;
         this.configured = config.ensemble();
         this.remembered = new RememberedMembers(configured);
+        this.reporter = new MembershipReporter(config, configured.membersFile() == null ? null : configured.membersFile().zooCfg());
         this.idling = new SpinBeforeSleep(TimeUnit.MICROSECONDS.toNanos(config.loneClientSpinMicros()));
         this.select = new PollingSelect(idling);
         this.fatal = fatal;
@@ -219,6 +223,7 @@ public final class LockstepServer implements AutoCloseable {
         LostWrites lostWrites = LostWrites.decode(log.record(LostWrites.RECORD));
         Recovered found;
         LmdbState store;
+        int formerId;
         try {
             takeImport(directory, log);
             store = keep(resources.openState());
@@ -226,10 +231,10 @@ public final class LockstepServer implements AutoCloseable {
             resources.setState(store, room);
             state = newStateMachine(store);
             membership.restore(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
-            showMembership();
             Position applied = Positions.ofMark(state.mark());
             resources.requireStart(log.recovered(), applied);
             ownership.claim(log.recovered());
+            formerId = resources.formerServerId(log);
             resources.lookAtLastDeath(log);
             found = resources.fitted(log, applied);
             replica = new Replica(new NettyLoop(loop, idling), state, log, new StoredCheckpoints(store), applied, resources, lostWrites,
@@ -245,7 +250,7 @@ public final class LockstepServer implements AutoCloseable {
         Consumer<Throwable> stateFailed = failing(replica, loop, "the state cannot be read");
         room.setFlushWatch(replica.flushWatch());
         store.onDamage(stateFailed::accept);
-        begin(directory, store, found, lostWrites, membership);
+        begin(directory, store, found, lostWrites, membership, formerId);
         if (config.auditEnabled()) {
             AuditLog audit = keep(new AuditLog());
             onLoop(() -> {
@@ -284,19 +289,11 @@ public final class LockstepServer implements AutoCloseable {
         return onDisk == null || heardOf != null && heardOf.viewId() > onDisk.viewId() ? heardOf : onDisk;
     }
 
-    private void showMembership() {
-        EnsembleConfig ensemble = config.ensemble();
-        if (!ensemble.standalone()) {
-            state.showMembership(ensemble.membershipText().getBytes(StandardCharsets.UTF_8), ensemble.version());
-        }
-    }
-
     /** A reconfig has changed who belongs to the ensemble. On the main event loop, or before it has anything to do. */
     private void ensembleChanged(EnsembleConfig ensemble) {
         synchronized (configLock) {
             config = config.with(ensemble);
         }
-        showMembership();
     }
 
     /**
@@ -406,9 +403,11 @@ public final class LockstepServer implements AutoCloseable {
      * Starts everything behind the door. A server that is alone needs nobody for its first view, so that is waited for; one of
      * several opens its door at once, and serves when there is a view.
      */
-    private void begin(DataDirectory directory, LmdbState store, Recovered found, LostWrites lostWrites, ServerMembership membership) {
+    private void begin(DataDirectory directory, LmdbState store, Recovered found, LostWrites lostWrites, ServerMembership membership,
+            int formerId) {
         Future<?> reaping = onLoop(() -> {
             desk = new ClientDesk(loop, replica, ConfiguredOptions.desk(config), lostWrites, metrics);
+            keeper = new MembershipKeeper(replica, desk, reporter, formerId);
             if (sasl != null) {
                 desk.offerSasl(sasl, sasl.helpers(), loop);
             }
@@ -416,12 +415,12 @@ public final class LockstepServer implements AutoCloseable {
                 desk.offerProviders(providers, loop);
             }
             if (config.reconfigEnabled() && !config.ensemble().standalone()) {
-                desk.offerReconfig(new Reconfig(() -> config.ensemble(), replica, config.standaloneEnabled() ? 2 : 1));
+                desk.offerReconfig(new Reconfig(keeper::current, replica, config.standaloneEnabled() ? 2 : 1));
             }
             if (membership.follows()) {
                 desk.beginCutOff();
             }
-            ServerFacts seen = new LiveServerFacts(() -> config, directory, room, store, replica, desk, metrics,
+            ServerFacts seen = new LiveServerFacts(() -> keeper.shownIn(config), directory, room, store, replica, desk, metrics,
                     this::clientPort);
             if (Runtime.getRuntime().availableProcessors() > 1) {
                 idling.setWorthwhile(() -> desk.hasSoleClient() || replica.hasLoneRequests(), tasksOf(loop));
@@ -430,7 +429,7 @@ public final class LockstepServer implements AutoCloseable {
             replica.setRoomIsScarce(room::isScarce);
             desk.setAdminWords(word -> FourLetterWords.answer(seen, word));
             facts = seen;
-            replica.setViewListener(new Views(desk));
+            replica.setViewListener(new Views(keeper));
             replica.setNoteListener((serverId, note) -> noteListener.accept(serverId, note));
             return new Reaper(loop, replica, desk::isInCharge, config.containerCheckIntervalMillis(), config.containerMaxPerMinute(),
                     config.containerMaxNeverUsedIntervalMillis()).start();
@@ -441,8 +440,11 @@ public final class LockstepServer implements AutoCloseable {
         Future<?> watching = loop.scheduleWithFixedDelay(settings::check, SettingsWatch.INTERVAL_MILLIS,
                 SettingsWatch.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         keep(membershipWatch).start();
+        Future<?> keeping = loop.scheduleWithFixedDelay(keeper::check, MembershipKeeper.INTERVAL_MILLIS,
+                MembershipKeeper.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         keep(() -> onLoop(() -> {
             reaping.cancel(false);
+            keeping.cancel(false);
             watching.cancel(false);
             desk.close();
             return null;
@@ -664,6 +666,7 @@ public final class LockstepServer implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         closeAll();
+        reporter.close();
         remembered.close();
     }
 

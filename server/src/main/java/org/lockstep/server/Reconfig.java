@@ -9,6 +9,7 @@ import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerList;
 import org.lockstep.server.desk.ServerLists;
+import org.lockstep.server.membership.MembershipKeeper;
 import org.lockstep.state.Membership;
 import org.lockstep.state.MembershipChange;
 import org.lockstep.wire.ErrorCode;
@@ -27,7 +28,7 @@ final class Reconfig implements ServerLists {
     private final int votersMin;
 
     /**
-     * @param ensemble who belongs to it at present
+     * @param ensemble the servers and the version that clients are shown
      * @param replica knows of the others
      * @param votersMin how many voters may be left at least
      */
@@ -39,7 +40,8 @@ final class Reconfig implements ServerLists {
 
     @Override
     public MembershipChange plan(byte[] record, int offset, int length, Membership now) {
-        List<EnsembleServer> servers = now.version() == 0 ? ensemble.get().servers() : ServerList.readOrdered(now.text());
+        EnsembleConfig shown = ensemble.get();
+        List<EnsembleServer> servers = now.version() == 0 ? shown.servers() : ServerList.readOrdered(now.text());
         byte[] before = write(servers);
         int err = ErrorCode.OK;
         byte[] next = before;
@@ -49,7 +51,8 @@ final class Reconfig implements ServerLists {
             String leaving = in.readString();
             String all = in.readString();
             long version = in.readLong();
-            if (version != ANY_VERSION && version != (now.version() == 0 ? ensemble.get().version() : now.version())) {
+            // Until the first change, earlier releases show version 0.
+            if (version != ANY_VERSION && version != shown.version() && version != now.publishedVersion()) {
                 err = ErrorCode.BAD_VERSION;
             } else {
                 next = write(ServerList.change(servers, joining, leaving, all, votersMin));
@@ -60,19 +63,11 @@ final class Reconfig implements ServerLists {
             LOG.warn("Reconfig refused: {}", e.getMessage());
             err = ErrorCode.BAD_ARGUMENTS;
         }
-        return new MembershipChange(err, now.version(), before, next);
+        return new MembershipChange(err, now.version(), before, next, MembershipKeeper.reconfigKind(replica));
     }
 
     private static byte[] write(List<EnsembleServer> servers) {
         return ServerList.write(servers).getBytes(StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public boolean hearsVoters(Membership pending) {
-        List<Integer> before = ServerList.voterIds(ServerList.readOrdered(pending.inForce()));
-        List<Integer> voters = ServerList.voterIds(ServerList.readOrdered(pending.text()));
-        return voters.stream().filter(replica::hears).count() > voters.size() / 2
-                && voters.stream().anyMatch(id -> before.contains(id) && replica.hears(id));
     }
 
     @Override

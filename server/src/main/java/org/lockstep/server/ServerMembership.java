@@ -24,6 +24,7 @@ import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.ServerList;
+import org.lockstep.server.membership.StandaloneGrowth;
 import org.lockstep.state.Membership;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,7 +199,7 @@ final class ServerMembership {
             warnOfOtherVoters(found);
             return;
         }
-        LoneStart.Obstacle obstacle = LoneStart.of(self, found.withApplied(applied));
+        LoneStart.Obstacle obstacle = LoneStart.of(self, new StandaloneGrowth(self).renamed(found).withApplied(applied));
         if (obstacle == null) {
             return;
         }
@@ -296,7 +297,7 @@ final class ServerMembership {
         if (follows && !options.voterIds().contains(ensemble.myId())) {
             observerIds.add(ensemble.myId());
         }
-        EnsembleMember core = new EnsembleMember(self, options.withObservers(List.copyOf(observerIds)), found);
+        EnsembleMember core = new EnsembleMember(self, options.withObservers(List.copyOf(observerIds)), new StandaloneGrowth(self).renamed(found));
         if (!ensemble.standalone()) {
             core.adopt(configured.roster(0));
         }

@@ -31,6 +31,7 @@ import org.lockstep.replica.StateDiffersException;
 import org.lockstep.replica.catchup.LogFit;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.membership.StandaloneGrowth;
 import org.lockstep.state.IncomingState;
 import org.lockstep.state.Membership;
 import org.lockstep.state.OutgoingState;
@@ -197,6 +198,11 @@ final class ServerResources implements ReplicaResources {
     /** The core of the current incarnation. */
     EnsembleMember core() {
         return core;
+    }
+
+    /** See {@link StandaloneGrowth#formerId}. */
+    int formerServerId(MemberLog log) {
+        return new StandaloneGrowth(newSelf()).formerId(log);
     }
 
     private MemberId newSelf() {

@@ -2,6 +2,7 @@ package org.lockstep.compat.clients;
 
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -118,6 +119,16 @@ class ReconfigDefectsTest {
         return zk;
     }
 
+    /** A request with a wrong version changes nothing, and its error tells whether another change is in progress. */
+    private static boolean isPending(ZooKeeperAdmin zk) {
+        return assertThrows(KeeperException.class, () -> zk.reconfigure((String) null, "99", null, 1, null))
+                instanceof KeeperException.ReconfigInProgress;
+    }
+
+    private static void awaitPending(ZooKeeperAdmin zk) throws Exception {
+        Await.until("the change is ordered", () -> isPending(zk));
+    }
+
     /** What is stored must be what can be read again: else every server dies of it, at every start. */
     @Test
     void aListThatCannotBeReadAgainIsRefused() throws Exception {
@@ -225,9 +236,8 @@ class ReconfigDefectsTest {
         connect(3).reconfigure(line(4) + "," + line(5) + "," + line(6) + "," + line(7), null, null, -1, (rc, path, context, data, stat) -> { },
                 null);
         ZooKeeperAdmin zk = connect(1);
-        Await.until("the change is ordered", () -> new String(zk.getConfig(false, null)).contains("server.7"));
+        awaitPending(zk);
         servers.get(3).kill();
-        Await.until("the change is taken back", () -> !new String(zk.getConfig(false, null)).contains("server.7"));
         Await.until("another change is taken", () -> {
             try {
                 zk.reconfigure(observer(9), null, null, -1, null);
@@ -245,7 +255,7 @@ class ReconfigDefectsTest {
         connect(1).reconfigure(observer(2) + "," + observer(3) + "," + line(4) + "," + line(5), null, null, -1,
                 (rc, path, context, data, stat) -> { }, null);
         ZooKeeperAdmin zk = connect(2);
-        Await.until("the change is ordered", () -> new String(zk.getConfig(false, null)).contains("server.5"));
+        awaitPending(zk);
         Thread.sleep(2500); // until it is on the disks
         servers.values().forEach(ServerProcess::kill);
         for (int id = 1; id <= 3; id++) {
@@ -253,7 +263,8 @@ class ReconfigDefectsTest {
         }
         servers.get(2).awaitServing(PATIENCE);
         ZooKeeperAdmin later = connect(2);
-        Await.until("the change is taken back", () -> !new String(later.getConfig(false, null)).contains("server.5"));
+        Await.until("the change is taken back", () -> !isPending(later));
+        assertTrue(new String(later.getConfig(false, null)).startsWith(line(1) + "\n" + line(2) + "\n" + line(3) + "\nversion="));
     }
 
     /** What was ordered counts over the files, and knows nothing of a move that the files know of. */
@@ -294,9 +305,14 @@ class ReconfigDefectsTest {
                 line(1) + "," + line(4) + "," + line(5), -1, null));
         new Thread(change).start();
         ZooKeeperAdmin other = connect(2);
-        Await.until("the change is ordered", () -> new String(other.getConfig(false, null)).contains("server.5"));
+        CountDownLatch announced = new CountDownLatch(1);
+        String before = new String(other.getConfig(event -> announced.countDown(), null));
+        awaitPending(other);
         assertTrue(zk.getChildren("/", false).contains("zookeeper"));
         assertInstanceOf(KeeperException.NewConfigNoQuorum.class, assertThrows(ExecutionException.class, change::get).getCause());
+        assertEquals(before, new String(other.getConfig(false, null)));
+        assertEquals(1, announced.getCount(), "a change that is rolled back fires no watch");
+        assertFalse(servers.get(2).logTail().contains("does not include server"));
     }
 
     /** Very many watches are set in turns, and what was held with them must not come between. */
@@ -334,6 +350,7 @@ class ReconfigDefectsTest {
     /** 3 -> 1 is ordered, and no view made for it, when all others stand still and this server starts again. */
     @Test
     void theLastServerStartsAgainBeforeItIsAlone() throws Exception {
+        settings.add("featureLevel=1"); // where the watch fires as soon as the change is ordered
         startThree();
         ZooKeeperAdmin zk = connect(1);
         Process stop = new ProcessBuilder("bash", "-c", "read x; kill -STOP " + servers.get(2).pid() + " " + servers.get(3).pid()).start();

@@ -111,7 +111,7 @@ class ReconfigTest {
             ZooKeeperAdmin zk = first.zk();
             zk.create("/kept", "here".getBytes(UTF_8), OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             CountDownLatch changed = new CountDownLatch(1);
-            assertEquals(text(1) + "version=0", new String(zk.getConfig(event -> changed.countDown(), null), UTF_8));
+            assertEquals(text(1) + "version=100000000", new String(zk.getConfig(event -> changed.countDown(), null), UTF_8));
 
             start(2, 1, 2);
             Stat stat = new Stat();

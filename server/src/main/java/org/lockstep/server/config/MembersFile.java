@@ -32,6 +32,7 @@ public final class MembersFile {
     private static final Pattern VOTER =
             Pattern.compile("server\\.(?<id>\\d{1,9})=(?:\\[?(?<host>[^\\[\\]\\s]+)]?:(?<port>\\d{1,5}))?");
 
+    private final Path zooCfg;
     private final Path path;
     private final String configuredList;
 
@@ -49,11 +50,16 @@ public final class MembersFile {
 
     /** @param configured the servers that zoo.cfg lists */
     MembersFile(Path zooCfg, List<EnsembleServer> configured) {
+        this.zooCfg = zooCfg;
         path = zooCfg.toAbsolutePath().resolveSibling(zooCfg.getFileName() + ".members");
         configuredList = configured.stream()
                 .filter(server -> !server.addresses().isEmpty())
                 .map(server -> server.id() + "@" + server.peerAddress())
                 .collect(Collectors.joining(","));
+    }
+
+    public Path zooCfg() {
+        return zooCfg;
     }
 
     public Path path() {

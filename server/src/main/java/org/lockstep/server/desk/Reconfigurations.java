@@ -5,27 +5,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.lockstep.replica.RequestOrder;
-import org.lockstep.state.Identities;
 import org.lockstep.state.Membership;
-import org.lockstep.state.MembershipChange;
 import org.lockstep.state.Reply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientConnection.Pause;
-import org.lockstep.wire.door.ClientLog;
 
 /**
- * Requests that change who belongs to the ensemble. One is answered when a view was made for it; its client gets no other answer before
- * that, but to its signs of life. If too few of the new voters are there for a view, everything is to be as before. Belongs to the event loop.
+ * Requests that change who belongs to the ensemble. One is answered when it is in force and published, or rolled back; its client gets no
+ * other answer before that, but to its signs of life. Belongs to the event loop.
  */
 final class Reconfigurations {
-    private static final ClientLog LOG = ClientLog.of(Reconfigurations.class);
-    /** New voters are connected to only when they are known; then they must be heard. */
-    private static final long ABSENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-
     /** Requests of one client: more are not read. */
     private static final int HELD_MAX = 100;
 
@@ -38,8 +30,6 @@ final class Reconfigurations {
     private final RequestOrder order;
     private final ServerLists servers;
     private final List<Waiting> waiting = new ArrayList<>();
-    private long pendingVersion;
-    private long absentSinceNanos;
 
     /** A change that was ordered. */
     private static final class Waiting {
@@ -83,40 +73,21 @@ final class Reconfigurations {
 
     /** To be called now and then, and when a view has begun. */
     void look() {
+        if (!waiting.isEmpty() && order.state().membership().isToPublish()) {
+            order.afterOwnWrites(reply -> answerSettled()); // this server has just asked for the change to be published
+        } else {
+            answerSettled();
+        }
+    }
+
+    private void answerSettled() {
         Membership now = order.state().membership();
         for (Waiting change : List.copyOf(waiting)) {
             boolean takenBack = now.version() > change.version && Arrays.equals(now.text(), change.before);
-            if (!now.isPending() || now.version() > change.version && !takenBack) {
+            if (now.isSettled() || now.version() > change.version && !takenBack) {
                 end(change, takenBack ? ErrorCode.NEW_CONFIG_NO_QUORUM : ErrorCode.OK);
             }
         }
-        if (now.isPending() && !Arrays.equals(now.text(), now.inForce())) {
-            lookForVoters(now);
-        }
-    }
-
-    /** A change that no view can be made for is taken back by who was asked for it; if that server is gone, by the one in charge. */
-    private void lookForVoters(Membership now) {
-        long nanos = desk.clock().nanos();
-        if (now.version() != pendingVersion || servers.hearsVoters(now)) {
-            pendingVersion = now.version();
-            absentSinceNanos = nanos;
-            return;
-        }
-        boolean wasAsked = waiting.stream().anyMatch(change -> change.version == now.version());
-        long most = wasAsked ? ABSENT_NANOS_MAX : 2 * ABSENT_NANOS_MAX;
-        if (nanos - absentSinceNanos > most && (wasAsked || desk.isInCharge())) {
-            absentSinceNanos = nanos; // should this be lost, it is tried again
-            takeBack(now);
-        }
-    }
-
-    private void takeBack(Membership now) {
-        LOG.warn("Reconfig rolled back: no majority of the new voters responded within {} s. Start them, each with the current "
-                + "servers and itself in its configuration, and try again",
-                TimeUnit.NANOSECONDS.toSeconds(ABSENT_NANOS_MAX));
-        byte[] back = new MembershipChange(ErrorCode.OK, now.version(), now.text(), now.inForce()).encode();
-        order.submit(reply -> look(), OpCode.CHANGE_MEMBERSHIP, 0, 0, 0, Identities.NONE.encoded(), back, 0, back.length);
     }
 
     private void end(Waiting change, int err) {

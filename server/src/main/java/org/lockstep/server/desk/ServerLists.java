@@ -8,12 +8,6 @@ public interface ServerLists {
     /** What the record of a client's reconfig comes to, as things stand. */
     MembershipChange plan(byte[] record, int offset, int length, Membership now);
 
-    /**
-     * Whether a view could be made for a change that waits for one: a majority of its voters was heard of late, and one of them that
-     * votes already, to hand over what there is.
-     */
-    boolean hearsVoters(Membership pending);
-
     /** Whether the last decided view was made for this version of the membership, though it may leave this server out. */
     boolean isInForce(long version);
 }
