@@ -10,9 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.fsync.FsyncPolicy;
 
 /** docs/settings.md and conf/zoo_sample.cfg say what the table of settings says. {@code -Dsettings.write=true} writes them. */
 class SettingsFilesTest {
@@ -34,6 +38,7 @@ class SettingsFilesTest {
         `zoo.cfg` is a Java properties file. A key can also be given as `-Dzookeeper.KEY=VALUE`, unless it is marked *file*;
         keys marked *-D* also as `-DKEY=VALUE`. The file takes precedence. Sizes accept `k`, `m` and `g`. Keys marked *live* take
         effect on [reload](operations.md#reload-the-configuration); the others need a restart. Allowed values are in parentheses.
+        A key marked *Replicated* has one value for the whole ensemble; every other key is local to its server.
 
         `SettingsFilesTest` generates this page from `Setting.java`.
         """;
@@ -177,5 +182,12 @@ class SettingsFilesTest {
         }
         assertEquals(text, Files.readString(file), file + " is not what the table of settings says: run this test with"
             + " -Dsettings.write=true");
+    }
+
+    @Test
+    void theKeysMarkedAsReplicatedAreThoseOfTheViewRecord() {
+        Set<String> replicated = new TreeSet<>(SharedSettings.of(2, FsyncPolicy.DURABLE).asConfig().keySet());
+        assertEquals(replicated, Stream.of(Setting.values()).filter(setting -> setting.meaning.contains("[Replicated]"))
+                .map(setting -> setting.key).collect(Collectors.toSet()));
     }
 }
