@@ -11,8 +11,8 @@ import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.DurableFiles;
 
 /**
- * The small files in a data directory that say whose it is. They can be read while the server runs. Releases that do not know them
- * ignore them.
+ * The small files in a data directory that say whose it is. They can be read while the server runs. Releases that do
+ * not know them ignore them.
  */
 @NullMarked
 public final class DirectoryOwner {

@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps two servers from running on copies of one data directory, which would give them the same disk id and the same votes.
+ * Keeps two servers from running on copies of one data directory, which would give them the same disk id and the same
+ * votes.
  *
- * <p>A directory that has been in a view is refused and left as it is: it may be the original, under a wrong {@code myid}. One that
- * has not holds nothing that the ensemble depends on, and is replaced.
+ * <p>A directory that has been in a view is refused and left as it is: it may be the original, under a wrong {@code
+ * myid}. One that has not holds nothing that the ensemble depends on, and is replaced.
  */
 @NullMarked
 final class DiskOwnership {

@@ -13,16 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a server with an empty data directory may found a new ensemble, since it may as well be a member that has lost its
- * disk. Two things must be true:
+ * Decides when a server with an empty data directory may found a new ensemble, since it may as well be a member that
+ * has lost its disk. Two things must be true:
  *
  * <ul>
- *   <li>An existing ensemble has had {@code bootstrap.wait} to connect. Three or more voters that are all present do not wait.
+ *   <li>An existing ensemble has had {@code bootstrap.wait} to connect. Three or more voters that are all present do
+ *       not wait.
  *   <li>A majority of the voters that the server remembers is present.
  * </ul>
  *
- * <p>The core joins the ensemble of any present server that has one. So the servers counted here are all empty, and the remembered
- * ensemble can never decide another view.
+ * <p>The core joins the ensemble of any present server that has one. So the servers counted here are all empty, and the
+ * remembered ensemble can never decide another view.
  */
 @NullMarked
 final class FoundingGuard {
@@ -63,8 +64,10 @@ final class FoundingGuard {
         if (waited && !warned && remembered != null && !hasMajority(remembered, present(core))) {
             warned = true;
             LOG.warn(
-                    "The data directory is empty, but this server belonged to ensemble {} with the voters {}: waiting for them"
-                            + " instead of starting a second ensemble. Start them. If their data is gone too, delete {} and"
+                    "The data directory is empty, but this server belonged to ensemble {}"
+                            + " with the voters {}: waiting for them"
+                            + " instead of starting a second ensemble. Start them. If their"
+                            + " data is gone too, delete {} and"
                             + " restart this server",
                     remembered.ensembleId(),
                     remembered.voterIds(),

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows this server's standing in its ensemble, on the main event loop. It drives the {@link FoundingGuard} until there is a view,
- * passes on each decided view, and tells the operator about a long wait for a majority.
+ * Follows this server's standing in its ensemble, on the main event loop. It drives the {@link FoundingGuard} until
+ * there is a view, passes on each decided view, and tells the operator about a long wait for a majority.
  */
 @NullMarked
 final class MembershipWatch implements AutoCloseable {
@@ -112,15 +112,20 @@ final class MembershipWatch implements AutoCloseable {
                         >= MAJORITY_WAIT_TIMEOUTS * membership.options().failureTimeoutNanos()) {
             warned = true;
             LOG.warn(
-                    "This server has waited {} s for a majority of the voters {}. Start them with their data, or repair the"
-                            + " network. If a majority of the disks is lost for good, stop all servers and run zkServer.sh"
+                    "This server has waited {} s for a majority of the voters {}. Start"
+                            + " them with their data, or repair the"
+                            + " network. If a majority of the disks is lost for good, stop"
+                            + " all servers and run zkServer.sh"
                             + " recover on the one with the newest data (docs/recovery.md)",
                     TimeUnit.NANOSECONDS.toSeconds(now - lastHelpedNanos),
                     view.voters().stream().map(Voter::serverId).toList());
         }
     }
 
-    /** Checks once more, so that the next start knows of a view that came after the last poll. Not on the main event loop. */
+    /**
+     * Checks once more, so that the next start knows of a view that came after the last poll. Not on the main event
+     * loop.
+     */
     @Override
     public void close() {
         loop.submit(() -> {

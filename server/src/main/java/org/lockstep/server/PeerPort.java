@@ -49,8 +49,8 @@ final class PeerPort implements AutoCloseable {
     }
 
     /**
-     * Returns the connections of a new incarnation, and ends those of the previous one. The first call opens the port, and must not
-     * be made on the main event loop.
+     * Returns the connections of a new incarnation, and ends those of the previous one. The first call opens the port,
+     * and must not be made on the main event loop.
      *
      * @return null for a standalone server, except while it has an empty disk and waits for an ensemble to connect
      */
@@ -73,7 +73,10 @@ final class PeerPort implements AutoCloseable {
         return transport;
     }
 
-    /** A standalone server does not need its port. If it cannot listen there, no ensemble can be using that address for it. */
+    /**
+     * A standalone server does not need its port. If it cannot listen there, no ensemble can be using that address for
+     * it.
+     */
     private @Nullable Transport openIfPossible(ServerMembership membership, MemberId self, TransportListener listener) {
         try {
             return transports.open(self, null, tcpOptions(configured.self(), membership), random, listener);
@@ -83,7 +86,9 @@ final class PeerPort implements AutoCloseable {
         }
     }
 
-    /** A reconfig may have given this server an address that it does not have. The others still accept its connections. */
+    /**
+     * A reconfig may have given this server an address that it does not have. The others still accept its connections.
+     */
     private Transport open(
             ServerMembership membership, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
         EnsembleServer own = membership.ensemble().self();
@@ -148,7 +153,9 @@ final class PeerPort implements AutoCloseable {
                 .withElsewhere(configured.peers());
     }
 
-    /** A server that is configured with a wildcard host keeps it: the ensemble's list has the name that the others use. */
+    /**
+     * A server that is configured with a wildcard host keeps it: the ensemble's list has the name that the others use.
+     */
     private PeerAddress listenAddress(EnsembleServer own) {
         EnsembleServer line = configured.self();
         boolean wildcard = !line.addresses().isEmpty()
@@ -158,7 +165,10 @@ final class PeerPort implements AutoCloseable {
                 : own.peerAddress();
     }
 
-    /** Listens at another address from now on, if the port is open. Returns at once, because the name may have to be resolved. */
+    /**
+     * Listens at another address from now on, if the port is open. Returns at once, because the name may have to be
+     * resolved.
+     */
     void move(EnsembleServer self) {
         Transport opened = transport;
         if (opened != null) {
@@ -174,7 +184,8 @@ final class PeerPort implements AutoCloseable {
             LOG.info("Now listening for the other servers at {}", self.address());
         } catch (IOException e) {
             LOG.warn(
-                    "A reconfig moved this server to {}, but it {}. It still listens at its old address: correct the server list, or restart this server once it can listen at the new one",
+                    "A reconfig moved this server to {}, but it {}. It still listens at its old address: correct the server list,"
+                            + " or restart this server once it can listen at the new one",
                     self.address(),
                     e.getMessage());
         }

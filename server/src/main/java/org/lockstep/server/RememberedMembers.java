@@ -18,7 +18,10 @@ import org.lockstep.server.config.MembersFile.Members;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the {@link MembersFile} equal to the last decided view. Writes in the background: the file may be on any file system. */
+/**
+ * Keeps the {@link MembersFile} equal to the last decided view. Writes in the background: the file may be on any file
+ * system.
+ */
 @NullMarked
 final class RememberedMembers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RememberedMembers.class);
@@ -92,7 +95,8 @@ final class RememberedMembers implements AutoCloseable {
             if (!warned) {
                 warned = true;
                 LOG.warn(
-                        "Cannot keep the member list in {} ({}). Keep the server.N lines up to date: they are all that this"
+                        "Cannot keep the member list in {} ({}). Keep the server.N lines"
+                                + " up to date: they are all that this"
                                 + " server has to find its ensemble if it loses its disk",
                         target.path(),
                         e.toString());

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which servers belong to the ensemble, and this server's role among them. The list in zoo.cfg counts until the replicated state has
- * one. Used during the start, and then on the main event loop.
+ * Which servers belong to the ensemble, and this server's role among them. The list in zoo.cfg counts until the
+ * replicated state has one. Used during the start, and then on the main event loop.
  */
 @NullMarked
 final class ServerMembership {
@@ -165,7 +165,8 @@ final class ServerMembership {
     private void warnOfClientPort(int listed) {
         if (listed > 0 && config.clientPort() > 0 && listed != config.clientPort()) {
             LOG.warn(
-                    "A reconfig lists client port {} for this server, but it listens on {}: change clientPort and restart it, or "
+                    "A reconfig lists client port {} for this server, but it listens on {}:"
+                            + " change clientPort and restart it, or "
                             + "correct the server list",
                     listed,
                     config.clientPort());
@@ -214,14 +215,16 @@ final class ServerMembership {
                 ExitCode.UNABLE_TO_ACCESS_DATADIR,
                 "dataDir " + config.dataDir()
                         + " cannot be used by a standalone server: " + obstacle.text()
-                        + "; list the server.N lines that it was used with, or use an empty directory. To serve this data"
-                        + " without the other servers, stop them for good and run zkServer.sh recover (docs/recovery.md)",
+                        + "; list the server.N lines that it was used with, or use an"
+                        + " empty directory. To serve this data"
+                        + " without the other servers, stop them for good and run"
+                        + " zkServer.sh recover (docs/recovery.md)",
                 null);
     }
 
     /**
-     * Whether other servers have a vote and can be found. The list may already be without them: a reconfig can be in the log before
-     * its view is decided, or be newer than the state.
+     * Whether other servers have a vote and can be found. The list may already be without them: a reconfig can be in
+     * the log before its view is decided, or be newer than the state.
      */
     private boolean othersVote(Recovered found) {
         ViewRecord last = found.decided();
@@ -237,8 +240,10 @@ final class ServerMembership {
                 : found.installed().voters().stream().map(Voter::serverId).toList();
         if (newest == null && !voters.equals(options.voterIds())) {
             LOG.warn(
-                    "The configuration lists the voters {}, but those of this ensemble are {}, and only they count when a view is "
-                            + "decided. The ensemble adopts a list once a majority of its voters has been restarted with it",
+                    "The configuration lists the voters {}, but those of this ensemble are"
+                            + " {}, and only they count when a view is "
+                            + "decided. The ensemble adopts a list once a majority of its"
+                            + " voters has been restarted with it",
                     options.voterIds(),
                     voters);
         }
@@ -263,7 +268,8 @@ final class ServerMembership {
         boolean onlyVoter = voterIds.size() == 1 && view.listsDisk(self.serverId(), self.diskId());
         if (wasEmpty && alone && !onlyVoter) {
             LOG.warn(
-                    "The configuration lists only this server, but it belongs to ensemble {} with the voters {}: joining that"
+                    "The configuration lists only this server, but it belongs to ensemble"
+                            + " {} with the voters {}: joining that"
                             + " ensemble. Add their server.N lines to the configuration",
                     view.ensembleId(),
                     voterIds);

@@ -18,8 +18,8 @@ import org.lockstep.ensemble.core.PeerAddress;
 /**
  * The file beside zoo.cfg in which a server remembers its ensemble, for the day when its data directory is lost.
  *
- * <p>The file also records the server list that zoo.cfg had. It no longer applies once that list has been edited, because the
- * operator may have reused or copied the directory for another ensemble.
+ * <p>The file also records the server list that zoo.cfg had. It no longer applies once that list has been edited,
+ * because the operator may have reused or copied the directory for another ensemble.
  */
 @NullMarked
 public final class MembersFile {

@@ -14,7 +14,9 @@ import org.lockstep.server.config.MembersFile;
 import org.lockstep.server.config.MembersFile.Members;
 import org.lockstep.server.config.ServerConfig;
 
-/** Whether the data directory, zoo.cfg and the remembered ensemble fit together. Opens neither the log nor the state. */
+/**
+ * Whether the data directory, zoo.cfg and the remembered ensemble fit together. Opens neither the log nor the state.
+ */
 @NullMarked
 final class MembershipCheck {
     private static final String SUBJECT = "membership";
