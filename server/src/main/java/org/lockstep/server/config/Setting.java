@@ -339,7 +339,7 @@ public enum Setting {
         "Shown by `conf`, otherwise unused. See `slowTimeout`"),
     FAILURE_TIMEOUT(ENSEMBLE, "failureTimeout", number(100, 600_000), "1000", RESTART,
         "A server that shows no progress for this long (ms) is removed from the view. Must be at least 8 times"
-            + " `heartbeatMillis`, or elections would interrupt each other. [Replicated](operations.md#replicated-settings)"),
+            + " `heartbeatMillis`, or elections would interrupt each other. A quarter of it is the read lease, which a fail-over waits for"),
     HEARTBEAT_MILLIS(ENSEMBLE, "heartbeatMillis", number(25, 60_000), "50", RESTART, "Interval (ms) between heartbeats"),
     SLOW_TIMEOUT(ENSEMBLE, "slowTimeout", number(100, 3_600_000), "5000", RESTART,
         "A server whose log delays the others this long (ms) is removed from the view. Under `write-barrier`, so is one"
