@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.status.StatusReport;
 import org.lockstep.migration.Addresses;
 import org.lockstep.migration.Membership;
 import org.lockstep.zkfiles.ZooKeeperDataException;
@@ -72,6 +73,7 @@ final class MembersCommand extends Tool {
                                 list.isEmpty()
                                         ? "This is a standalone server. To make it an ensemble, set standaloneEnabled=false and add a server.N line."
                                         : list);
+                StatusReport.membershipNotes(Addresses.parse(to)).forEach(err()::println);
                 return 0;
             } catch (IOException e) {
                 if (!retry) {

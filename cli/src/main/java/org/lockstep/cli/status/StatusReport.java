@@ -1,6 +1,7 @@
 package org.lockstep.cli.status;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -47,11 +48,30 @@ public final class StatusReport {
 
     boolean oneMayBeRestarted() {
         RestartAdvice advice = RestartAdvice.forVoter(
-                servingVoters(), idsInViews("suspected"), idsInViews("catching up"), list.voters(), list.minView());
+                servingVoters(), idsInViews(servers, "suspected"), idsInViews(servers, "catching up"), list.voters(), list.minView());
         return advice.answer() == RestartAdvice.Answer.YES;
     }
 
-    private List<Integer> idsInViews(String label) {
+    /** What these client ports report about servers whose line in the membership, or lack of one, would mislead. */
+    public static List<String> membershipNotes(List<InetSocketAddress> addresses) {
+        List<CompletableFuture<ServerStatus>> pending = addresses.stream()
+                .map(address -> new Endpoint(null, address.getHostString(), address.getPort(), false))
+                .map(each ->
+                        ServerStatus.query(each, "srvr", warning -> {}).thenApply(text -> new ServerStatus(each, text)))
+                .toList();
+        return notes(pending.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static List<String> notes(List<ServerStatus> servers) {
+        List<String> notes = new ArrayList<>();
+        idsInViews(servers, "no vote yet")
+                .forEach(id -> notes.add("Server " + id + " is listed, but has no vote until it has caught up."));
+        idsInViews(servers, "guests")
+                .forEach(id -> notes.add("Server " + id + " is a guest: it serves clients, but is not listed."));
+        return notes;
+    }
+
+    private static List<Integer> idsInViews(List<ServerStatus> servers, String label) {
         return servers.stream()
                 .flatMap(server -> server.idsInView(label))
                 .distinct()
@@ -77,6 +97,7 @@ public final class StatusReport {
         }
         distinct("Feature level").forEach(level -> lines.add("Feature level " + level + ": see docs/upgrading.md."));
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
+        lines.addAll(notes(servers));
         if (list.voters() != 1) {
             lines.add(servingVoters() + " of " + list.voters() + " voters are serving: "
                     + (oneMayBeRestarted()

@@ -46,6 +46,14 @@ class StatusReportTest {
     }
 
     @Test
+    void serversWithoutAVoteAndGuestsAreNamed() throws Exception {
+        String view = "View: 7 (members 1,2; rank 1; observers 5; no vote yet 3; guests 5)\n";
+        String table = String.join(
+                "\n", report(THREE, LEADER + view, FOLLOWER + view, DOWN).table());
+        assertTrue(table.contains("Server 3 is listed, but has no vote until it has caught up.\nServer 5 is a guest"));
+    }
+
+    @Test
     void observersDoNotCount() throws Exception {
         String config = THREE + "server.4=d:1:2:observer";
         assertFalse(report(config, LEADER, FOLLOWER, DOWN, "Mode: observer\n").oneMayBeRestarted());
