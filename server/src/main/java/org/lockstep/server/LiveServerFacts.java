@@ -9,6 +9,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Standing;
+import org.lockstep.ensemble.core.Voter;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.replica.Exposure;
@@ -88,7 +89,9 @@ final class LiveServerFacts implements ServerFacts {
         EnsembleStatus.Role role =
                 members.contains(config.get().serverId()) ? EnsembleStatus.Role.MEMBER : EnsembleStatus.Role.OBSERVER;
         return new EnsembleStatus(config.get().serverId(), role, standing.view().viewId(), members, standing.suspected(),
-                standing.learners(), standing.observers(), standing.feederId());
+                standing.learners(), standing.observers(), standing.feederId(),
+                standing.view().voters().stream().filter(voter -> !voter.hasDisk()).map(Voter::serverId).toList(),
+                standing.observers().stream().filter(id -> config.get().ensemble().server(id) == null).toList());
     }
 
     @Override

@@ -13,9 +13,11 @@ import java.util.List;
  * @param learners voters outside the view that are heard of: they catch up before the next view can have them
  * @param observers observers that follow and are up to date
  * @param followsId for an observer the server that it gets everything from; else -1
+ * @param withoutVote listed as voters, but not counted until they have caught up
+ * @param guests those of {@code observers} that the membership does not list
  */
 public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> members, List<Integer> suspected,
-        List<Integer> learners, List<Integer> observers, int followsId) {
+        List<Integer> learners, List<Integer> observers, int followsId, List<Integer> withoutVote, List<Integer> guests) {
     /** How a server serves. */
     public enum Role {
         /** A live member of the view. */
@@ -31,6 +33,14 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         suspected = List.copyOf(suspected);
         learners = List.copyOf(learners);
         observers = List.copyOf(observers);
+        withoutVote = List.copyOf(withoutVote);
+        guests = List.copyOf(guests);
+    }
+
+    /** Where every voter counts, and there are no guests. */
+    public EnsembleStatus(int myId, Role role, long viewId, List<Integer> members, List<Integer> suspected, List<Integer> learners,
+            List<Integer> observers, int followsId) {
+        this(myId, role, viewId, members, suspected, learners, observers, followsId, List.of(), List.of());
     }
 
     /** This server's rank in the view; -1 when it is not a member. */

@@ -91,6 +91,8 @@ final class StatText {
         listed("suspected", status.suspected(), text);
         listed("catching up", status.learners(), text);
         listed("observers", status.observers(), text);
+        listed("no vote yet", status.withoutVote(), text);
+        listed("guests", status.guests(), text);
         text.append(")\n");
     }
 
