@@ -34,7 +34,7 @@ public record SettingsStatus(SharedSettings inForce, List<String> differences) {
             settings.wanted().asConfig().forEach((key, value) -> {
                 String current = values.getOrDefault(key, "");
                 if (!value.equals(current)) {
-                    differences.add("server " + serverId + " has " + key + "=" + value + ", but "
+                    differences.add("server " + serverId + " has " + (value.isEmpty() ? "no " + key : key + "=" + value) + ", but "
                             + (current.isEmpty() ? "none" : current) + " is " + where);
                 }
             });

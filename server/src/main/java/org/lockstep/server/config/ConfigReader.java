@@ -233,7 +233,7 @@ final class ConfigReader {
                 + " move on to required once all servers have this setting");
         }
         if (source.values().get(Setting.SKIP_ACL).equals(true)) {
-            lines.add("skipACL=yes: ACL checks are off, so every client has full access");
+            lines.add("skipACL=yes: ACL checks are off, so every client has full access (in an ensemble, once all voters have this setting)");
         }
         return lines.stream().distinct().toList();
     }
