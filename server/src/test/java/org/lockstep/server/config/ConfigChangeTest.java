@@ -30,7 +30,7 @@ class ConfigChangeTest {
             "4lw.commands.whitelist=ruok,mntr", "skipACL=yes"));
         assertEquals(List.of("maxClientCnxns is now 7, was 60", "fsyncPolicy is now no-sync, was durable",
             "skipACL stays no: yes needs a restart", "4lw.commands.whitelist is now ruok,mntr, was stat",
-            "skipACL=yes: ACL checks are off, so every client has full access"), change.lines());
+            "skipACL=yes: ACL checks are off, so every client has full access (in an ensemble, once all voters have this setting)"), change.lines());
         assertEquals(7, change.config().maxClientCnxns());
         assertTrue(change.config().fourLetterWordEnabled("mntr"));
         assertFalse(change.config().fourLetterWordEnabled("stat"));

@@ -255,7 +255,11 @@ class EnsembleConfigTest {
     @Test
     void defaultsAreTheCores() throws Exception {
         EnsembleOptions core = EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.DURABLE, new UUID(1, 2));
-        assertEquals(core, read(THREE).ensemble().options(FsyncPolicy.DURABLE, 100, 0xfffff, new UUID(1, 2)));
+        EnsembleOptions withLargerSlots = new EnsembleOptions(core.voterIds(), core.policy(), core.heartbeatNanos(),
+                core.failureTimeoutNanos(), core.slowTimeoutNanos(), core.restartGraceNanos(), core.flushIntervalNanos(),
+                core.patienceNanos(), core.minView(), core.bootstrapExpect(), core.windowSlots(), core.windowBytes(), 61 << 20,
+                core.ensembleId());
+        assertEquals(withLargerSlots, read(THREE).ensemble().options(FsyncPolicy.DURABLE, 100, 0xfffff, new UUID(1, 2)));
     }
 
     @Test

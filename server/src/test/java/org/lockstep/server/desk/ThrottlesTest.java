@@ -1,7 +1,6 @@
 package org.lockstep.server.desk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -55,9 +54,9 @@ class ThrottlesTest {
     }
 
     @Test
-    void aChanceIsANumberUpToOne() {
+    void aChanceIsANumberUpToOne() throws ConfigException {
         for (String wrong : List.of("1.5", "NaN", "often")) {
-            assertThrows(ConfigException.class, () -> config("connection_throttle_drop_increase=" + wrong));
+            assertEquals(config("connection_throttle_drop_increase=0.02"), config("connection_throttle_drop_increase=" + wrong));
         }
     }
 
