@@ -137,8 +137,8 @@ final class CurrentView {
         servesOutside = value;
         freshReads.servesOutside(value);
         if (value) {
-            LOG.info("This server and a member of view {} cannot reach each other: it serves clients from outside the view until "
-                    + "it can rejoin", followed.viewId());
+            LOG.info("This server serves clients from outside view {}: it is not a voter, or cannot reach every member, or must wait "
+                    + "after repeated exclusions", followed.viewId());
             listener.viewBegan(followed);
         } else {
             listener.excluded();
