@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.MetaPages;
 import org.lockstep.log.files.TreeCheck;
 import org.lockstep.state.ContentCheck;
@@ -34,7 +35,7 @@ final class ContentScan implements TreeCheck.EntryVisitor {
         try {
             return scan.content.result();
         } catch (MalformedRecordException e) {
-            throw MetaPages.damaged(file, "its content digest cannot be decoded: " + e.getMessage());
+            throw DirectoryFormat.otherVersion(file, "its content digest cannot be decoded: " + e.getMessage());
         }
     }
 
@@ -49,7 +50,7 @@ final class ContentScan implements TreeCheck.EntryVisitor {
                 content.setStoredDigest(withoutChecksum(value, length));
             }
         } catch (MalformedRecordException e) {
-            throw MetaPages.damaged(file, "an entry of its table " + table + " cannot be decoded: " + e.getMessage());
+            throw DirectoryFormat.otherVersion(file, "an entry of its table " + table + " cannot be decoded: " + e.getMessage());
         }
     }
 
