@@ -18,6 +18,7 @@ import org.lockstep.replica.DeadlyRequests;
 import org.lockstep.replica.InMemory;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.ReplicaResources;
+import org.lockstep.replica.StateDiffersException;
 import org.lockstep.replica.catchup.LogFit;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.disk.Positions;
@@ -154,6 +155,10 @@ final class Machine {
         return copies;
     }
 
+    StateDisk stored() {
+        return stored;
+    }
+
     Replica replica() {
         return replica;
     }
@@ -212,6 +217,7 @@ final class Machine {
             stored.write(checkpoint);
             maybeCrash();
         }, applied, new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
+        SimStateFile.start(begun, replica, stored);
         desk = simulation.desks().open(simulation, this, begun, replica, lostWrites);
         replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0);
         simulation.settings().configure(serverId, replica);
@@ -227,8 +233,19 @@ final class Machine {
         imported = null;
     }
 
+    /** As the server does, but for the restart of the process. */
+    private void discardState() {
+        simulation.divergence().onDiscard(serverId);
+        world.after(1, () -> stop(() -> {
+            loseDisk(false);
+            start();
+        }));
+    }
+
     private void failed(String what, Throwable cause) {
-        if (isUp() && !(cause instanceof Killed)) {
+        if (cause instanceof StateDiffersException || cause instanceof SimStateFile.ContentRejected) {
+            discardState();
+        } else if (isUp() && !(cause instanceof Killed)) {
             if (disk.files != null && disk.files.takeFailed()) {
                 endOnIoError();
             }

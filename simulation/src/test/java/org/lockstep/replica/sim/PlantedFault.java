@@ -16,6 +16,8 @@ enum PlantedFault {
     BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;", "has another state at", 304),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true",
             "a barrier at .* is over, and server \\d+ has not flushed", 1),
+    TIE_TAKEN_FOR_A_MAJORITY("digest/Tally", "votes > 1 && 2 * votes > members", "2 * votes >= members",
+            "discards a state that is not known to be wrong", 1),
     STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", "", "uses a log that is closed", 3),
     STATE_AHEAD_OF_ITS_LOG("disk/Checkpointer", "flushed.compareTo(currentPosition) >= 0", "true",
             "writes its state as of .*, and has not flushed its log", 1),

@@ -22,6 +22,7 @@ final class Simulation {
     private final Checker checker;
     private final Histories histories;
     private final Farewells farewells;
+    private final Divergence divergence;
     private final Nemesis nemesis;
     private final SimSettings settings;
     private final Machine[] machines;
@@ -47,6 +48,7 @@ final class Simulation {
         this.world = new World(config.seed(), trace);
         this.checker = new Checker(this);
         this.histories = new Histories(world);
+        this.divergence = new Divergence(this);
         this.farewells = new Farewells(checker);
         this.network = new Network(world, checker, config.servers(), config.delayNanos());
         this.nemesis = new Nemesis(this);
@@ -79,6 +81,10 @@ final class Simulation {
 
     Histories histories() {
         return histories;
+    }
+
+    Divergence divergence() {
+        return divergence;
     }
 
     Farewells farewells() {
@@ -132,6 +138,7 @@ final class Simulation {
         calm();
         world.runUntil(config.endNanos());
         require(world.runTo(this::isWhole, MEND_NANOS), "no view of all after the faults have ended%n%s", this);
+        divergence.runUnderLoad();
         long[] before = clients.stream().mapToLong(Client::answered).toArray();
         require(world.runTo(() -> allAnswered(before), MEND_NANOS), "a client is not answered after the faults have ended%n%s",
                 this);
@@ -139,6 +146,7 @@ final class Simulation {
         require(world.runTo(this::isQuiet, MEND_NANOS), "sessions do not end, or the states differ%n%s", this);
         counted().forEach(machine -> checker.finalState(machine.serverId(), machine.state()));
         histories.requireLinearizable(checker::isLost);
+        divergence.runTies();
         return new Result(world.hash(), checker.acknowledged(), machines[1].replica().applied().viewId(), checker.barriers(),
                 checker.expiries(), copies());
     }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.ContentCheck;
 import org.lockstep.state.IncomingState;
 import org.lockstep.state.Node;
 import org.lockstep.state.NodeCodec;
@@ -26,6 +27,7 @@ import org.lockstep.wire.Paths;
 final class StateDisk implements StateBase, Checkpoint.Sink {
     private static final int NODE = -1;
     private static final int END = -2;
+    private static final String UNUSED_PATH = "/zookeeper/quota";
 
     private final TreeMap<String, byte[]> nodes = new TreeMap<>();
     private final TreeMap<String, TreeSet<String>> children = new TreeMap<>();
@@ -33,6 +35,7 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
     private final NodeCodec codec = new NodeCodec();
     private byte[] mark;
     private boolean complete;
+    private byte[] contentDigest;
 
     StateDisk() {
         for (Table table : Table.values()) {
@@ -44,6 +47,39 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
     void write(Checkpoint checkpoint) {
         checkpoint.writeTo(this);
         mark = checkpoint.mark();
+        contentDigest = checkpoint.contentDigest();
+    }
+
+    @Override
+    public byte[] contentDigest() {
+        return contentDigest;
+    }
+
+    /** What a scrub finds. */
+    ContentCheck.Result checkContent() {
+        ContentCheck check = new ContentCheck();
+        check.setStoredDigest(contentDigest);
+        nodes.keySet().forEach(path -> check.addNode(path.substring(path.lastIndexOf('/') + 1), find(path)));
+        try {
+            for (Map.Entry<String, byte[]> entry : tables.get(Table.META).entrySet()) {
+                check.addMetaEntry(HexFormat.of().parseHex(entry.getKey()), entry.getValue());
+            }
+            return check.result();
+        } catch (MalformedRecordException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Without the stored digest, the state is wrong but does not contradict itself. */
+    void changeUnusedNode(boolean keepStoredDigest) {
+        Node old = find(UNUSED_PATH);
+        node(UNUSED_PATH, new Node(0, 0, 0, 0, 0, 0, 0, 0, 0, old.owner, old.acl, new byte[1]));
+        contentDigest = keepStoredDigest ? contentDigest : null;
+    }
+
+    boolean hasChangedNode() {
+        Node node = find(UNUSED_PATH);
+        return node != null && node.data.length > 0;
     }
 
     @Override
