@@ -71,6 +71,13 @@ class ArgumentsTest {
     }
 
     @Test
+    void theBarrierBenchmarkComparesLockstepWithItselfAndRunsAlone() throws UsageException {
+        ComparisonOptions options = CommandLines.comparison(List.of("--only", "barrier-paths"));
+        assertEquals(List.of(Side.LOCKSTEP, Side.BARRIERS), List.of(options.baseline(), options.candidate()));
+        assertThrows(UsageException.class, () -> CommandLines.comparison(List.of("--only", "barrier-paths,get")));
+    }
+
+    @Test
     void helpNamesEveryOpAndSaysWhatAClosedLoopHides() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertEquals(ZkBench.EXIT_OK, ZkBench.run(List.of("--help"), new PrintStream(out), System.err));
