@@ -127,7 +127,7 @@ final class ConfigFile {
     /** Returns the keys in the wrong letter case whose values {@code refusal} objects to, each with the objection. */
     Map<String, String> respelledKeysIn(ConfigException refusal) {
         Map<String, String> blamed = new HashMap<>();
-        respelled.forEach((written, canonical) -> refusal.getMessage()
+        respelled.forEach((written, canonical) -> String.valueOf(refusal.getMessage())
                 .lines()
                 .filter(line -> line.contains(" " + canonical + "="
                         + values.getProperty(canonical, "").trim()))
