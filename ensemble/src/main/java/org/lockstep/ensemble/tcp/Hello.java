@@ -62,7 +62,8 @@ record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal re
         if (kind == Kind.REFUSED) {
             out.putByte(code(kind));
             out.putByte(refusal.code());
-            out.putText(text.length() > TEXT_BYTES_MAX / 4 ? text.substring(0, TEXT_BYTES_MAX / 4) : text);
+            int lengthMax = text.chars().allMatch(c -> c < 0x80) ? TEXT_BYTES_MAX : TEXT_BYTES_MAX / 4;
+            out.putText(text.length() > lengthMax ? text.substring(0, lengthMax) : text);
         } else {
             out.putByte(code(kind));
             out.putUnsigned(member.serverId());

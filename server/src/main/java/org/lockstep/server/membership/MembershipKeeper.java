@@ -37,7 +37,7 @@ public final class MembershipKeeper implements ViewListener {
     public static final long INTERVAL_MILLIS = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipKeeper.class);
-    /** ZooKeeper's first configuration has the zxid of its first leader. Every later zxid is higher. */
+    /** With reconfig on, ZooKeeper's first configuration has the zxid of its first leader; otherwise it has version 0. */
     private static final long INITIAL_VERSION = 1L << Integer.SIZE;
     /** New voters are dialed only once the change is ordered, so they need some time. */
     private static final long ABSENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -153,7 +153,7 @@ public final class MembershipKeeper implements ViewListener {
         seen = now;
         history = ListHistory.decode(now.configuredLists());
         ConfiguredList initial = history.initial() == null ? own : history.initial();
-        long initialVersion = initial.fileVersion() == 0 ? INITIAL_VERSION : initial.fileVersion();
+        long initialVersion = initial.fileVersion() == 0 && reporter.reconfigEnabled() ? INITIAL_VERSION : initial.fileVersion();
         if (now.version() > 0) {
             long version = now.publishedVersion() == 0 ? initialVersion : now.publishedVersion();
             current = new ConfiguredList(ServerList.readOrdered(now.publishedText()), version);
@@ -220,7 +220,7 @@ public final class MembershipKeeper implements ViewListener {
                 submit(MembershipChange.recordLists(
                         now.configuredLists(), survey.history().encode()));
             }
-        } else if (configured.standalone() || !survey.differs(own)) {
+        } else if (configured.standalone() || !survey.differs(own) || published != null && own.matches(published)) {
             reporter.listAgrees();
         } else {
             consider(survey, now, voterIds);

@@ -25,6 +25,7 @@ public final class MembershipReporter implements AutoCloseable {
     private static final int CLOSE_SECONDS_MAX = 5;
 
     private final EnsembleConfig configured;
+    private final boolean reconfigEnabled;
     private final @Nullable DynamicConfigFile file;
     /** Only the newest version is worth writing. */
     private final ExecutorService writer = new ThreadPoolExecutor(
@@ -47,7 +48,12 @@ public final class MembershipReporter implements AutoCloseable {
      */
     public MembershipReporter(ServerConfig config, @Nullable Path zooCfg) {
         configured = config.ensemble();
+        reconfigEnabled = config.reconfigEnabled();
         file = DynamicConfigFile.of(config, zooCfg, DurableFiles::syncDirectory);
+    }
+
+    boolean reconfigEnabled() {
+        return reconfigEnabled;
     }
 
     EnsembleConfig configured() {
