@@ -85,7 +85,9 @@ class GuestConnectionTest {
         for (int id = 2; id < 2 + Transport.GUESTS_MAX; id++) {
             assertEquals(Hello.Kind.WELCOME, greet(id, "127.0.0.1", 3).kind());
         }
-        assertEquals("server 1 already has 16 unlisted servers: add server 99 by reconfig", greet(99, "127.0.0.1", 3).text());
+        assertEquals(
+                "server 1 already has 16 unlisted servers: add server 99 by reconfig",
+                greet(99, "127.0.0.1", 3).text());
 
         opened.get(1).close();
         TestNode.await("the first guest to be forgotten", () -> !knows(member, 2));
@@ -96,10 +98,14 @@ class GuestConnectionTest {
     void aGuestNeedsAUsableAddress() throws Exception {
         TestNode member = open(TestNode.patient(first, List.of()), ENSEMBLE);
 
-        assertEquals("it claims to be server 2, which is not in the configuration of server 1", greet(2, "127.0.0.1", 2).text());
+        assertEquals(
+                "it claims to be server 2, which is not in the configuration of server 1",
+                greet(2, "127.0.0.1", 2).text());
         assertEquals(Refusal.UNKNOWN_SERVER, greet(2, "two\nlines", 3).refusal());
         assertEquals(Hello.Kind.WELCOME, greet(2, "0.0.0.0", 3).kind());
-        assertEquals("127.0.0.1", member.call(() -> member.transport.peer(2).address().host()));
+        assertEquals(
+                "127.0.0.1",
+                member.call(() -> member.transport.peer(2).address().host()));
     }
 
     @Test
@@ -145,7 +151,9 @@ class GuestConnectionTest {
     private static void assertExchangesMessages(TestNode one, TestNode other) {
         one.send(other.id, MESSAGE);
         other.send(one.id, MESSAGE);
-        TestNode.await("both messages", () -> one.messages().contains(MESSAGE) && other.messages().contains(MESSAGE));
+        TestNode.await(
+                "both messages",
+                () -> one.messages().contains(MESSAGE) && other.messages().contains(MESSAGE));
     }
 
     /** Sends server 1 a hello and returns its answer. The socket stays open. */
@@ -154,7 +162,8 @@ class GuestConnectionTest {
         opened.add(socket);
         MemberId self = new MemberId(serverId, new UUID(serverId, 1), 1);
         PeerAddress address = version < 3 ? null : new PeerAddress(serverId, host, second.port());
-        socket.getOutputStream().write(new Hello(Hello.Kind.ORDER, self, 1, null, null, null, 2, version, address).encode());
+        socket.getOutputStream()
+                .write(new Hello(Hello.Kind.ORDER, self, 1, null, null, null, 2, version, address).encode());
 
         byte[] prefix = socket.getInputStream().readNBytes(Hello.PREFIX_BYTES);
         int rest = ByteBuffer.wrap(prefix).getShort(Hello.PREFIX_BYTES - Short.BYTES);

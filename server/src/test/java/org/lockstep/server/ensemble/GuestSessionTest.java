@@ -23,15 +23,24 @@ class GuestSessionTest {
     @Tag("slow")
     void theMembersKeepAGuestsSessionAliveUntilTheGuestStops() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 3)) {
-            ensemble.with("minSessionTimeout", "1500").with("maxSessionTimeout", "1500").form();
+            ensemble.with("minSessionTimeout", "1500")
+                    .with("maxSessionTimeout", "1500")
+                    .form();
             ensemble.listing(4, 1, 2, 3, 4).start(4);
             try (TestClient active = ensemble.client(4)) {
                 assertEquals(0, active.call(OpCode.CREATE, ephemeral("/active")).err());
                 try (TestClient abandoned = ensemble.client(1)) {
-                    assertEquals(0, abandoned.call(OpCode.CREATE, ephemeral("/abandoned")).err());
+                    assertEquals(
+                            0,
+                            abandoned
+                                    .call(OpCode.CREATE, ephemeral("/abandoned"))
+                                    .err());
                     // The younger session expires, so the older one has outlived its timeout on reads alone.
-                    ensemble.await("the idle session to expire",
-                            () -> active.call(OpCode.EXISTS, TestClient.getBody("/abandoned", false)).err() != 0);
+                    ensemble.await(
+                            "the idle session to expire",
+                            () -> active.call(OpCode.EXISTS, TestClient.getBody("/abandoned", false))
+                                            .err()
+                                    != 0);
                 }
                 assertTrue(ensemble.has(2, "/active"));
 
@@ -42,6 +51,13 @@ class GuestSessionTest {
     }
 
     private static JuteWriter ephemeral(String path) {
-        return new JuteWriter().writeString(path).writeBuffer(new byte[0]).writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone").writeInt(EPHEMERAL);
+        return new JuteWriter()
+                .writeString(path)
+                .writeBuffer(new byte[0])
+                .writeInt(1)
+                .writeInt(Perms.ALL)
+                .writeString("world")
+                .writeString("anyone")
+                .writeInt(EPHEMERAL);
     }
 }

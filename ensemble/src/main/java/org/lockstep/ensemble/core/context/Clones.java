@@ -89,7 +89,8 @@ public final class Clones {
     }
 
     private static String problem(MemberId clone, int original) {
-        return "has the same disk id as server " + original + " (" + clone.diskId() + "). If its myid was changed, change it back."
+        return "has the same disk id as server " + original + " (" + clone.diskId()
+                + "). If its myid was changed, change it back."
                 + " If its data directory was copied from server " + original + ", stop server " + clone.serverId()
                 + ", empty its dataDir and dataLogDir except for myid, and start it again";
     }

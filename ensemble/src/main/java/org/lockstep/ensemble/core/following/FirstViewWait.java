@@ -30,14 +30,19 @@ final class FirstViewWait {
     }
 
     String reason() {
-        List<Integer> present = context.peers.outsiders(context.now).stream().map(MemberId::serverId).toList();
+        List<Integer> present = context.peers.outsiders(context.now).stream()
+                .map(MemberId::serverId)
+                .toList();
         List<Integer> missing = context.electorate.voterIds().stream()
                 .filter(serverId -> serverId != context.self.serverId() && !present.contains(serverId))
                 .toList();
         int expected = context.options.bootstrapExpect();
         int majority = context.electorate.majority();
-        return "a new ensemble starts once bootstrap.expect=" + expected + " voters are connected, and servers " + missing
+        return "a new ensemble starts once bootstrap.expect=" + expected + " voters are connected, and servers "
+                + missing
                 + " are missing"
-                + (expected > majority ? ". To start with a majority, set bootstrap.expect=" + majority + " on every server" : "");
+                + (expected > majority
+                        ? ". To start with a majority, set bootstrap.expect=" + majority + " on every server"
+                        : "");
     }
 }

@@ -115,9 +115,23 @@ class MembershipTest {
     @Test
     void foundersThatAreMissingDoNotRaiseTheMajority() {
         EnsembleOptions five = options(1, 2, 3, 4, 5);
-        Bench bench = new Bench(new EnsembleOptions(five.voterIds(), five.policy(), five.heartbeatNanos(),
-                five.failureTimeoutNanos(), five.slowTimeoutNanos(), five.restartGraceNanos(), five.flushIntervalNanos(),
-                five.patienceNanos(), 3, 3, five.windowSlots(), five.windowBytes(), five.slotBytesMax(), five.ensembleId()), 5);
+        Bench bench = new Bench(
+                new EnsembleOptions(
+                        five.voterIds(),
+                        five.policy(),
+                        five.heartbeatNanos(),
+                        five.failureTimeoutNanos(),
+                        five.slowTimeoutNanos(),
+                        five.restartGraceNanos(),
+                        five.flushIntervalNanos(),
+                        five.patienceNanos(),
+                        3,
+                        3,
+                        five.windowSlots(),
+                        five.windowBytes(),
+                        five.slotBytesMax(),
+                        five.ensembleId()),
+                5);
         bench.silence(3);
         bench.silence(4);
         started(bench, 2);
@@ -179,8 +193,9 @@ class MembershipTest {
         bench.silence(2);
         bench.run(300);
 
-        String note = "is waiting for the first view: a new ensemble starts once bootstrap.expect=3 voters are connected, "
-                + "and servers [3] are missing. To start with a majority, set bootstrap.expect=2 on every server";
+        String note =
+                "is waiting for the first view: a new ensemble starts once bootstrap.expect=3 voters are connected, "
+                        + "and servers [3] are missing. To start with a majority, set bootstrap.expect=2 on every server";
         assertEquals(List.of(note, note), bench.notes());
     }
 
@@ -190,7 +205,8 @@ class MembershipTest {
 
     private static Bench started(Bench bench, int featureLevel) {
         SharedSettings wanted = SharedSettings.of(featureLevel, FsyncPolicy.DURABLE);
-        bench.members.forEach(member -> member.configure(new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of())));
+        bench.members.forEach(
+                member -> member.configure(new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of())));
         bench.run(SETTLE_MILLIS);
         return bench;
     }
@@ -208,7 +224,9 @@ class MembershipTest {
     }
 
     private static void assertView(Bench bench, List<Integer> memberIds, int majority) {
-        assertEquals(memberIds, view(bench).members().stream().map(MemberId::serverId).sorted().toList());
+        assertEquals(
+                memberIds,
+                view(bench).members().stream().map(MemberId::serverId).sorted().toList());
         assertEquals(majority, view(bench).majority());
     }
 
