@@ -158,6 +158,15 @@ public final class StoppedDirectory implements AutoCloseable {
         return state(DataFiles.STATE_FILE, scratch, bootId);
     }
 
+    /** The size of the state and the log together. */
+    public long sizeBytes() throws IOException {
+        long bytes = statePath().resolve(DataFiles.STATE_FILE).toFile().length();
+        for (Path file : logFiles()) {
+            bytes += Files.size(file);
+        }
+        return bytes;
+    }
+
     private List<Path> logFiles() throws IOException {
         if (!Files.isDirectory(logPath())) {
             return List.of();

@@ -110,7 +110,7 @@ public final class Recovery implements AutoCloseable {
             throw new RecoveryException(directory.dataDir() + " contains no Lockstep data: run this on a server whose"
                     + " disk survived, or use --join");
         }
-        try (Survivor survivor = Survivor.replay(directory, replacement.begin(), settings)) {
+        try (Survivor survivor = Survivor.replay(directory, begin(), settings)) {
             Findings findings = survivor.findings();
             MemberId self = new MemberId(serverId, UUID.fromString(survivor.diskId()), new SecureRandom().nextLong());
             ViewRecord view = firstView(survivor, self, now);
@@ -125,6 +125,13 @@ public final class Recovery implements AutoCloseable {
             prepared = new Outcome(view.ensembleId(), true);
             return findings;
         }
+    }
+
+    private Path begin() throws IOException {
+        Path scratch = replacement.begin();
+        FreeSpace.require(directory.dataDir(), 0);
+        FreeSpace.require(directory.dataLogDir(), 0);
+        return scratch;
     }
 
     private static ViewRecord firstView(Survivor survivor, MemberId self, Instant now) {
@@ -170,7 +177,7 @@ public final class Recovery implements AutoCloseable {
             throw new RecoveryException(directory.dataDir() + " already belongs to ensemble " + ensembleId
                     + ": start this server, and use --join only on the others");
         }
-        replacement.begin();
+        begin();
         replacement.create(Founding.joining(UUID.randomUUID()));
         try (DataDirectory fresh = replacement.open()) {
             ExpectedEnsemble.write(fresh, ensembleId);

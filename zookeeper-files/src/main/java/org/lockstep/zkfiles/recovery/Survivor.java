@@ -99,6 +99,7 @@ public final class Survivor implements AutoCloseable {
      * @throws RecoveryException if the directory has no usable data
      */
     public static Survivor replay(StoppedDirectory source, Path scratch, Settings settings) throws IOException {
+        FreeSpace.require(scratch, source.sizeBytes());
         DataDirectory work = DataDirectory.open(scratch.resolve("state"), StorageOptions.DEFAULT);
         Survivor survivor = null;
         try {
