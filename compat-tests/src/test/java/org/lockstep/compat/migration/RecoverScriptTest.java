@@ -136,7 +136,8 @@ class RecoverScriptTest {
 
     @Test
     void aMemberOfTheLastViewHasEveryAcknowledgedWriteAndSession() throws Exception {
-        create(3, options -> {});
+        List<ServerOptions> options = new ArrayList<>();
+        create(3, options::add);
         ensemble.start();
         killUnderLoad(2000);
         ServerProcess survivor = ensemble.server(0);
@@ -150,6 +151,7 @@ class RecoverScriptTest {
         assertFalse(report.contains(" 0 slots"), report);
         assertTrue(exported.strip().endsWith(report.replaceFirst("(?s).*Last zxid +(\\S+).*", "$1")), exported);
         succeeded(recover(ensemble.server(2), "--yes", "--join", report.replaceFirst("(?s).*--join (\\S+).*", "$1")));
+        options.forEach(each -> each.set("failureTimeout", "1000")); // admitting voters takes several of these
         ensemble.start();
 
         for (int i = 0; i < clients.size(); i++) {
