@@ -10,12 +10,12 @@ import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.server.ServerRecovery;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.zkfiles.recovery.RecoveryException;
-import org.lockstep.zkfiles.recovery.Survivor;
 import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.RecoveryException;
+import org.lockstep.zkfiles.recovery.Survivor;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,14 +42,15 @@ final class ExportCommand extends Tool {
     @Option(
             names = "--zoo-cfg",
             paramLabel = "FILE",
-            description = "The server's configuration, for replaying its log after a crash (default: this installation's zoo.cfg, if it has this dataDir).")
+            description =
+                    "The server's configuration, for replaying its log after a crash (default: this installation's zoo.cfg, if it has this dataDir).")
     private @Nullable Path zooCfg;
 
     @Override
     int run() {
         try {
-            Exporter.Result result =
-                    Exporter.write(dataDir, logDir == null ? dataDir : logDir, target, this::settings, Progress.ofTerminal());
+            Exporter.Result result = Exporter.write(
+                    dataDir, logDir == null ? dataDir : logDir, target, this::settings, Progress.ofTerminal());
             if (result.replayed() != null) {
                 RecoveryReport.risks(result.replayed()).forEach(this::warn);
             }
@@ -66,8 +67,11 @@ final class ExportCommand extends Tool {
     /** Null if no configuration of this server is at hand. */
     private Survivor.@Nullable Settings settings() {
         try {
-            ServerConfig config = ServerConfig.load(zooCfg == null ? Target.file(null, Target.defaultDirectory()) : zooCfg);
-            return zooCfg != null || Files.isSameFile(config.dataDir(), dataDir) ? ServerRecovery.settings(config) : null;
+            ServerConfig config =
+                    ServerConfig.load(zooCfg == null ? Target.file(null, Target.defaultDirectory()) : zooCfg);
+            return zooCfg != null || Files.isSameFile(config.dataDir(), dataDir)
+                    ? ServerRecovery.settings(config)
+                    : null;
         } catch (ConfigException | IOException e) {
             if (zooCfg != null) {
                 throw new CommandFailure(FAILED, e);

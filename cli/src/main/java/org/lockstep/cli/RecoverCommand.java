@@ -60,7 +60,8 @@ final class RecoverCommand extends Tool {
     @Option(
             names = "--join",
             paramLabel = "ID",
-            description = "On each other server: replace its data with an empty directory that joins only the recovered ensemble.")
+            description =
+                    "On each other server: replace its data with an empty directory that joins only the recovered ensemble.")
     void join(String id) {
         if (!id.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
             throw usageError("Invalid --join '" + id + "'; expected the ensemble id that recover printed.");
@@ -76,7 +77,8 @@ final class RecoverCommand extends Tool {
         ServerConfig config = config();
         try (Recovery recovery = Recovery.open(config.dataDir(), config.dataLogDir())) {
             if (recovery.isUnfinished()) {
-                out().println("An earlier recovery was interrupted after its confirmation. Only its last steps remain.");
+                out().println(
+                                "An earlier recovery was interrupted after its confirmation. Only its last steps remain.");
             } else if (joins != null) {
                 prepareToJoin(recovery, config, joins);
             } else {
@@ -111,7 +113,8 @@ final class RecoverCommand extends Tool {
         try {
             ServerConfig config = ServerConfig.load(Target.file(file, directory));
             if (!Files.isDirectory(config.dataDir())) {
-                throw new CommandFailure(FAILED, "dataDir " + config.dataDir() + " does not exist: mount it, or correct dataDir");
+                throw new CommandFailure(
+                        FAILED, "dataDir " + config.dataDir() + " does not exist: mount it, or correct dataDir");
             }
             return config;
         } catch (ConfigException e) {
@@ -130,9 +133,11 @@ final class RecoverCommand extends Tool {
         List<String> risks = RecoveryReport.risks(found);
         risks.forEach(out()::println);
         if (!risks.isEmpty()) {
-            out().println("If other directories survived, run --dry-run on each, and recover from the one with the highest last zxid.");
+            out().println(
+                            "If other directories survived, run --dry-run on each, and recover from the one with the highest last zxid.");
         }
-        out().println("Sessions are kept, except those that have seen a zxid above " + ZooKeeperData.hex(found.safeZxid()) + ".");
+        out().println("Sessions are kept, except those that have seen a zxid above "
+                + ZooKeeperData.hex(found.safeZxid()) + ".");
         out().println();
         describeMembership(config);
     }
@@ -147,17 +152,22 @@ final class RecoverCommand extends Tool {
                     + (dynamicFile.isEmpty() ? Target.file(file, directory) : dynamicFile) + ":");
             ensemble.servers().forEach(server -> out().println("  " + server.line()));
         }
-        out().println("Every other server of the old ensemble must be stopped, and must not start again with its old data.");
+        out().println(
+                        "Every other server of the old ensemble must be stopped, and must not start again with its old data.");
     }
 
     private void prepareToJoin(Recovery recovery, ServerConfig config, UUID ensembleId) throws IOException {
         if (config.ensemble().size() == 1) {
-            throw new CommandFailure(INVALID, "the configuration lists no other server: add the server.N lines of the recovered ensemble");
+            throw new CommandFailure(
+                    INVALID,
+                    "the configuration lists no other server: add the server.N lines of the recovered ensemble");
         }
         recovery.prepareToJoin(ensembleId);
-        out().println("Server " + config.serverId() + " will start empty and copy the data of ensemble " + ensembleId + ".");
+        out().println("Server " + config.serverId() + " will start empty and copy the data of ensemble " + ensembleId
+                + ".");
         if (recovery.hasData()) {
-            out().println("Its data in " + config.dataDir() + " will be moved to a backup. Writes that only it has are lost.");
+            out().println("Its data in " + config.dataDir()
+                    + " will be moved to a backup. Writes that only it has are lost.");
         }
     }
 

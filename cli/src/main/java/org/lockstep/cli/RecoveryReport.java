@@ -23,7 +23,8 @@ final class RecoveryReport {
         if (view == null) {
             rows.add(row("Last known view", "unknown"));
         } else {
-            List<Integer> members = view.members().stream().map(MemberId::serverId).sorted().toList();
+            List<Integer> members =
+                    view.members().stream().map(MemberId::serverId).sorted().toList();
             List<Integer> voters = view.voters().stream().map(Voter::serverId).toList();
             rows.add(row("Ensemble", view.ensembleId()));
             rows.add(row("Last known view", view.viewId() + ", members " + members + ", voters " + voters));
@@ -37,11 +38,14 @@ final class RecoveryReport {
             rows.add(row("Machine rebooted", yesOrNo(found.rebooted())));
         }
         rows.add(row("Last zxid", ZooKeeperData.hex(found.lastZxid())));
-        rows.add(row("Last log entry", found.lastTime() == null ? "unknown" : found.lastTime().truncatedTo(ChronoUnit.MILLIS)));
+        rows.add(row(
+                "Last log entry",
+                found.lastTime() == null ? "unknown" : found.lastTime().truncatedTo(ChronoUnit.MILLIS)));
         rows.add(row("Replayed", found.replayedSlots() + " slots after the last checkpoint"));
         rows.add(row(
                 "Data",
-                found.nodeCount() + " znodes, " + found.sessionCount() + " sessions, " + found.ephemeralCount() + " ephemerals"));
+                found.nodeCount() + " znodes, " + found.sessionCount() + " sessions, " + found.ephemeralCount()
+                        + " ephemerals"));
         return rows;
     }
 
@@ -52,10 +56,12 @@ final class RecoveryReport {
         switch (found.coverage()) {
             case COMPLETE -> {}
             case FSYNCED ->
-                risks.add("Only the writes that this server had fsynced are certain to be here. Later ones may have been"
-                        + " acknowledged.");
+                risks.add(
+                        "Only the writes that this server had fsynced are certain to be here. Later ones may have been"
+                                + " acknowledged.");
             case NOT_A_MEMBER ->
-                risks.add("This server was an observer or outside the view. Writes that it had not yet received are lost.");
+                risks.add(
+                        "This server was an observer or outside the view. Writes that it had not yet received are lost.");
             case DAMAGED ->
                 risks.add("The last checkpoint and the log up to the damage are usable. Later writes are lost.");
         }

@@ -60,7 +60,8 @@ public final class DirectoryReplacement {
     static void refuseUnfinished(Path dataDir) {
         if (isUnfinished(dataDir)) {
             throw new DataDirectoryException(
-                    Kind.UNUSABLE, "a recovery of " + dataDir + " was interrupted: run zkServer.sh recover to finish it");
+                    Kind.UNUSABLE,
+                    "a recovery of " + dataDir + " was interrupted: run zkServer.sh recover to finish it");
         }
     }
 
@@ -119,7 +120,8 @@ public final class DirectoryReplacement {
     /** Root may run the recovery, but the server's user must own the result. Others may not read more than before. */
     private static void inheritOwner(Path staging, Path root) throws IOException {
         Path old = root.resolve(DirectoryFormat.NAME);
-        PosixFileAttributeView model = Files.getFileAttributeView(Files.exists(old) ? old : root, PosixFileAttributeView.class);
+        PosixFileAttributeView model =
+                Files.getFileAttributeView(Files.exists(old) ? old : root, PosixFileAttributeView.class);
         if (model == null) {
             return;
         }
@@ -168,7 +170,10 @@ public final class DirectoryReplacement {
         }
         move(committed, dataDir.resolve(STAGING));
         discard();
-        return roots().stream().map(root -> root.resolve(backup)).filter(Files::exists).toList();
+        return roots().stream()
+                .map(root -> root.resolve(backup))
+                .filter(Files::exists)
+                .toList();
     }
 
     /** Moves the data directory, and then the marks of newer formats. So its presence shows that nothing has moved. */

@@ -29,7 +29,8 @@ public final class ExpectedEnsemble {
             return null;
         }
         try {
-            return UUID.fromString(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
+            return UUID.fromString(
+                    Files.readString(file, StandardCharsets.ISO_8859_1).strip());
         } catch (IOException e) {
             throw directory.unusable("cannot read " + file, e);
         } catch (IllegalArgumentException e) {

@@ -66,7 +66,8 @@ public final class StoppedDirectory implements AutoCloseable {
                 throw e;
             }
             String message = String.valueOf(e.getMessage());
-            throw new DataDirectoryException(Kind.IN_USE, message.replaceFirst(", or set \\w+ to another directory$", ""), e);
+            throw new DataDirectoryException(
+                    Kind.IN_USE, message.replaceFirst(", or set \\w+ to another directory$", ""), e);
         }
     }
 

@@ -95,7 +95,8 @@ class DirectoryReplacementTest {
 
     private static Path backupIn(Path root) throws IOException {
         try (var entries = Files.list(root)) {
-            List<Path> found = entries.filter(entry -> entry.getFileName().toString().startsWith("before-recovery-"))
+            List<Path> found = entries.filter(
+                            entry -> entry.getFileName().toString().startsWith("before-recovery-"))
                     .toList();
             assertEquals(1, found.size(), found::toString);
             return found.get(0);

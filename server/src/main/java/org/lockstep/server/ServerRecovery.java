@@ -25,7 +25,9 @@ public final class ServerRecovery {
             throw new RecoveryException("the configuration lists server " + config.serverId() + " as an observer, but"
                     + " the recovered server must vote: remove :observer from its line on every server");
         }
-        String serverLines = config.ensemble().size() == 1 ? null : ServerList.write(config.ensemble().servers());
+        String serverLines = config.ensemble().size() == 1
+                ? null
+                : ServerList.write(config.ensemble().servers());
         return recovery.prepareFromSurvivor(config.serverId(), serverLines, settings(config), Instant.now());
     }
 }

@@ -68,10 +68,11 @@ class RecoverScriptTest {
     }
 
     private void create(int size, Consumer<ServerOptions> build) throws IOException {
-        ensemble = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, size, EnsembleProcesses.Place.LOOPBACK, temp, each -> {
-            each.patient().heapMegabytes(128).set("maxSessionTimeout", String.valueOf(SESSION_MILLIS));
-            build.accept(each.set("checkpointMillis", "600000"));
-        });
+        ensemble = new EnsembleProcesses(
+                EnsembleProcesses.Kind.LOCKSTEP, size, EnsembleProcesses.Place.LOOPBACK, temp, each -> {
+                    each.patient().heapMegabytes(128).set("maxSessionTimeout", String.valueOf(SESSION_MILLIS));
+                    build.accept(each.set("checkpointMillis", "600000"));
+                });
     }
 
     private ZooKeeper connect(ServerProcess server) throws Exception {
@@ -84,12 +85,18 @@ class RecoverScriptTest {
     /** Keeps one create in flight until one fails. */
     private void write(ZooKeeper client) {
         String name = "n" + names.incrementAndGet();
-        client.create("/" + name, new byte[100], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, (code, path, context, made) -> {
-            if (code == KeeperException.Code.OK.intValue()) {
-                acknowledged.add(name);
-                write(client);
-            }
-        }, null);
+        client.create(
+                "/" + name,
+                new byte[100],
+                ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                CreateMode.PERSISTENT,
+                (code, path, context, made) -> {
+                    if (code == KeeperException.Code.OK.intValue()) {
+                        acknowledged.add(name);
+                        write(client);
+                    }
+                },
+                null);
     }
 
     /** Writes through every server, and kills them all in mid-flight. Server 1 dies last, so it is in the last view. */
@@ -144,7 +151,10 @@ class RecoverScriptTest {
         ensemble.server(1).wipe();
 
         String exported = succeeded(new ScriptRunner(temp, "lockstep")
-                .run("export", survivor.dataDir().toString(), temp.resolve("export").toString()));
+                .run(
+                        "export",
+                        survivor.dataDir().toString(),
+                        temp.resolve("export").toString()));
         String report = succeeded(recover(survivor, "--yes"));
         System.out.println(acknowledged.size() + " writes were acknowledged");
         assertTrue(report.contains("has every write that was acknowledged"), report);
@@ -156,8 +166,11 @@ class RecoverScriptTest {
 
         for (int i = 0; i < clients.size(); i++) {
             ZooKeeper client = clients.get(i);
-            await("the client reconnects", () -> client.getState().isConnected() || !client.getState().isAlive());
-            assertEquals(client.getSessionId(), client.exists("/owner" + i, false).getEphemeralOwner());
+            await(
+                    "the client reconnects",
+                    () -> client.getState().isConnected() || !client.getState().isAlive());
+            assertEquals(
+                    client.getSessionId(), client.exists("/owner" + i, false).getEphemeralOwner());
             assertHasEveryAcknowledgedWrite(client);
         }
     }
@@ -173,7 +186,9 @@ class RecoverScriptTest {
         ensemble.start();
         killUnderLoad(200);
         ServerOptions alone = standalone();
-        Files.write(temp.resolve("standalone/zoo.cfg"), List.of("dataDir=" + ensemble.server(0).dataDir(), "clientPort=0"));
+        Files.write(
+                temp.resolve("standalone/zoo.cfg"),
+                List.of("dataDir=" + ensemble.server(0).dataDir(), "clientPort=0"));
 
         // The latest release starts only at feature level 1.
         try (ServerProcess server = new LockstepProcess(Release.latest().install(alone))) {
@@ -190,25 +205,31 @@ class RecoverScriptTest {
     void aFullDiskLeavesTheOldDataInPlace() throws Exception {
         Path small = Files.createDirectory(temp.resolve("small"));
         Command.run("mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", small.toString());
-        try (ServerProcess server = new LockstepProcess(new ServerOptions(temp).set("dataDir", small.toString()).set("diskReserveBytes", "0"))) {
+        try (ServerProcess server = new LockstepProcess(
+                new ServerOptions(temp).set("dataDir", small.toString()).set("diskReserveBytes", "0"))) {
             ZooKeeper client = connect(server.start());
             client.create("/kept", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.close();
             server.kill();
-            long usedBytes = Files.getFileStore(small).getTotalSpace() - Files.getFileStore(small).getUsableSpace();
+            long usedBytes = Files.getFileStore(small).getTotalSpace()
+                    - Files.getFileStore(small).getUsableSpace();
 
             for (long freeBytes : List.of(8_192L, 30_000_000L)) {
                 Command.run("mount", "-o", "remount,size=" + (usedBytes + freeBytes), small.toString());
                 Run full = recover(server, "--yes");
                 assertEquals(17, full.code(), full::toString);
-                assertTrue(full.err().matches("(?is)[^\n]*no space left[^\n]*run this command again[^\n]*\n"), full::toString);
+                assertTrue(
+                        full.err().matches("(?is)[^\n]*no space left[^\n]*run this command again[^\n]*\n"),
+                        full::toString);
                 assertFalse(Files.exists(small.resolve("recovery.tmp")));
             }
 
             Command.run("mount", "-o", "remount,size=200m", small.toString());
             Command.run("chown", "-R", "nobody", small.toString());
             succeeded(recover(server, "--yes"));
-            assertEquals("nobody", Files.getOwner(small.resolve("lockstep-3/state.mdb")).getName());
+            assertEquals(
+                    "nobody",
+                    Files.getOwner(small.resolve("lockstep-3/state.mdb")).getName());
             client = connect(server.start());
             assertNotNull(client.exists("/kept", false));
             client.close();

@@ -68,7 +68,9 @@ public final class LogSalvage implements AutoCloseable {
             return new LogSalvage(env);
         } catch (RuntimeException e) {
             env.close();
-            throw e instanceof LmdbException ? MetaPages.damaged(file, "reading it failed (" + e.getMessage() + ")") : e;
+            throw e instanceof LmdbException
+                    ? MetaPages.damaged(file, "reading it failed (" + e.getMessage() + ")")
+                    : e;
         }
     }
 
@@ -82,7 +84,8 @@ public final class LogSalvage implements AutoCloseable {
                 log.deleteUpTo(source, applied);
             }
         }
-        try (LmdbLog log = LmdbLog.openMember(copy, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
+        try (LmdbLog log =
+                LmdbLog.openMember(copy, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
             if (!log.recovered().damaged()) {
                 log.foldAll();
             }
@@ -111,7 +114,10 @@ public final class LogSalvage implements AutoCloseable {
 
     /** The decided view with this id, if the log knows it. */
     public @Nullable ViewRecord decidedView(long viewId) {
-        return decidedViews().filter(view -> view.viewId() == viewId).findFirst().orElse(null);
+        return decidedViews()
+                .filter(view -> view.viewId() == viewId)
+                .findFirst()
+                .orElse(null);
     }
 
     /** The last view that the server knew to be decided, whether or not it was a member. */

@@ -100,10 +100,13 @@ class RecoveryTest {
             ensemble.start(4);
             ensemble.await("the blank server is refused", () -> log.has("server 4 belongs to ensemble " + recovered));
             ensemble.start(1);
-            ensemble.await("the old disk is refused", () -> log.containing("zkServer.sh recover --join").stream()
-                    .anyMatch(line -> line.contains("server 1") && line.contains("server 2")));
+            ensemble.await(
+                    "the old disk is refused",
+                    () -> log.containing("zkServer.sh recover --join").stream()
+                            .anyMatch(line -> line.contains("server 1") && line.contains("server 2")));
         }
-        assertEquals(List.of(2, 3), ensemble.server(2).memberIds().stream().sorted().toList());
+        assertEquals(
+                List.of(2, 3), ensemble.server(2).memberIds().stream().sorted().toList());
 
         ensemble.stop(2);
         join(2, recovered);
@@ -143,10 +146,12 @@ class RecoveryTest {
                     .writeString(null)
                     .writeLong(-1);
             try (TestClient admin = ensemble.client(1)) {
-                assertEquals(ErrorCode.OK, admin.call(OpCode.RECONFIG, addObserver).err());
+                assertEquals(
+                        ErrorCode.OK, admin.call(OpCode.RECONFIG, addObserver).err());
             }
             client.create("/data", "");
-            ensemble.await("the observer has the change", () -> membership(client).contains("server.9"));
+            ensemble.await(
+                    "the observer has the change", () -> membership(client).contains("server.9"));
         }
         List.of(3, 1, 2).forEach(ensemble::stop);
 

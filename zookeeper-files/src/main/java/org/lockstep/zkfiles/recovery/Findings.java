@@ -53,6 +53,8 @@ public record Findings(
 
     /** Whether the other voters could have decided a later view without this server. */
     public boolean laterViewPossible() {
-        return view == null || coverage == Coverage.NOT_A_MEMBER || view.voters().size() > view.majority();
+        return view == null
+                || coverage == Coverage.NOT_A_MEMBER
+                || view.voters().size() > view.majority();
     }
 }

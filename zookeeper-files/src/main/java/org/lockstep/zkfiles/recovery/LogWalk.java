@@ -147,7 +147,10 @@ final class LogWalk {
         try {
             log.scan(source, slot -> {
                 Position position = slot.position();
-                if (!stopped && position.compareTo(at) > 0 && wanted.test(position) && beginViewsUpTo(position.viewId())) {
+                if (!stopped
+                        && position.compareTo(at) > 0
+                        && wanted.test(position)
+                        && beginViewsUpTo(position.viewId())) {
                     if (position.compareTo(firstGap) >= 0) {
                         visitor.possibleGap();
                     }
@@ -165,7 +168,8 @@ final class LogWalk {
         while (at.viewId() < viewId) {
             ViewRecord next = log.decidedView(at.viewId() + 1);
             if (next == null || !next.continues(at)) {
-                stop("the state is at " + at + ", and the log's view " + (at.viewId() + 1) + " does not continue from there");
+                stop("the state is at " + at + ", and the log's view " + (at.viewId() + 1)
+                        + " does not continue from there");
                 return false;
             }
             begin(next);

@@ -64,7 +64,8 @@ public final class Recovery implements AutoCloseable {
 
         private static Outcome decode(String note) {
             int space = note.indexOf(' ');
-            return new Outcome(UUID.fromString(note.substring(0, space)), Boolean.parseBoolean(note.substring(space + 1)));
+            return new Outcome(
+                    UUID.fromString(note.substring(0, space)), Boolean.parseBoolean(note.substring(space + 1)));
         }
     }
 
@@ -105,7 +106,8 @@ public final class Recovery implements AutoCloseable {
      * @param serverLines all servers of the new ensemble, which get their votes as after a reconfig; null if there is
      *     no other
      */
-    public Findings prepareFromSurvivor(int serverId, @Nullable String serverLines, Survivor.Settings settings, Instant now) throws IOException {
+    public Findings prepareFromSurvivor(
+            int serverId, @Nullable String serverLines, Survivor.Settings settings, Instant now) throws IOException {
         if (!hasData()) {
             throw new RecoveryException(directory.dataDir() + " contains no Lockstep data: run this on a server whose"
                     + " disk survived, or use --join");
@@ -165,7 +167,8 @@ public final class Recovery implements AutoCloseable {
         try (DataDirectory fresh = replacement.open();
                 LmdbLog log = LmdbLog.open(fresh, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
             log.putRecord(LostWrites.RECORD, lostWrites.encode());
-            Files.move(stateFile, fresh.stateFile(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(
+                    stateFile, fresh.stateFile(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }
     }
 

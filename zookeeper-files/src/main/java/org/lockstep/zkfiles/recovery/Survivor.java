@@ -131,7 +131,12 @@ public final class Survivor implements AutoCloseable {
                     .map(DeadlyRequests.Request::parse)
                     .toList();
             DeadlyRequests poison = DeadlyRequests.open(
-                    scratch.resolve(DeadlyRequests.FILE), work.bootId(), log.record(DeadlyRequests.RECORD), null, skipped, false);
+                    scratch.resolve(DeadlyRequests.FILE),
+                    work.bootId(),
+                    log.record(DeadlyRequests.RECORD),
+                    null,
+                    skipped,
+                    false);
             OfflineReplay replay = new OfflineReplay(state, lostWrites, poison, store::write);
             new LogWalk(log, found, applied, new Replayer(replay, copy)).run();
             if (found.damaged() && !logDamaged) {
@@ -198,8 +203,9 @@ public final class Survivor implements AutoCloseable {
                 replay.apply(slot);
             } catch (OutOfMemoryError | StackOverflowError | IllegalStateException e) {
                 throw new RecoveryException(
-                        "replaying request " + replay.currentRequest() + " failed (" + e + "); raise -Xmx in JVMFLAGS, or"
-                                + " skip it by adding leaveOutRequests=" + replay.currentRequest() + " to zoo.cfg",
+                        "replaying request " + replay.currentRequest() + " failed (" + e
+                                + "); raise -Xmx in JVMFLAGS, or" + " skip it by adding leaveOutRequests="
+                                + replay.currentRequest() + " to zoo.cfg",
                         e);
             }
             lastSlot = slot;
@@ -264,7 +270,8 @@ public final class Survivor implements AutoCloseable {
     private static @Nullable Instant timeOf(Slot slot) {
         try {
             byte[] batch = slot.payload();
-            return Instant.ofEpochMilli(new BatchReader().wrap(batch, 0, batch.length).timeMillis());
+            return Instant.ofEpochMilli(
+                    new BatchReader().wrap(batch, 0, batch.length).timeMillis());
         } catch (MalformedRecordException e) {
             return null;
         }

@@ -77,7 +77,8 @@ class SurvivorTest {
                 .map(member -> new Voter(member.serverId(), member.diskId()))
                 .toList();
         ViewRecord.Origin origin = id == 1 ? ViewRecord.Origin.BOOTSTRAP : ViewRecord.Origin.SURVIVORS;
-        return new ViewRecord(id, ENSEMBLE, MEMBERS, voters, origin, id == 1 ? null : MEMBERS.get(0), trim, null, settings);
+        return new ViewRecord(
+                id, ENSEMBLE, MEMBERS, voters, origin, id == 1 ? null : MEMBERS.get(0), trim, null, settings);
     }
 
     private static Slot slot(Position position, int opcode, JuteWriter body) {
@@ -88,7 +89,10 @@ class SurvivorTest {
     }
 
     private static Slot session() {
-        return slot(new Position(1, 0, 0), OpCode.CREATE_SESSION, new SessionOwner(1, 1).writeTo(new JuteWriter().writeInt(9000)));
+        return slot(
+                new Position(1, 0, 0),
+                OpCode.CREATE_SESSION,
+                new SessionOwner(1, 1).writeTo(new JuteWriter().writeInt(9000)));
     }
 
     /** Creates a znode that nobody may create children of. */
@@ -232,7 +236,8 @@ class SurvivorTest {
         Slot copied = create(2, 0, 0, "/c");
         write(log -> {
             log.beginCopy(Position.START);
-            log.copy(new LogRange(Position.START, List.of(FIRST, second), List.of(session(), create(1, 0, 1, "/a"), copied)));
+            log.copy(new LogRange(
+                    Position.START, List.of(FIRST, second), List.of(session(), create(1, 0, 1, "/a"), copied)));
         });
         assertEquals(List.of("/a", "/c"), replay().znodes());
 
@@ -258,7 +263,8 @@ class SurvivorTest {
     @Test
     void eachViewIsReplayedWithItsOwnSettings() throws IOException {
         SharedSettings skipAcl = new SharedSettings(2, FsyncPolicy.DURABLE, List.of(), true, false, false, true, false);
-        SharedSettings last = new SharedSettings(2, FsyncPolicy.DURABLE, List.of("/b"), false, true, false, true, false);
+        SharedSettings last =
+                new SharedSettings(2, FsyncPolicy.DURABLE, List.of("/b"), false, true, false, true, false);
         writeFirstView(create(1, 1, 0, "/a"));
         assertEquals(null, replay().settings(), "level 1 stays level 1");
         install(view(2, Trim.of(1, -1, -1), skipAcl), create(2, 0, 0, "/a/x"));
@@ -292,7 +298,9 @@ class SurvivorTest {
         assertEquals(List.of("/a", "/b"), cut.znodes());
         assertEquals(Coverage.DAMAGED, cut.findings().coverage());
         assertEquals(zxid(1, 3), cut.findings().lastZxid());
-        assertTrue(cut.findings().problems().get(0).startsWith(file("log.mdb").toRealPath() + " is damaged"), cut::toString);
+        assertTrue(
+                cut.findings().problems().get(0).startsWith(file("log.mdb").toRealPath() + " is damaged"),
+                cut::toString);
 
         Files.delete(file("log.mdb"));
         assertEquals(List.of("/a"), replay().znodes());
@@ -309,9 +317,11 @@ class SurvivorTest {
         Path target = temp.resolve("export");
         Progress silent = Progress.lines(line -> {});
 
-        Exception unknown = assertThrows(ZooKeeperDataException.class, () -> Exporter.write(data(), data(), target, silent));
+        Exception unknown =
+                assertThrows(ZooKeeperDataException.class, () -> Exporter.write(data(), data(), target, silent));
         assertTrue(unknown.getMessage().contains("--zoo-cfg"), unknown::getMessage);
-        Exporter.Result result = Exporter.write(data(), data(), target, () -> new Survivor.Settings(DEFAULTS, skipped), silent);
+        Exporter.Result result =
+                Exporter.write(data(), data(), target, () -> new Survivor.Settings(DEFAULTS, skipped), silent);
 
         assertEquals(zxid(1, 3), result.zxid());
         assertTrue(Files.readString(result.file(), StandardCharsets.ISO_8859_1).contains("data of /b"));
