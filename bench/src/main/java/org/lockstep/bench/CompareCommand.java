@@ -237,8 +237,9 @@ final class CompareCommand implements BenchCommand {
 
     private List<Side> barrierPair(Set<String> selection) throws UsageException {
         if (selection.size() > 1 || sides != null || before != null || policies != null) {
-            throw new UsageException("--only " + BarrierCost.NAME + ": compares Lockstep with itself under no-sync, so it"
-                    + " cannot be combined with other benchmarks, --sides, --before or --policies");
+            throw new UsageException(
+                    "--only " + BarrierCost.NAME + ": compares Lockstep with itself under no-sync, so it"
+                            + " cannot be combined with other benchmarks, --sides, --before or --policies");
         }
         return List.of(Side.LOCKSTEP, Side.BARRIERS);
     }

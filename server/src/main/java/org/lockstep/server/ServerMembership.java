@@ -200,7 +200,8 @@ final class ServerMembership {
             warnOfOtherVoters(found);
             return;
         }
-        LoneStart.Obstacle obstacle = LoneStart.of(self, new StandaloneGrowth(self).renamed(found).withApplied(applied));
+        LoneStart.Obstacle obstacle =
+                LoneStart.of(self, new StandaloneGrowth(self).renamed(found).withApplied(applied));
         if (obstacle == null) {
             return;
         }
@@ -303,7 +304,8 @@ final class ServerMembership {
         if (follows && !options.voterIds().contains(ensemble.myId())) {
             observerIds.add(ensemble.myId());
         }
-        EnsembleMember core = new EnsembleMember(self, options.withObservers(List.copyOf(observerIds)), new StandaloneGrowth(self).renamed(found));
+        EnsembleMember core = new EnsembleMember(
+                self, options.withObservers(List.copyOf(observerIds)), new StandaloneGrowth(self).renamed(found));
         if (!ensemble.standalone()) {
             core.adopt(configured.roster(0));
         }

@@ -85,19 +85,29 @@ final class SettingsWatch {
         }
         inForce.asConfig().forEach((key, value) -> {
             if (!value.equals(before.asConfig().get(key))) {
-                LOG.info("{}={} is now in force, was {}", key, value, before.asConfig().get(key));
+                LOG.info(
+                        "{}={} is now in force, was {}",
+                        key,
+                        value,
+                        before.asConfig().get(key));
             }
         });
         FsyncPolicy policy = inForce.fsyncPolicy();
         if (policy != before.fsyncPolicy() && policy.isLazy()) {
-            LOG.warn("fsync policy {} is UNSAFE: {}", policy.key(), policy.loss(config.get().maxUnsyncedMillis()));
+            LOG.warn(
+                    "fsync policy {} is UNSAFE: {}",
+                    policy.key(),
+                    policy.loss(config.get().maxUnsyncedMillis()));
         }
     }
 
     private void logLevel(int level) {
         FeatureLevelConfig configured = config.get().featureLevel();
         if (level > configured.highest()) {
-            LOG.warn("Feature level {} is active and cannot be lowered: featureLevel={} has no effect", level, configured.highest());
+            LOG.warn(
+                    "Feature level {} is active and cannot be lowered: featureLevel={} has no effect",
+                    level,
+                    configured.highest());
         } else if (level == SharedSettings.LEVEL_MAX) {
             LOG.info("Feature level {} is active", level);
         } else if (configured.automatic()) {

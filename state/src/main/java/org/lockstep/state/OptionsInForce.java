@@ -64,6 +64,9 @@ final class OptionsInForce {
     void restore(byte[] encoded) throws MalformedRecordException {
         JuteReader in = new JuteReader(encoded);
         int level = in.readInt();
-        set(level, new StateOptions(in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), 0));
+        set(
+                level,
+                new StateOptions(
+                        in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), 0));
     }
 }

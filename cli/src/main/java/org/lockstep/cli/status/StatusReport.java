@@ -48,7 +48,11 @@ public final class StatusReport {
 
     boolean oneMayBeRestarted() {
         RestartAdvice advice = RestartAdvice.forVoter(
-                servingVoters(), idsInViews(servers, "suspected"), idsInViews(servers, "catching up"), list.voters(), list.minView());
+                servingVoters(),
+                idsInViews(servers, "suspected"),
+                idsInViews(servers, "catching up"),
+                list.voters(),
+                list.minView());
         return advice.answer() == RestartAdvice.Answer.YES;
     }
 

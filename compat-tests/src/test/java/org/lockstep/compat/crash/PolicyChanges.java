@@ -79,7 +79,11 @@ final class PolicyChanges implements RecordedEnsemble.Operator {
         lines.removeIf(line -> keys.containsKey(line.split("=")[0]));
         keys.forEach((key, value) -> lines.add(key + "=" + value));
         Files.write(file, lines);
-        assertEquals(0, new ProcessBuilder("kill", "-HUP", Long.toString(server.pid())).start().waitFor());
+        assertEquals(
+                0,
+                new ProcessBuilder("kill", "-HUP", Long.toString(server.pid()))
+                        .start()
+                        .waitFor());
     }
 
     /** Returns when all servers report the policy; the result is when the first one did. */

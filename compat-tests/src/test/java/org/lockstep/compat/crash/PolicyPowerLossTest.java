@@ -85,7 +85,8 @@ class PolicyPowerLossTest {
                 .toList();
         // A barrier may have reached some disks by the time of a sample.
         for (Sample sample : worstFirst.subList(0, 10)) {
-            if (!lostAt(sample.answered(), Loss.Kind.DROP_ALL, 1 + random.nextInt(SIZE)).isEmpty()) {
+            if (!lostAt(sample.answered(), Loss.Kind.DROP_ALL, 1 + random.nextInt(SIZE))
+                    .isEmpty()) {
                 return;
             }
         }
@@ -108,7 +109,8 @@ class PolicyPowerLossTest {
         for (int i = 0; i < CUTS; i++) {
             List<IoEvent> events = recorded.disk(1 + random.nextInt(SIZE)).events();
             int mark = IntStream.range(0, events.size())
-                    .filter(at -> events.get(at).begin() > asked && events.get(at).changesName())
+                    .filter(at ->
+                            events.get(at).begin() > asked && events.get(at).changesName())
                     .filter(at -> events.get(at).path().contains("tail.boot"))
                     .findFirst()
                     .orElseThrow();

@@ -22,7 +22,8 @@ final class SettingsCodec {
     private static final int LEVEL_LIMIT = 0xffff;
     private static final int ENTRIES_MAX = 8192;
     private static final int TEXT_BYTES_MAX = 1 << 20;
-    private static final List<Activation> ACTIVATIONS = List.of(Activation.WAITING, Activation.READY, Activation.REQUESTED);
+    private static final List<Activation> ACTIVATIONS =
+            List.of(Activation.WAITING, Activation.READY, Activation.REQUESTED);
 
     private SettingsCodec() {}
 

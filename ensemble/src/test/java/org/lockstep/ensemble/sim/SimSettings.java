@@ -71,7 +71,8 @@ final class SimSettings {
         }
         patient[serverId] = random.nextInt(3) == 0;
         if (level == 2) {
-            target = random.nextInt(4) == 0 ? FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)] : target;
+            target =
+                    random.nextInt(4) == 0 ? FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)] : target;
             policies[serverId] = target;
         }
     }
@@ -90,7 +91,8 @@ final class SimSettings {
     /** No voter serves under a weaker policy than it is configured for. */
     void checkMember(int serverId, ViewRecord view) {
         if (ViewRecord.policyOf(view, policies[serverId]).number() > policies[serverId].number()) {
-            throw new SimulationFailure("server " + serverId + " is configured for " + policies[serverId] + ", but begins " + view);
+            throw new SimulationFailure(
+                    "server " + serverId + " is configured for " + policies[serverId] + ", but begins " + view);
         }
         if (old[serverId] && view.featureLevel() > 1) {
             throw new SimulationFailure("server " + serverId + " runs the old release, but begins " + view);

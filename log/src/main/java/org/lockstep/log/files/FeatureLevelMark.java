@@ -28,7 +28,8 @@ public final class FeatureLevelMark {
         if (!is(dataDir.resolve(NAME))) {
             DurableFiles.write(
                     dataDir.resolve(NAME),
-                    "The data in " + DirectoryFormat.NAME + " has format " + FORMAT + " (feature level 2). This file keeps"
+                    "The data in " + DirectoryFormat.NAME + " has format " + FORMAT
+                            + " (feature level 2). This file keeps"
                             + " older releases from opening it. Do not remove it.\n");
         }
     }

@@ -50,7 +50,8 @@ final class ContentScan implements TreeCheck.EntryVisitor {
                 content.setStoredDigest(withoutChecksum(value, length));
             }
         } catch (MalformedRecordException e) {
-            throw DirectoryFormat.otherVersion(file, "an entry of its table " + table + " cannot be decoded: " + e.getMessage());
+            throw DirectoryFormat.otherVersion(
+                    file, "an entry of its table " + table + " cannot be decoded: " + e.getMessage());
         }
     }
 

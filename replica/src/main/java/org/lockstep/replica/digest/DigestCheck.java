@@ -178,7 +178,9 @@ public final class DigestCheck {
                 break;
             }
             boolean differs = !agreedSince.containsAll(tally.differing());
-            if (differs && (disputed == null || tally.voters().size() > disputed.voters().size())) {
+            if (differs
+                    && (disputed == null
+                            || tally.voters().size() > disputed.voters().size())) {
                 disputed = tally;
             }
             agreedSince.addAll(tally.agreeing());

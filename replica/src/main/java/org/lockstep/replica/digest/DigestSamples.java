@@ -42,7 +42,8 @@ final class DigestSamples {
 
     /** Adds a sample, unless the newest is for the same position. */
     void add(Position position, long lastZxid, long contentDigest) {
-        long key = mix(mix(mix(mix(0, position.viewId()), position.index()), position.rank()), lastZxid >>> Integer.SIZE);
+        long key =
+                mix(mix(mix(mix(0, position.viewId()), position.index()), position.rank()), lastZxid >>> Integer.SIZE);
         if (samples.isEmpty() || samples.getFirst().key() != key) {
             if (samples.size() == CAPACITY) {
                 samples.removeLast();

@@ -53,9 +53,11 @@ record Tally(
                 }
             }
         });
-        int ownVotes = voters.size() - groups.values().stream().mapToInt(List::size).sum();
-        List<Integer> rivals =
-                groups.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+        int ownVotes =
+                voters.size() - groups.values().stream().mapToInt(List::size).sum();
+        List<Integer> rivals = groups.values().stream()
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of());
         return new Tally(sample, agreeing, differing, ownVotes, rivals, voters);
     }
 

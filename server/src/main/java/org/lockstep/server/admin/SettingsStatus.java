@@ -34,8 +34,8 @@ public record SettingsStatus(SharedSettings inForce, List<String> differences) {
             settings.wanted().asConfig().forEach((key, value) -> {
                 String current = values.getOrDefault(key, "");
                 if (!value.equals(current)) {
-                    differences.add("server " + serverId + " has " + (value.isEmpty() ? "no " + key : key + "=" + value) + ", but "
-                            + (current.isEmpty() ? "none" : current) + " is " + where);
+                    differences.add("server " + serverId + " has " + (value.isEmpty() ? "no " + key : key + "=" + value)
+                            + ", but " + (current.isEmpty() ? "none" : current) + " is " + where);
                 }
             });
         }

@@ -29,11 +29,16 @@ final class BarrierPaths {
             }
             path = path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
             if (!Paths.isValid(path)) {
-                throw source.bad(key, value, "has the invalid znode path " + path, "write absolute paths, such as /locks,/config");
+                throw source.bad(
+                        key,
+                        value,
+                        "has the invalid znode path " + path,
+                        "write absolute paths, such as /locks,/config");
             }
             if (path.contains("*")) {
-                source.warnings().add(source.place(key) + ": " + key + " has no wildcards, so " + path + " is taken literally;"
-                        + " a path covers everything below it");
+                source.warnings()
+                        .add(source.place(key) + ": " + key + " has no wildcards, so " + path + " is taken literally;"
+                                + " a path covers everything below it");
             }
             paths.add(path);
         }

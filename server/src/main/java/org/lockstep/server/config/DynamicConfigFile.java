@@ -51,9 +51,7 @@ public final class DynamicConfigFile {
         boolean managed = config.reconfigEnabled()
                 && !config.ensemble().standalone()
                 && !config.text(Setting.DYNAMIC_CONFIG_FILE).isEmpty();
-        return zooCfg != null && managed
-                ? new DynamicConfigFile(zooCfg, config, sync)
-                : null;
+        return zooCfg != null && managed ? new DynamicConfigFile(zooCfg, config, sync) : null;
     }
 
     /** Returns the new file, or nothing if zoo.cfg names this version already, or no longer names any dynamic file. */
@@ -63,7 +61,9 @@ public final class DynamicConfigFile {
         byte[] bytes = Files.readAllBytes(realZooCfg);
         String decoded = TextFiles.decode(bytes);
         List<Entry> entries = parse(decoded);
-        List<Entry> pointers = entries.stream().filter(entry -> entry.key().equalsIgnoreCase(KEY)).toList();
+        List<Entry> pointers = entries.stream()
+                .filter(entry -> entry.key().equalsIgnoreCase(KEY))
+                .toList();
         if (pointers.isEmpty() || pointers.get(pointers.size() - 1).plain().equals(dynamic.toString())) {
             return Optional.empty();
         }
@@ -74,8 +74,11 @@ public final class DynamicConfigFile {
         String raw = new String(bytes, StandardCharsets.ISO_8859_1);
         boolean wide = raw.indexOf('\0') >= 0;
         String text = repointed(wide ? decoded : raw, pointers, dynamic);
-        Set<String> keys = entries.stream().map(entry -> entry.key().toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
-        String lines = ServerList.write(servers.stream().map(server -> startable(server, keys)).toList());
+        Set<String> keys = entries.stream()
+                .map(entry -> entry.key().toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+        String lines = ServerList.write(
+                servers.stream().map(server -> startable(server, keys)).toList());
         replace(dynamic, lines.getBytes(StandardCharsets.UTF_8), realZooCfg);
         replace(realZooCfg, text.getBytes(wide ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1), realZooCfg);
         return Optional.of(dynamic);
@@ -156,8 +159,8 @@ public final class DynamicConfigFile {
         boolean portFits = listed.clientPort() < 0
                 ? self.clientPort() < 0
                 : samePort || self.clientPort() >= 0 && !zooCfgKeys.contains("clientport");
-        boolean hostFits = Objects.equals(listed.clientHost(), self.clientHost())
-                || !zooCfgKeys.contains("clientportaddress");
+        boolean hostFits =
+                Objects.equals(listed.clientHost(), self.clientHost()) || !zooCfgKeys.contains("clientportaddress");
         return portFits
                 && hostFits
                 && listed.securePort() == self.securePort()

@@ -34,8 +34,7 @@ public record FeatureLevelConfig(int highest, boolean automatic, int delayMillis
         String level = String.valueOf(values.get(Setting.FEATURE_LEVEL));
         boolean automatic = level.equals(AUTO);
         return new FeatureLevelConfig(
-                automatic ? SharedSettings.LEVEL_MAX : Integer.parseInt(level),
-                automatic,
-                (Integer) values.getOrDefault(Setting.FEATURE_LEVEL_DELAY, 0));
+                automatic ? SharedSettings.LEVEL_MAX : Integer.parseInt(level), automatic, (Integer)
+                        values.getOrDefault(Setting.FEATURE_LEVEL_DELAY, 0));
     }
 }

@@ -116,7 +116,8 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
             }
             return new ListHistory(initial == null ? null : ConfiguredList.parse(initial), entries);
         } catch (MalformedRecordException | ConfigException e) {
-            throw new IllegalStateException("cannot read the record of the configured server lists: " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    "cannot read the record of the configured server lists: " + e.getMessage(), e);
         }
     }
 }

@@ -29,7 +29,10 @@ final class ListSurvey {
     private final ListHistory history;
 
     /** @param obstacle why the list is not adopted now; null if it is to be */
-    record Verdict(ConfiguredList list, List<Integer> supporterIds, @Nullable String obstacle) {}
+    record Verdict(
+            ConfiguredList list,
+            List<Integer> supporterIds,
+            @Nullable String obstacle) {}
 
     /**
      * @param voterIds of the last view
@@ -97,9 +100,8 @@ final class ListSurvey {
 
     private List<Integer> holderIds(ConfiguredList list) {
         return countedIds.stream()
-                .filter(id -> Optional.ofNullable(lists.get(id))
-                        .filter(list::matches)
-                        .isPresent())
+                .filter(id ->
+                        Optional.ofNullable(lists.get(id)).filter(list::matches).isPresent())
                 .toList();
     }
 
@@ -148,7 +150,9 @@ final class ListSurvey {
         }
         return supporters.size() + " of the voters " + countedIds + " have been restarted with it, and " + majority
                 + " are needed"
-                + (stale.isEmpty() ? "" : "; the files of " + stale + " are older than the membership and do not count");
+                + (stale.isEmpty()
+                        ? ""
+                        : "; the files of " + stale + " are older than the membership and do not count");
     }
 
     /** Lines from several files may clash. Every server must be able to read what is stored. */

@@ -80,9 +80,7 @@ public final class MembershipKeeper implements ViewListener {
     public ServerConfig shownIn(ServerConfig config) {
         refresh();
         EnsembleConfig ensemble = config.ensemble();
-        return ensemble.standalone()
-                ? config
-                : config.with(ensemble.with(current.servers(), current.fileVersion()));
+        return ensemble.standalone() ? config : config.with(ensemble.with(current.servers(), current.fileVersion()));
     }
 
     @Override
@@ -127,7 +125,10 @@ public final class MembershipKeeper implements ViewListener {
     private void step() {
         Membership now = refresh();
         ViewRecord decided = replica.decided();
-        if (view == null || decided == null || requestInFlight || replica.state().isFollower()) {
+        if (view == null
+                || decided == null
+                || requestInFlight
+                || replica.state().isFollower()) {
             return;
         }
         if (now.isToPublish()) {
@@ -153,7 +154,8 @@ public final class MembershipKeeper implements ViewListener {
         seen = now;
         history = ListHistory.decode(now.configuredLists());
         ConfiguredList initial = history.initial() == null ? own : history.initial();
-        long initialVersion = initial.fileVersion() == 0 && reporter.reconfigEnabled() ? INITIAL_VERSION : initial.fileVersion();
+        long initialVersion =
+                initial.fileVersion() == 0 && reporter.reconfigEnabled() ? INITIAL_VERSION : initial.fileVersion();
         if (now.version() > 0) {
             long version = now.publishedVersion() == 0 ? initialVersion : now.publishedVersion();
             current = new ConfiguredList(ServerList.readOrdered(now.publishedText()), version);
@@ -207,7 +209,8 @@ public final class MembershipKeeper implements ViewListener {
         Map<Integer, ConfiguredList> lists = announced.collect(voterIds);
         ConfiguredList published =
                 now.version() == 0 ? null : new ConfiguredList(current.servers(), now.publishedVersion());
-        ListSurvey survey = new ListSurvey(voterIds, decided.countedVoterIds(), lists, published, now.reconfigVersion(), history);
+        ListSurvey survey =
+                new ListSurvey(voterIds, decided.countedVoterIds(), lists, published, now.reconfigVersion(), history);
         boolean replicating = isReplicating(replica);
         if (now.publishedVersion() > 0) {
             reporter.inForce(current, replicating && survey.isEdited(configured.myId()));

@@ -73,7 +73,7 @@ public final class MembershipReporter implements AutoCloseable {
             if (!listed) {
                 LOG.warn(
                         "Membership version {} does not include server {}. It serves clients without a vote."
- + " Unless it is about to be added, it can be stopped",
+                                + " Unless it is about to be added, it can be stopped",
                         Long.toHexString(version),
                         configured.myId());
             }

@@ -45,7 +45,8 @@ public final class StandaloneGrowth {
         if (decided != null && hasOtherId(decided) && log.record(RECORD) == null) {
             int before = decided.voters().get(0).serverId();
             LOG.info("The data of the standalone server {} now belongs to server {}", before, serverId);
-            log.putRecord(RECORD, ByteBuffer.allocate(Integer.BYTES).putInt(before).array());
+            log.putRecord(
+                    RECORD, ByteBuffer.allocate(Integer.BYTES).putInt(before).array());
         }
         byte[] stored = log.record(RECORD);
         int former = stored == null ? NONE : ByteBuffer.wrap(stored).getInt();

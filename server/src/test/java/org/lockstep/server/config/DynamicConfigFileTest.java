@@ -28,7 +28,8 @@ class DynamicConfigFileTest {
         zooCfg = Files.createDirectories(dir.resolve("conf #1")).resolve("zoo.cfg");
         Files.writeString(
                 zooCfg,
-                "# gr\u00f6\u00dfe\nDynamicConfigFile = \\\n " + dynamic + "\ndataDir=" + dir + "\n" + String.join("\n", keys),
+                "# gr\u00f6\u00dfe\nDynamicConfigFile = \\\n " + dynamic + "\ndataDir=" + dir + "\n"
+                        + String.join("\n", keys),
                 StandardCharsets.ISO_8859_1);
         return ConfigFiles.read(zooCfg);
     }

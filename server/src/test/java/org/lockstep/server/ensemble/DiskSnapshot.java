@@ -59,7 +59,10 @@ final class DiskSnapshot {
     /** After a power loss: the write-ahead files are empty, and belong to another boot. */
     DiskSnapshot afterPowerLoss() {
         byte[] empty = {};
-        return with("tail.0", empty).with("tail.1", empty).with("tail.boot", empty).with("applying", empty);
+        return with("tail.0", empty)
+                .with("tail.1", empty)
+                .with("tail.boot", empty)
+                .with("applying", empty);
     }
 
     private DiskSnapshot with(String name, byte[] content) {

@@ -66,7 +66,8 @@ class DivergedServerTest {
             ensemble.awaitView(2, 1, 2, 3);
             try (TestClient unaffected = ensemble.client(2)) {
                 ensemble.await("the repairs", () -> quarantined(ensemble, 3, 4).equals(List.of(1L, 1L)));
-                System.out.println("Found after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " ms");
+                System.out.println(
+                        "Found after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " ms");
                 ensemble.awaitView(3, 1, 2, 3);
                 assertEquals(RIGHT, data(ensemble, 3));
                 assertEquals(RIGHT, data(ensemble, 4));
@@ -91,7 +92,10 @@ class DivergedServerTest {
             ensemble.awaitView(2, 1, 2, 3);
             try (TestClient writer = ensemble.client(1)) {
                 ensemble.await("comparisons under load", () -> {
-                    assertEquals(0, writer.call(OpCode.SET_DATA, TestClient.setBody(PATH, RIGHT)).err());
+                    assertEquals(
+                            0,
+                            writer.call(OpCode.SET_DATA, TestClient.setBody(PATH, RIGHT))
+                                    .err());
                     return gauge(ensemble, 3, "state.digests_compared") >= 3;
                 });
                 long zxid = ensemble.server(1).lastZxid();
@@ -126,7 +130,8 @@ class DivergedServerTest {
             edit(ensemble, 1, StoredDigest.REMOVED, DivergedServerTest::changeData);
             ensemble.start(1);
             ensemble.await(
-                    "the alarm", () -> gauge(ensemble, 1, "state.disputed") + gauge(ensemble, 2, "state.disputed") == 2);
+                    "the alarm",
+                    () -> gauge(ensemble, 1, "state.disputed") + gauge(ensemble, 2, "state.disputed") == 2);
             assertTrue(log.has("All keep their state"));
             assertEquals(List.of(1L, 0L), quarantined(ensemble, 1, 2));
 
@@ -154,7 +159,8 @@ class DivergedServerTest {
                 assertEquals(RIGHT, data(ensemble, 3));
                 ensemble.stop(3);
                 edit(ensemble, 3, StoredDigest.KEPT, (state, sink) -> sink.node("/parent", null));
-                assertEquals(0, owner.call(OpCode.CLOSE_SESSION, new JuteWriter()).err());
+                assertEquals(
+                        0, owner.call(OpCode.CLOSE_SESSION, new JuteWriter()).err());
             }
             try (LogLines log = new LogLines()) {
                 ensemble.start(3);

@@ -98,7 +98,9 @@ class EditedListsTest {
     void rolesAndAddressesChange() throws Exception {
         ensemble.listing(4, 1, 2, 3, 4);
         for (int id = 1; id <= 4; id++) {
-            ensemble.listing(id, 1, 2, 3, 4).with(id, "server.4", ensemble.address(4) + ":observer").start(id);
+            ensemble.listing(id, 1, 2, 3, 4)
+                    .with(id, "server.4", ensemble.address(4) + ":observer")
+                    .start(id);
         }
         ensemble.awaitView(1, 1, 2, 3);
         write(4, "/before");
@@ -144,7 +146,8 @@ class EditedListsTest {
         }
         int reasons = log.containing(STALE).size();
         ensemble.with(2, "server.2", wildcard(2)).startAll();
-        ensemble.await("all three reject their lists", () -> log.containing(STALE).size() >= reasons + 3);
+        ensemble.await(
+                "all three reject their lists", () -> log.containing(STALE).size() >= reasons + 3);
         ensemble.awaitView(1, 1, 2, 3, 4);
         assertEquals(four, config(2));
         assertFalse(log.has("Adopting"));
@@ -227,7 +230,8 @@ class EditedListsTest {
         Path written = Path.of(ensemble.configFile(2) + ".dynamic." + version);
         ensemble.await(
                 "zoo.cfg names the new file",
-                () -> Files.readString(ensemble.configFile(2)).contains(written.getFileName() + System.lineSeparator()));
+                () -> Files.readString(ensemble.configFile(2))
+                        .contains(written.getFileName() + System.lineSeparator()));
         assertEquals(published, Files.readString(written) + "version=" + version);
         assertTrue(ensemble.word(2, "conf").endsWith(published));
 

@@ -80,14 +80,19 @@ class LostVolumeDataTest {
     @Tag("slow")
     void anEnsembleLosesWritesOnlyIfEveryVolumeDoes() throws Exception {
         writeAndKill(3);
-        restart(List.of(killed.get(0).withTailsOf(earlier.get(0)), killed.get(1).withHoleSince(earlier.get(1)), killed.get(2)));
+        restart(List.of(
+                killed.get(0).withTailsOf(earlier.get(0)), killed.get(1).withHoleSince(earlier.get(1)), killed.get(2)));
         assertNothingLost();
         assertEquals(1, log.containing(HOLE).size());
 
-        restart(IntStream.range(0, size).mapToObj(i -> killed.get(i).withTailsOf(earlier.get(i))).toList());
+        restart(IntStream.range(0, size)
+                .mapToObj(i -> killed.get(i).withTailsOf(earlier.get(i)))
+                .toList());
         assertLost();
 
-        restart(IntStream.range(0, size).mapToObj(i -> killed.get(i).withHoleSince(earlier.get(i))).toList());
+        restart(IntStream.range(0, size)
+                .mapToObj(i -> killed.get(i).withHoleSince(earlier.get(i)))
+                .toList());
         assertLost();
     }
 
@@ -114,7 +119,8 @@ class LostVolumeDataTest {
             DiskSnapshot.letFirstFsyncPass();
             earlier = snapshots();
             for (int i = 0; i < WRITES; i++) {
-                writer = sessionOf(client, client.create("/n" + i, "x".repeat(2000)).zxid());
+                writer = sessionOf(
+                        client, client.create("/n" + i, "x".repeat(2000)).zxid());
             }
             killed = snapshots();
         }
@@ -129,7 +135,9 @@ class LostVolumeDataTest {
 
     private void assertLost() throws Exception {
         int warnings = log.containing("its client has seen zxid").size();
-        assertEquals("session expired", assertThrows(IOException.class, () -> resume(writer)).getMessage());
+        assertEquals(
+                "session expired",
+                assertThrows(IOException.class, () -> resume(writer)).getMessage());
         assertEquals(warnings + 1, log.containing("its client has seen zxid").size());
         assertTrue(ensemble.word(size, "mntr").contains("zk_lockstep_refused_lost_writes_total\t1\n"));
         try (TestClient client = resume(idle)) {

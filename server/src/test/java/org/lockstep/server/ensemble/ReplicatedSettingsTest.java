@@ -36,8 +36,10 @@ class ReplicatedSettingsTest {
     }
 
     private static void awaitMetric(EmbeddedEnsemble ensemble, String name, int value, int... ids) throws Exception {
-        ensemble.await(name + " is " + value, () -> IntStream.of(ids)
-                .allMatch(id -> ensemble.word(id, "mntr").contains("zk_" + name + "\t" + value + "\n")));
+        ensemble.await(
+                name + " is " + value,
+                () -> IntStream.of(ids)
+                        .allMatch(id -> ensemble.word(id, "mntr").contains("zk_" + name + "\t" + value + "\n")));
     }
 
     private static int create(EmbeddedEnsemble ensemble, int id, String path) throws Exception {
@@ -47,8 +49,11 @@ class ReplicatedSettingsTest {
     }
 
     private static void awaitEqualStates(EmbeddedEnsemble ensemble) throws Exception {
-        ensemble.await("the digests are equal", () -> IntStream.of(ALL)
-                .allMatch(id -> ensemble.server(id).digest() == ensemble.server(1).digest()));
+        ensemble.await(
+                "the digests are equal",
+                () -> IntStream.of(ALL)
+                        .allMatch(id -> ensemble.server(id).digest()
+                                == ensemble.server(1).digest()));
         assertEquals(List.of(), ensemble.failures);
     }
 
@@ -58,7 +63,8 @@ class ReplicatedSettingsTest {
                 EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
             ensemble.with(1, "skipACL", "yes").with(1, "fsyncPolicy", "no-sync").form();
             try (TestClient client = ensemble.client(1)) {
-                assertEquals(0, client.call(OpCode.CREATE, readOnlyNode("/closed")).err());
+                assertEquals(
+                        0, client.call(OpCode.CREATE, readOnlyNode("/closed")).err());
                 assertEquals(ErrorCode.NO_AUTH, client.create("/closed/a", "").err());
                 awaitMetric(ensemble, "fsync_policy", 0, ALL);
                 awaitMetric(ensemble, "settings_differences", 2, ALL);
@@ -88,7 +94,8 @@ class ReplicatedSettingsTest {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 1).listing(1)) {
             ensemble.with("skipACL", "yes").start(1);
             try (TestClient client = ensemble.client(1)) {
-                assertEquals(0, client.call(OpCode.CREATE, readOnlyNode("/closed")).err());
+                assertEquals(
+                        0, client.call(OpCode.CREATE, readOnlyNode("/closed")).err());
                 ensemble.with("fsyncPolicy", "durable").reload(1);
                 awaitMetric(ensemble, "fsync_policy", 0, 1);
                 assertEquals(0, client.create("/closed/a", "").err());
@@ -111,7 +118,9 @@ class ReplicatedSettingsTest {
             awaitMetric(ensemble, "fsync_policy", 0, ALL);
             assertFalse(Files.exists(ensemble.dataDir(1).resolve("lockstep-4")));
 
-            ensemble.with(1, "featureLevel", null).with("featureLevelDelay", "0").with(3, "featureLevel", null);
+            ensemble.with(1, "featureLevel", null)
+                    .with("featureLevelDelay", "0")
+                    .with(3, "featureLevel", null);
             for (int id : ALL) {
                 ensemble.reload(id);
             }
@@ -127,7 +136,9 @@ class ReplicatedSettingsTest {
     @Tag("slow")
     void aRequestThatOneServerAcceptsReachesServersWithASmallerMaxBuffer() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
-            ensemble.with(4, "jute.maxbuffer", "20000000").with("failureTimeout", "2000").form();
+            ensemble.with(4, "jute.maxbuffer", "20000000")
+                    .with("failureTimeout", "2000")
+                    .form();
             ensemble.stop(3);
             try (TestClient client = ensemble.client(4)) {
                 assertEquals(0, client.create("/large", "x".repeat(17 << 20)).err());

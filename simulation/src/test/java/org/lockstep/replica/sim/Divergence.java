@@ -90,7 +90,8 @@ final class Divergence {
         mayDiscard.add(id);
         world.runTo(() -> discarded.contains(id) || serves(victim), RECOVERY_NANOS);
         // A server that was too far behind has replaced its state with a copy.
-        boolean found = world.runTo(() -> discarded.contains(id) || !victim.stored().hasChangedNode(), DETECTION_NANOS);
+        boolean found =
+                world.runTo(() -> discarded.contains(id) || !victim.stored().hasChangedNode(), DETECTION_NANOS);
         require(found, "server %d has diverged, and that is not found within 10 s%n%s", id, simulation);
         mayDiscard.clear();
         require(world.runTo(() -> !victim.stored().hasChangedNode(), RECOVERY_NANOS), "server %d keeps its state", id);

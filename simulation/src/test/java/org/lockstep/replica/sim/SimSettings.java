@@ -88,7 +88,16 @@ final class SimSettings {
     private static void probe(Machine machine) {
         if (machine.desk() != null && machine.desk().isServing()) {
             machine.replica()
-                    .submit(reply -> {}, OpCode.RECONFIG, 0, 0, 0, Identities.NONE.encoded(), RECONFIG, 0, RECONFIG.length);
+                    .submit(
+                            reply -> {},
+                            OpCode.RECONFIG,
+                            0,
+                            0,
+                            0,
+                            Identities.NONE.encoded(),
+                            RECONFIG,
+                            0,
+                            RECONFIG.length);
         }
     }
 
@@ -121,7 +130,12 @@ final class SimSettings {
     StateOptions stateOptions(int serverId) {
         SharedSettings own = wanted[serverId];
         return new StateOptions(
-                own.skipAcl(), own.extendedTypes(), own.enforceQuota(), own.reconfigEnabled(), own.digestAuth(), 1 << 20);
+                own.skipAcl(),
+                own.extendedTypes(),
+                own.enforceQuota(),
+                own.reconfigEnabled(),
+                own.digestAuth(),
+                1 << 20);
     }
 
     void installed(ViewRecord view) {

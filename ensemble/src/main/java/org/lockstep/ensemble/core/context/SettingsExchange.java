@@ -86,7 +86,9 @@ public final class SettingsExchange {
                 .reduce(SharedSettings::stricter)
                 .orElseThrow();
         int level = previous == null ? SharedSettings.LEVEL_MIN : previous.featureLevel();
-        if (complete && wanted.featureLevel() > level && (previous == null || mayActivate(known, wanted.featureLevel()))) {
+        if (complete
+                && wanted.featureLevel() > level
+                && (previous == null || mayActivate(known, wanted.featureLevel()))) {
             level = wanted.featureLevel();
         }
         if (level < SharedSettings.LEVEL_REPLICATED) {
