@@ -81,16 +81,6 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
         return null;
     }
 
-    /** The member that lives on this disk, whatever its incarnation, or null. */
-    public MemberId memberOf(UUID diskId) {
-        for (MemberId member : members) {
-            if (member.diskId().equals(diskId)) {
-                return member;
-            }
-        }
-        return null;
-    }
-
     /** The member with the server id and the disk of {@code process}, whatever its incarnation, or null. A cloned disk does not match. */
     public MemberId memberOf(MemberId process) {
         MemberId member = memberOn(process.serverId());

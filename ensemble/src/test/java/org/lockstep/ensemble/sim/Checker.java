@@ -150,6 +150,8 @@ final class Checker {
         decided.put(view.viewId(), view);
         require(view.members().size() >= view.majority(), "view %d has %d members", view.viewId(), view.members().size());
         requireSoundVoters(view);
+        require(!config.changesVoters() || view.equals(chosenValues.get(view.viewId())),
+                "view %d is decided before majorities of the old and the new voters have accepted it", view.viewId());
         require(view.viewId() == 1 || decided.containsKey(view.viewId() - 1), "view %d has no predecessor", view.viewId());
         if (view.origin() == ViewRecord.Origin.RESTART) {
             restarts++;

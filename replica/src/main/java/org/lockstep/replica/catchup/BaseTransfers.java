@@ -247,7 +247,7 @@ public final class BaseTransfers {
 
     private boolean maySource() {
         return core.decided() != null && ViewRecord.policyOf(core.decided(), configured).isLazy()
-                && core.decided().memberOf(core.self().diskId()) != null;
+                && core.decided().memberOf(core.self()) != null;
     }
 
     private boolean isRefusedLong() {

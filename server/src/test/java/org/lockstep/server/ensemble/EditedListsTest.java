@@ -53,7 +53,7 @@ class EditedListsTest {
 
         edit(1, 1, 2, 4);
         ensemble.await("the reason is logged", () -> log.has("1 of the voters [1, 2, 3] have been restarted with it"));
-        assertEquals(lines(1, 2, 3) + "version=100000000", config(1));
+        assertEquals(lines(1, 2, 3) + "version=0", config(1));
         ensemble.with(4, "server.4", wildcard(4)).listing(4, 4, 2, 1).start(4);
         ensemble.with(2, "server.2", wildcard(2));
         edit(2, 1, 2, 4);
