@@ -47,6 +47,15 @@ final class DiskOwnership {
     void claim(Recovered found) throws StartException {
         ViewRecord view = found.decided();
         OptionalInt other = view == null ? OptionalInt.empty() : otherOwner(found);
+        if (other.isPresent() && configured.standalone()) {
+            throw new StartException(
+                    ExitCode.UNABLE_TO_ACCESS_DATADIR,
+                    directory.path() + " belongs to server " + other.getAsInt() + " of an ensemble, but the"
+                            + " configuration is that of a standalone server; nothing was changed. Restore the"
+                            + " server.N lines. To serve this data without the other servers, stop them for good"
+                            + " and run zkServer.sh recover (docs/recovery.md)",
+                    null);
+        }
         if (other.isPresent()) {
             throw new StartException(
                     ExitCode.UNABLE_TO_ACCESS_DATADIR,

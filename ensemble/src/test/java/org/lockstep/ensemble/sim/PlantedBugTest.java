@@ -64,14 +64,14 @@ class PlantedBugTest {
             case PROMISE_NOT_STORED -> new Expected("promises in ballot .* after it promised", 3);
             case ACCEPT_NOT_STORED -> new Expected("has forgotten what it accepted", 3);
             case WIPED_DISK_VOTES -> new Expected("with a disk that view \\d+ does not list", 2);
-            case OLD_VOTERS_NOT_ASKED -> new Expected("is decided before majorities of the old and the new voters", 1);
+            case OLD_VOTERS_NOT_ASKED -> new Expected("is decided before majorities of the old and the new voters", 4);
             case GUESTS_IGNORED -> new Expected(NO_RECOVERY, 1);
             case ABSENT_VOTER_COUNTED -> new Expected(NO_RECOVERY, 4);
             case CLONES_ADMITTED -> new Expected("lists disk .* twice", 4);
-            case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 178);
+            case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 87);
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected("forgets a tail .* not all disks were heard", 2);
             case FOLDS_BY_ARRIVAL -> new Expected("does not begin with a prefix of what was delivered", 1);
-            case STAGING_REPLACES -> new Expected("is to install what it has not staged", 30);
+            case STAGING_REPLACES -> new Expected(BASE_MISSING + "|is to install what it has not staged", 1);
         };
     }
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.server.StartException;
 import org.lockstep.server.serving.TestClient;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
@@ -306,5 +307,19 @@ class EditedListsTest {
                 }
             }
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aMemberOfAChangedEnsembleThatLosesItsServerLinesIsToldToRecover() throws Exception {
+        ensemble.form();
+        edit(1, 1, 2);
+        edit(2, 1, 2);
+        awaitMembership(1, 2);
+        ensemble.stop(2);
+
+        StartException refusal =
+                assertThrows(StartException.class, () -> ensemble.listing(2).start(2));
+        assertTrue(refusal.getMessage().contains("zkServer.sh recover"), refusal.getMessage());
     }
 }
