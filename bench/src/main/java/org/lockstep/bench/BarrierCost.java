@@ -9,8 +9,9 @@ import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Measures what {@code barrierPaths} costs the writes outside these paths. Both sides run under no-sync and get the same
- * load, of which separate clients send 1 % to {@link #PATH}. Only the candidate lists that path in its configuration.
+ * Measures what {@code barrierPaths} costs the writes outside these paths. Both sides run under no-sync and get the
+ * same load, of which separate clients send 1 % to {@link #PATH}. Only the candidate lists that path in its
+ * configuration.
  */
 @NullMarked
 final class BarrierCost {

@@ -16,8 +16,8 @@ import org.lockstep.wire.OpCode;
  * <p>A member counts a slot when it arrives. No server can acknowledge a write before every member has appended it, so
  * the count includes the writes that other servers have acknowledged.
  *
- * <p>Slots that arrive within a millisecond share an entry of a fixed ring; so do all later slots when the ring is full.
- * An entry keeps the earliest time and the latest position of its slots, so sharing can only overestimate.
+ * <p>Slots that arrive within a millisecond share an entry of a fixed ring; so do all later slots when the ring is
+ * full. An entry keeps the earliest time and the latest position of its slots, so sharing can only overestimate.
  */
 @NullMarked
 final class UnsyncedWrites {

@@ -16,7 +16,10 @@ import org.lockstep.server.config.ServerConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes this server's replicated settings to the replica, and logs what is in force and who disagrees. On the main loop. */
+/**
+ * Passes this server's replicated settings to the replica, and logs what is in force and who disagrees. On the main
+ * loop.
+ */
 @NullMarked
 final class SettingsWatch {
     static final long INTERVAL_MILLIS = 250;

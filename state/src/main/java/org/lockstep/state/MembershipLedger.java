@@ -6,7 +6,8 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 
 /**
- * The part of the membership that exists from feature level 2 on: what clients have been told, and what the servers' files list.
+ * The part of the membership that exists from feature level 2 on: what clients have been told, and what the servers'
+ * files list.
  *
  * @param publishedVersion the version in {@code /zookeeper/config}; 0 before the first change
  * @param publishedText its server lines; empty if no change was ever ordered

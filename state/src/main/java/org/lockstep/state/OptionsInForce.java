@@ -7,8 +7,8 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 
 /**
- * The options that apply at the state's position in the log: the replicated ones, or at feature level 1 this server's own.
- * Checkpoints include the replicated ones, because a replay may start in the middle of a view.
+ * The options that apply at the state's position in the log: the replicated ones, or at feature level 1 this server's
+ * own. Checkpoints include the replicated ones, because a replay may start in the middle of a view.
  */
 @NullMarked
 final class OptionsInForce {
@@ -31,7 +31,9 @@ final class OptionsInForce {
         return featureLevel;
     }
 
-    /** Uses {@code replicated}, or the configured options if that is null. The cache size is always this server's own. */
+    /**
+     * Uses {@code replicated}, or the configured options if that is null. The cache size is always this server's own.
+     */
     void set(int level, @Nullable StateOptions replicated) {
         featureLevel = level;
         current = replicated == null

@@ -28,8 +28,8 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 
 /**
- * A log with every kind of entry of a feature level. Applying it records each entry's result, zxid and digest. Servers of
- * two releases apply the same log in a rolling upgrade, so these must never change.
+ * A log with every kind of entry of a feature level. Applying it records each entry's result, zxid and digest. Servers
+ * of two releases apply the same log in a rolling upgrade, so these must never change.
  */
 public final class FixedLog {
     public static final StateOptions OPTIONS = new StateOptions(false, true, true, true, true, 1 << 20);

@@ -7,8 +7,8 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 
 /**
- * The versions of the peer protocol that this build speaks, and what may be sent in each. Version 3 adds servers' settings,
- * views with settings, and the duration of a lease.
+ * The versions of the peer protocol that this build speaks, and what may be sent in each. Version 3 adds servers'
+ * settings, views with settings, and the duration of a lease.
  */
 @NullMarked
 public final class ProtocolVersions {

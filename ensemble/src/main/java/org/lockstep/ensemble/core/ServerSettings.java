@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What one server's configuration asks for. Servers send it to each other, and the coordinator of a view derives the view's
- * {@link SharedSettings} from it.
+ * What one server's configuration asks for. Servers send it to each other, and the coordinator of a view derives the
+ * view's {@link SharedSettings} from it.
  *
  * @param wanted the configured values; their feature level is the highest that this server allows
  * @param activation how far this server is in asking for that level

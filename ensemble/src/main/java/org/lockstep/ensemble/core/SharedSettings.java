@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
- * The settings that decide the result of a request or the meaning of an acknowledgement. From feature level 2 on they are
- * part of each {@link ViewRecord}, so every server uses the same values for the same slot.
+ * The settings that decide the result of a request or the meaning of an acknowledgement. From feature level 2 on they
+ * are part of each {@link ViewRecord}, so every server uses the same values for the same slot.
  *
  * @param featureLevel which formats and rules the servers may use
  * @param barrierPaths normalized absolute paths; kept sorted, without paths that another one covers

@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.PeerAddress;
 
-/** The address that a server states in its hello. A guest is authenticated for it, and dialed there for bulk transfers. */
+/**
+ * The address that a server states in its hello. A guest is authenticated for it, and dialed there for bulk transfers.
+ */
 @NullMarked
 final class AnnouncedAddress {
     /** A host name or an IP address. Anything else must stay out of log lines and DNS queries. */

@@ -71,7 +71,7 @@ class PlantedBugTest {
             case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 87);
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected("forgets a tail .* not all disks were heard", 2);
             case FOLDS_BY_ARRIVAL -> new Expected("does not begin with a prefix of what was delivered", 1);
-            case STAGING_REPLACES -> new Expected(BASE_MISSING + "|is to install what it has not staged", 1);
+            case STAGING_REPLACES -> new Expected("is to install what it has not staged", 271);
         };
     }
 

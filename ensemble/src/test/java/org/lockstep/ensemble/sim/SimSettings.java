@@ -14,8 +14,9 @@ import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
- * Each server's configuration and release. {@link Fault#OTHER_SETTINGS} restarts a server with another fsync policy and failure
- * timeout. In an upgrade run it restarts the server with the other release instead; the older one speaks protocol version 2.
+ * Each server's configuration and release. {@link Fault#OTHER_SETTINGS} restarts a server with another fsync policy and
+ * failure timeout. In an upgrade run it restarts the server with the other release instead; the older one speaks
+ * protocol version 2.
  */
 final class SimSettings {
     private static final long LONG_TIMEOUT_NANOS = 4 * SimConfig.SECOND;

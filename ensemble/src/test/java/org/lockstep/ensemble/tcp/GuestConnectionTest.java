@@ -143,7 +143,9 @@ class GuestConnectionTest {
         return node.open();
     }
 
-    /** Whether the transport keeps anything about that server; for an unknown one it makes a new placeholder each time. */
+    /**
+     * Whether the transport keeps anything about that server; for an unknown one it makes a new placeholder each time.
+     */
     private static boolean knows(TestNode node, int serverId) {
         return node.call(() -> node.transport.peer(serverId) == node.transport.peer(serverId));
     }

@@ -8,8 +8,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The file that raises a data directory to format 4, which holds records of feature level 2.
  *
- * <p>The other files stay in {@code lockstep-3}, so the format can be raised while the server runs. Older releases refuse any
- * entry named after a newer format, and change nothing. They would treat a higher number in {@code FORMAT} as damage.
+ * <p>The other files stay in {@code lockstep-3}, so the format can be raised while the server runs. Older releases
+ * refuse any entry named after a newer format, and change nothing. They would treat a higher number in {@code FORMAT}
+ * as damage.
  */
 @NullMarked
 public final class FeatureLevelMark {

@@ -20,8 +20,9 @@ import org.lockstep.log.files.StorageOptions;
 import org.lockstep.state.Node;
 
 /**
- * Measures what a random flipped bit does to an open state: {@code LiveBitFlips EMPTY_DIRECTORY SECONDS}. After each flip
- * it reads every znode, lists every parent and runs a full check. The flips run in child processes, which may crash.
+ * Measures what a random flipped bit does to an open state: {@code LiveBitFlips EMPTY_DIRECTORY SECONDS}. After each
+ * flip it reads every znode, lists every parent and runs a full check. The flips run in child processes, which may
+ * crash.
  */
 final class LiveBitFlips {
     private static final String OUTCOME = "outcome: ";

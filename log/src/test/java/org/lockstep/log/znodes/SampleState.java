@@ -21,7 +21,9 @@ import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 
-/** Fills a state through a state machine, in several checkpoints, so that its free pages hold older copies of leaves. */
+/**
+ * Fills a state through a state machine, in several checkpoints, so that its free pages hold older copies of leaves.
+ */
 final class SampleState {
     static final int PARENTS = 20;
     static final int CHILDREN = 100;

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares this server's state with the others', and gives it up if it is the wrong one.
  *
- * <p>Servers exchange recent content digests outside the log, so the comparison takes no zxid and no fsync, and includes
- * observers. Each server judges only itself:
+ * <p>Servers exchange recent content digests outside the log, so the comparison takes no zxid and no fsync, and
+ * includes observers. Each server judges only itself:
  *
  * <ul>
  *   <li>It gives up its state if a majority of the view agrees on another digest.

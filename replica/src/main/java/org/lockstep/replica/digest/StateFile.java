@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface StateFile {
     /**
-     * Starts a full check. If pages and checksums are valid, {@link DigestCheck#onFileChecked} and then {@code done} run
-     * on the main event loop. Otherwise the replica fails.
+     * Starts a full check. If pages and checksums are valid, {@link DigestCheck#onFileChecked} and then {@code done}
+     * run on the main event loop. Otherwise the replica fails.
      */
     void check(Runnable done);
 

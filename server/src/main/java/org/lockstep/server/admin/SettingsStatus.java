@@ -12,7 +12,8 @@ import org.lockstep.ensemble.core.SharedSettings;
 /**
  * The replicated settings as one server sees them.
  *
- * @param differences one phrase for each setting that a reachable server has configured differently from what is in force
+ * @param differences one phrase for each setting that a reachable server has configured differently from what is in
+ *     force
  */
 @NullMarked
 public record SettingsStatus(SharedSettings inForce, List<String> differences) {

@@ -22,8 +22,8 @@ import org.lockstep.server.config.ConfigSyntax.Entry;
 import org.lockstep.wire.TextFiles;
 
 /**
- * Keeps the file that {@code dynamicConfigFile} names current, as ZooKeeper does: each version goes to a new file, {@code
- * zoo.cfg.dynamic.VERSION}, and zoo.cfg is then changed to name it. Both files appear atomically.
+ * Keeps the file that {@code dynamicConfigFile} names current, as ZooKeeper does: each version goes to a new file,
+ * {@code zoo.cfg.dynamic.VERSION}, and zoo.cfg is then changed to name it. Both files appear atomically.
  */
 @NullMarked
 public final class DynamicConfigFile {
@@ -130,7 +130,9 @@ public final class DynamicConfigFile {
         return text.toString();
     }
 
-    /** This server's own line keeps whatever it needs to start again: its wildcard host, and ports that suit zoo.cfg. */
+    /**
+     * This server's own line keeps whatever it needs to start again: its wildcard host, and ports that suit zoo.cfg.
+     */
     private EnsembleServer startable(EnsembleServer listed, Set<String> zooCfgKeys) {
         if (listed.id() != self.id()) {
             return listed;

@@ -54,7 +54,9 @@ record BackupAccess(
                         + " docs/security.md");
     }
 
-    /** Identifies one continuous backup of this caller in this ensemble, without revealing its name or password hash. */
+    /**
+     * Identifies one continuous backup of this caller in this ensemble, without revealing its name or password hash.
+     */
     String keyOf(String reader) {
         try {
             MessageDigest hash = MessageDigest.getInstance("SHA-256");

@@ -30,14 +30,19 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
 
     private static final int FORMAT = 1;
 
-    /** @param since the published membership version when the list appeared; 0 if that was before the first change, or is unknown */
+    /**
+     * @param since the published membership version when the list appeared; 0 if that was before the first change, or
+     * is unknown
+     */
     record Entry(int serverId, ConfiguredList list, long since) {
         boolean isPlaceOf(int id, ConfiguredList other) {
             return serverId == id && (list.fileVersion() == 0) == (other.fileVersion() == 0);
         }
     }
 
-    /** The {@link Entry#since} of a list that {@link #updated} has seen; {@link #NEVER} for a server that does not vote. */
+    /**
+     * The {@link Entry#since} of a list that {@link #updated} has seen; {@link #NEVER} for a server that does not vote.
+     */
     long since(int serverId, ConfiguredList list) {
         Entry entry = find(serverId, list);
         return entry == null ? NEVER : entry.since();

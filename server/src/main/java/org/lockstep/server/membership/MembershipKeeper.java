@@ -37,7 +37,9 @@ public final class MembershipKeeper implements ViewListener {
     public static final long INTERVAL_MILLIS = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipKeeper.class);
-    /** With reconfig on, ZooKeeper's first configuration has the zxid of its first leader; otherwise it has version 0. */
+    /**
+     * With reconfig on, ZooKeeper's first configuration has the zxid of its first leader; otherwise it has version 0.
+     */
     private static final long INITIAL_VERSION = 1L << Integer.SIZE;
     /** New voters are dialed only once the change is ordered, so they need some time. */
     private static final long ABSENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -145,7 +147,9 @@ public final class MembershipKeeper implements ViewListener {
         return now.version() > 0 || now.configuredLists().length > 0;
     }
 
-    /** Follows the replicated state. Until the first change, clients are shown this server's own spelling of the list. */
+    /**
+     * Follows the replicated state. Until the first change, clients are shown this server's own spelling of the list.
+     */
     private Membership refresh() {
         Membership now = replica.state().membership();
         if (now == seen) {

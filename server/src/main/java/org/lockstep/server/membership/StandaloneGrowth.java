@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * gets as part of an ensemble is often not the one in its views.
  *
  * <p>The only voter decides every view alone, so nobody holds a promise under its old id. It continues under a new
- * ensemble id: if the directory is a copy, the original and the copy then refuse each other instead of mixing histories.
+ * ensemble id: if the directory is a copy, the original and the copy then refuse each other instead of mixing
+ * histories.
  */
 @NullMarked
 public final class StandaloneGrowth {
@@ -39,7 +40,9 @@ public final class StandaloneGrowth {
         diskId = self.diskId();
     }
 
-    /** The id that the data had before it got this server's, or {@link #NONE}. Stores it, so call it before the start. */
+    /**
+     * The id that the data had before it got this server's, or {@link #NONE}. Stores it, so call it before the start.
+     */
     public int formerId(MemberLog log) {
         ViewRecord decided = log.recovered().decided();
         if (decided != null && hasOtherId(decided) && log.record(RECORD) == null) {

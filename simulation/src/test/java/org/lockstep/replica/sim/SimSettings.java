@@ -16,8 +16,9 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
 /**
- * Plays the operator who edits the servers' replicated settings. By seed, a run stays at feature level 1, is upgraded on the
- * way, stays at level 2 with equal settings, or has its settings changed all the time, on one server or on all in turn.
+ * Plays the operator who edits the servers' replicated settings. By seed, a run stays at feature level 1, is upgraded
+ * on the way, stays at level 2 with equal settings, or has its settings changed all the time, on one server or on all
+ * in turn.
  */
 final class SimSettings {
     private static final byte[] RECONFIG = new JuteWriter()
@@ -74,7 +75,10 @@ final class SimSettings {
         });
     }
 
-    /** Orders a request whose result depends on a setting, so that servers that use different values get different digests. */
+    /**
+     * Orders a request whose result depends on a setting, so that servers that use different values get different
+     * digests.
+     */
     private void probeLater() {
         later(World.SECOND, () -> {
             Machine machine = simulation.machine(1 + random.nextInt(config.servers()));

@@ -10,10 +10,12 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 
 /**
- * Detects servers whose data directory is a copy of another server's, for example from a VM image. Both then have the same disk id.
+ * Detects servers whose data directory is a copy of another server's, for example from a VM image. Both then have the
+ * same disk id.
  *
- * <p>The original is the server that the last decided view lists with that disk, or the one with the lower id if the view lists
- * neither. The other is the clone. It may follow the log, but it does not coordinate and is admitted to no view.
+ * <p>The original is the server that the last decided view lists with that disk, or the one with the lower id if the
+ * view lists neither. The other is the clone. It may follow the log, but it does not coordinate and is admitted to no
+ * view.
  */
 @NullMarked
 public final class Clones {
@@ -38,7 +40,9 @@ public final class Clones {
                 .toList();
     }
 
-    /** The id of the server that owns the disk id of {@code process}, or {@link Peers#NOBODY} if that is its own server. */
+    /**
+     * The id of the server that owns the disk id of {@code process}, or {@link Peers#NOBODY} if that is its own server.
+     */
     private int originalOf(MemberId process) {
         if (!context.rules.keepsClonesOut()) {
             return Peers.NOBODY;

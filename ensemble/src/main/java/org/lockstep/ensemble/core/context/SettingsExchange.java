@@ -14,9 +14,10 @@ import org.lockstep.ensemble.core.ViewRecord;
 /**
  * Sends this server's settings to the others, and derives the settings of the next view from everybody's.
  *
- * <p>One voter can make a setting stricter, but relaxing it takes all of them. So no voter ever serves with weaker guarantees
- * than it is configured for, and a rolling change switches exactly once. A voter that cannot be reached counts as wanting what
- * is in force. A server that sends no settings is an older release, and holds the ensemble at feature level 1.
+ * <p>One voter can make a setting stricter, but relaxing it takes all of them. So no voter ever serves with weaker
+ * guarantees than it is configured for, and a rolling change switches exactly once. A voter that cannot be reached
+ * counts as wanting what is in force. A server that sends no settings is an older release, and holds the ensemble at
+ * feature level 1.
  */
 @NullMarked
 public final class SettingsExchange {
@@ -38,7 +39,9 @@ public final class SettingsExchange {
         }
     }
 
-    /** Repeats the settings in case they were lost: often outside a view, where a coordinator may need them at any time. */
+    /**
+     * Repeats the settings in case they were lost: often outside a view, where a coordinator may need them at any time.
+     */
     public void tick(boolean inView) {
         long interval = inView ? context.options.failureTimeoutNanos() : context.options.resendNanos();
         if (own != null && context.now - sentAt >= interval) {
