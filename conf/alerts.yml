@@ -104,3 +104,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has expired {{ $value }} sessions that saw writes which no longer exist"
           description: "All servers lost power, or their volumes lost data. The alert lasts until this server restarts."
+      - alert: StatesDiffer
+        expr: lockstep_state_disputed > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} may hold wrong data and cannot repair itself; see its log"
