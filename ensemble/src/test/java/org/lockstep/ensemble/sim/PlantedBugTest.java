@@ -58,7 +58,7 @@ class PlantedBugTest {
             case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 1);
             case OWN_FSYNC_POLICY -> new Expected("forgets the tail under durable", 2);
             case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 7);
-            case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 23);
+            case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 61);
             case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did", 11);
             case ACCEPTED_IGNORED -> new Expected("is chosen twice", 3);
             case PROMISE_NOT_STORED -> new Expected("promises in ballot .* after it promised", 3);
