@@ -23,7 +23,12 @@ final class IoErrors {
         return !over && oneIn > 0 && random.nextInt(Math.max(2, one)) == 0;
     }
 
-    /** Whether the next write to the tail, or its next flush, fails. */
+    /** Whether the next flush of the tail fails. More likely than a failed write, because its effects are harder to recover from. */
+    boolean failsFlush() {
+        return strikes(oneIn / SELDOM);
+    }
+
+    /** Whether the next write to the tail fails. */
     boolean failsOften() {
         return strikes(oneIn);
     }

@@ -52,6 +52,8 @@ final class Machine {
     private long clockNanos;
     private long wallNanos;
     private boolean dead;
+    /** Pages whose flush has failed are at risk until the next view is installed, so the power often fails in between. */
+    private boolean powerFailsSoon;
 
     Machine(Simulation simulation, SimConfig config, int serverId) {
         this.simulation = simulation;
@@ -258,7 +260,9 @@ final class Machine {
     private void endOnIoError() {
         world.trace(serverId, "ends on an I/O error", incarnations);
         disk.letFilesDecideLoss();
-        simulation.nemesis().down(serverId, world.oneIn(3));
+        boolean powerLoss = world.oneIn(3);
+        powerFailsSoon = !powerLoss;
+        simulation.nemesis().down(serverId, powerLoss);
         throw new Killed();
     }
 
@@ -292,6 +296,11 @@ final class Machine {
 
     /** Steps towards a view and of a checkpoint are where a crash hurts most. */
     void maybeCrash() {
+        if (powerFailsSoon && isUp() && world.now() < config.calmNanos() && world.oneIn(4)) {
+            powerFailsSoon = false;
+            simulation.nemesis().down(serverId, true);
+            throw new Killed();
+        }
         if (isUp() && simulation.mayCrash()) {
             simulation.nemesis().down(serverId, world.oneIn(3));
             throw new Killed();

@@ -13,23 +13,23 @@ enum PlantedFault {
     REPLY_BEFORE_THE_APPLY("Applier", "if (!applyCommand(turn)) {\n                    return false;\n                }\n"
             + "                commandApplied();", "commandApplied();\n applyCommand(Turn.ENDLESS);", "a reply cannot be read", 1),
     READ_OVERTAKES_HALF_A_SLOT("OwnBatches", "last = last != null ? last : interrupted;", "", "hears answer \\d+ before answer", 60),
-    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;", "has another state at", 304),
+    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;", "has another state at", 364),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true",
             "a barrier at .* is over, and server \\d+ has not flushed", 1),
     TIE_TAKEN_FOR_A_MAJORITY("digest/Tally", "votes > 1 && 2 * votes > members", "2 * votes >= members",
             "discards a state that is not known to be wrong", 1),
-    STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", "", "uses a log that is closed", 3),
+    STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", "", "uses a log that is closed", 4),
     STATE_AHEAD_OF_ITS_LOG("disk/Checkpointer", "flushed.compareTo(currentPosition) >= 0", "true",
             "writes its state as of .*, and has not flushed its log", 1),
     READS_WAIT_FOR_NOTHING("FreshReads", "(wasLeased || isLeased()) ? NOTHING : awaited", "true ? NOTHING : NOTHING",
-            "is read as of .*, when .* was known", 10),
+            "is read as of .*, when .* was known", 18),
     READS_BEHIND_ANY_OWN_WRITE("OwnBatches", "Order.of(last.sentAs.index(), last.sentAs.rank()) >= order", "true",
             "is read as of .*, when .* was known", 28),
     REPLAY_ENDS_EARLY("Replay", "            if (part.slots().isEmpty()) {\n                finish();",
             "            if (true) {\n finish();", "has another state at", 304),
     OWN_SETTINGS_DECIDE_RESULTS("StateViews", "settings == null ? null : optionsOf(settings)", "null", "has another state at", 1),
     FAILED_FLUSH_TAKEN_FOR_DONE(true, "order/TailFile", "channel.force(false);",
-            "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }", "keeps an I/O error to itself", 19),
+            "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }", "keeps an I/O error to itself", 3),
     PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 11);
 
     static final Path REPLICA = Path.of("../replica/src/main/java/org/lockstep/replica");

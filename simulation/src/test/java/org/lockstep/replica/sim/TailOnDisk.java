@@ -79,7 +79,7 @@ final class TailOnDisk {
         underWay.set(medium.length / SECTOR_BYTES, sectors(content)); // zeros that were written ahead of use
         written.clear();
         pause.run();
-        boolean fails = errors.failsOften();
+        boolean fails = errors.failsFlush();
         medium = Arrays.copyOf(medium, Math.max(medium.length, content.length));
         underWay.stream().filter(sector -> !fails || errors.random().nextBoolean())
                 .forEach(sector -> copySector(content, medium, sector));
