@@ -106,10 +106,10 @@ class RecordCodecTest {
     @Test
     void anotherFormatOrKindIsNamed() {
         byte[] future = RecordCodec.encode(Trim.of(1));
-        future[0] = 2;
+        future[0] = 3;
         MalformedMessageException format =
                 assertThrows(MalformedMessageException.class, () -> RecordCodec.decodeTrim(ByteBuffer.wrap(future)));
-        assertEquals("trim record has format 2, but this release supports format 1", format.getMessage());
+        assertEquals("trim record has format 3, but this release supports formats up to 2", format.getMessage());
 
         byte[] trim = RecordCodec.encode(Trim.of(1));
         MalformedMessageException kind =

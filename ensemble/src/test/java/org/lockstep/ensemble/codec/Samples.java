@@ -3,6 +3,7 @@ package org.lockstep.ensemble.codec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import org.lockstep.ensemble.core.AcceptorRecord;
@@ -15,10 +16,13 @@ import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.Row;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
+import org.lockstep.fsync.FsyncPolicy;
 
 /** Random values of everything that has an encoding, extremes included. */
 final class Samples {
@@ -164,7 +168,14 @@ final class Samples {
         all.add(new Message.CloseForwards(viewId(), member(), upTo(Long.MAX_VALUE)));
         all.add(new Message.ForwardsClosed(viewId(), member(), upTo(Long.MAX_VALUE), index()));
         all.add(new Message.Fenced(upTo(Long.MAX_VALUE)));
+        all.add(new Message.Settings(settings()));
         return all;
+    }
+
+    private ServerSettings settings() {
+        SharedSettings wanted = new SharedSettings(SharedSettings.LEVEL_REPLICATED, FsyncPolicy.NO_SYNC, List.of("/locks"),
+                random.nextBoolean(), random.nextBoolean(), random.nextBoolean(), random.nextBoolean(), random.nextBoolean());
+        return new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of("key", "value"));
     }
 
     private List<Message> steady() {

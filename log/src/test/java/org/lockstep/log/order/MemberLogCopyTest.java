@@ -295,6 +295,9 @@ class MemberLogCopyTest {
     @Test
     void aDamagedLogIsToldOfAndHealedByACopy() throws IOException {
         installOwnStaleLog();
+        // Only a record written after an fsync proves that a hole before it is damage and not an interrupted write.
+        log.sync();
+        log.secure(List.of(Fixtures.slot(new Position(1, 501, 1), 100)));
         var promise = Views.promise(log.installed(), 3);
         log.store(promise);
         byte[] payload = range(Position.START, nth(20)).slots().stream().map(Slot::payload)
