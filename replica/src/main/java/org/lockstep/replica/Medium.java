@@ -87,7 +87,7 @@ final class Medium {
     void setIncarnation(Incarnation incarnation, ViewRecord inView) {
         this.incarnation = incarnation;
         view = inView;
-        usePolicy(ViewRecord.policyOf(inView, options.policy())); // a view begins on the medium, and so does an incarnation
+        usePolicy(ViewRecord.policyOf(inView, options.policy())); // everything is fsynced when a view or an incarnation begins
     }
 
     /** As {@link Replica#setRoomIsScarce}. */

@@ -26,7 +26,7 @@ import org.lockstep.log.files.StorageOptions;
  * the main log writes at least three.
  *
  * <p>What a lazy policy has written is believed only while the machine has not rebooted: {@code tail.boot} holds the kernel's
- * boot id and is on the medium before the first such record. An equal boot id does not prove that the records are complete, because a
+ * boot id and is fsynced before the first such record. An equal boot id does not prove that the records are complete, because a
  * volume can lose its unsynced pages while the kernel runs on. Without that file what is whole counts, and each record tells how
  * far the medium was when it was written: so a place that was never flushed is told from one that was damaged.
  *

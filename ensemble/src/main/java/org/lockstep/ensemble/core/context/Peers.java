@@ -217,7 +217,7 @@ public final class Peers {
         return says ? peer.status.liveViewId() : 0;
     }
 
-    /** The voters' processes outside any view that were heard of late, by server id. Clones are left out. */
+    /** The voters' processes outside any view that were heard from recently, by server id. Clones are left out. */
     public List<MemberId> outsiders(long now) {
         List<MemberId> found = outside(voters(), now);
         found.removeIf(clones::isClone);
