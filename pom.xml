@@ -20,6 +20,7 @@
     <module>rdma</module>
     <module>log</module>
     <module>replica</module>
+    <module>frontend</module>
     <module>zookeeper-files</module>
     <module>migration</module>
     <module>backup</module>
@@ -89,6 +90,7 @@
       <dependency><groupId>org.lockstep</groupId><artifactId>rdma</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>replica</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.lockstep</groupId><artifactId>frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>migration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>harness</artifactId><version>${project.version}</version></dependency>

@@ -20,6 +20,7 @@
     <dependency><groupId>org.lockstep</groupId><artifactId>migration</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>backup</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>replica</artifactId></dependency>
+    <dependency><groupId>org.lockstep</groupId><artifactId>frontend</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- BoringSSL for Netty, on the machines that this server runs on. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId></dependency>

@@ -1,19 +1,19 @@
 package org.lockstep.server;
 
+import org.lockstep.frontend.config.AuthRules;
+import org.lockstep.frontend.config.ClientLimits;
+import org.lockstep.frontend.config.FrontendOptions;
+import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.replica.ReplicaOptions;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.desk.AuthRules;
-import org.lockstep.server.desk.ClientLimits;
-import org.lockstep.server.desk.DeskOptions;
-import org.lockstep.server.desk.SessionPasswords;
 import org.lockstep.wire.door.DoorOptions;
 
 /** What the parts of a server are told of its configuration. */
 final class ConfiguredOptions {
     private ConfiguredOptions() {}
 
-    static DeskOptions desk(ServerConfig config) {
-        return new DeskOptions(config.serverId(), config.tickTimeMillis(), config.minSessionTimeoutMillis(),
+    static FrontendOptions desk(ServerConfig config) {
+        return new FrontendOptions(config.serverId(), config.tickTimeMillis(), config.minSessionTimeoutMillis(),
                 config.maxSessionTimeoutMillis(), config.maxClientCnxns(), config.maxCnxns(),
                 config.handshakeTimeoutMillis(), config.digestAuthEnabled(), config.digestAlgorithm(), config.superDigest(),
                 config.readOnlyModeEnabled(),

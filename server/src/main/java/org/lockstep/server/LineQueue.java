@@ -9,7 +9,7 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.lockstep.server.audit.AuditLog;
+import org.lockstep.frontend.audit.AuditLog;
 
 /** Logback's queue before one appender. It never blocks; beyond what Logback does, it says how many lines it has dropped. */
 final class LineQueue extends AsyncAppender {

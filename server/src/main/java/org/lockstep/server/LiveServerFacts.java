@@ -10,20 +10,20 @@ import java.util.function.Supplier;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Voter;
+import org.lockstep.frontend.Frontend;
+import org.lockstep.frontend.stats.ConnectionFacts;
+import org.lockstep.frontend.stats.ServerStats;
+import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.replica.Exposure;
 import org.lockstep.replica.Replica;
 import org.lockstep.server.admin.BackupSource;
-import org.lockstep.server.admin.ConnectionFacts;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Following;
 import org.lockstep.server.admin.ServerFacts;
-import org.lockstep.server.admin.ServerStats;
 import org.lockstep.server.admin.SettingsStatus;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.desk.ClientDesk;
-import org.lockstep.server.traffic.TrafficCounts;
 import org.lockstep.state.Identities;
 import org.lockstep.state.StateMachine;
 import org.lockstep.wire.ErrorCode;
@@ -42,13 +42,13 @@ final class LiveServerFacts implements ServerFacts {
     private final LmdbState storedState;
     private final Replica replica;
     private final StateMachine state;
-    private final ClientDesk desk;
+    private final Frontend desk;
     private final MetricRegistry metrics;
     private final IntSupplier clientPort;
     private final long startedNanos = System.nanoTime();
 
     LiveServerFacts(Supplier<ServerConfig> config, DataDirectory directory, DiskRoom room, LmdbState storedState,
-            Replica replica, ClientDesk desk, MetricRegistry metrics, IntSupplier clientPort) {
+            Replica replica, Frontend desk, MetricRegistry metrics, IntSupplier clientPort) {
         this.config = config;
         this.directory = directory;
         this.room = room;
@@ -136,7 +136,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public void forEachSession(SessionConsumer consumer) {
-        desk.sessions().forEachExpiry(consumer);
+        desk.sessions().forEachExpiry(consumer::accept);
     }
 
     @Override

@@ -35,6 +35,9 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.tcp.PeerSecurity;
+import org.lockstep.frontend.Frontend;
+import org.lockstep.frontend.Reaper;
+import org.lockstep.frontend.audit.AuditLog;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DirectoryFormat;
@@ -53,7 +56,6 @@ import org.lockstep.replica.disk.Positions;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.server.admin.FourLetterWords;
 import org.lockstep.server.admin.ServerFacts;
-import org.lockstep.server.audit.AuditLog;
 import org.lockstep.server.config.ConfigChange;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
@@ -61,8 +63,6 @@ import org.lockstep.server.config.PeerSaslConfig;
 import org.lockstep.server.config.PeerTlsConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.Setting;
-import org.lockstep.server.desk.ClientDesk;
-import org.lockstep.server.desk.Reaper;
 import org.lockstep.server.membership.MembershipKeeper;
 import org.lockstep.server.membership.MembershipReporter;
 import org.lockstep.server.provider.Providers;
@@ -111,7 +111,7 @@ public final class LockstepServer implements AutoCloseable {
     private volatile Pulse pulse;
     private volatile StateMachine state;
     private volatile Replica replica;
-    private volatile ClientDesk desk;
+    private volatile Frontend desk;
     private volatile DiskRoom room;
     private volatile ClientPorts ports;
     private volatile PeerTls peerTls;
@@ -406,7 +406,7 @@ public final class LockstepServer implements AutoCloseable {
     private void begin(DataDirectory directory, LmdbState store, Recovered found, LostWrites lostWrites, ServerMembership membership,
             int formerId) {
         Future<?> reaping = onLoop(() -> {
-            desk = new ClientDesk(loop, replica, ConfiguredOptions.desk(config), lostWrites, metrics);
+            desk = new Frontend(loop, replica, ConfiguredOptions.desk(config), lostWrites, metrics);
             keeper = new MembershipKeeper(replica, desk, reporter, formerId);
             if (sasl != null) {
                 desk.offerSasl(sasl, sasl.helpers(), loop);

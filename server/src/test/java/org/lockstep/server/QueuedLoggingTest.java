@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.lockstep.server.audit.AuditLog;
+import org.lockstep.frontend.audit.AuditLog;
 
 class QueuedLoggingTest {
     private final CompletableFuture<Void> isRead = new CompletableFuture<>();

@@ -28,7 +28,7 @@ import org.lockstep.wire.RequestType;
  *
  * <p>What a client sends behind a request must not overtake it. Within a slot, which every server applies whole, the writes
  * behind an undecided one of the same session are undecided, too, unseen. Across slots it is for the client's server to see to:
- * it sends none before the last slot with such writes is applied (see {@code server.desk.ProviderWrites}).
+ * it sends none before the last slot with such writes is applied (see {@code frontend.auth.ProviderWrites}).
  *
  * <p>What a provider answers may change without any request, as when somebody leaves a group. An answer is as old as the way of
  * one request, and never used for another.

@@ -3,6 +3,8 @@ package org.lockstep.server.admin;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.frontend.stats.ConnectionFacts;
+import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.ConnectionStats;

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.frontend.config.ThrottleConfig;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -586,7 +587,7 @@ public final class ServerConfig {
 
     /** ZooKeeper's throttles; all are off unless asked for. */
     public ThrottleConfig throttles() {
-        return ThrottleConfig.of(values);
+        return ThrottleSettings.of(values::get);
     }
 
     /** A request that takes longer is logged; 0 for none. */

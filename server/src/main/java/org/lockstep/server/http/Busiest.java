@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.lockstep.frontend.stats.HotSpots;
+import org.lockstep.frontend.stats.HotSpots.Spot;
+import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.traffic.HotSpots;
-import org.lockstep.server.traffic.HotSpots.Spot;
-import org.lockstep.server.traffic.TrafficCounts;
 import org.lockstep.state.Identities;
 
 /** Where most requests go to and come from, as {@code /commands/top} has it; and the same of several servers together. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.lockstep.server.admin.ConnectionFacts;
+import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.wire.door.ConnectionStats;

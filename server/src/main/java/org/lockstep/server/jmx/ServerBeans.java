@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.lockstep.server.admin.ConnectionFacts;
+import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;

@@ -14,13 +14,14 @@ import org.lockstep.auth.AuthClient;
 import org.lockstep.auth.AuthProvider;
 import org.lockstep.auth.ProviderException;
 import org.lockstep.auth.ProviderLoader;
+import org.lockstep.frontend.auth.AuthProviders;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.state.AuthScheme;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The providers of this server by their schemes. */
-public final class Providers implements AutoCloseable {
+public final class Providers implements AuthProviders, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Providers.class);
     /** One that blocks for good keeps its thread; with so many of them, nobody who needs a provider is served any more. */
     private static final int THREADS_MAX = 16;
@@ -90,16 +91,19 @@ public final class Providers implements AutoCloseable {
     }
 
     /** Null when nobody here knows the scheme. */
+    @Override
     public AuthProvider of(String scheme) {
         return byScheme.get(scheme);
     }
 
     /** What providers are to see of a connection. */
+    @Override
     public AuthClient client(AuthClient.Facts facts) {
         return loader.client(facts);
     }
 
     /** Has {@code task} run by a thread that may wait. */
+    @Override
     public Future<?> submit(Runnable task) {
         return threads.submit(task);
     }

@@ -8,9 +8,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
+import org.lockstep.frontend.auth.SaslServers;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.SaslConfig;
-import org.lockstep.server.desk.SaslServers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

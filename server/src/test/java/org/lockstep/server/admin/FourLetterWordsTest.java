@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.metrics.Meters;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ConnectionStats;

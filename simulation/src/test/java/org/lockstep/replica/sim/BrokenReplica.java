@@ -23,7 +23,7 @@ import javax.tools.ToolProvider;
 final class BrokenReplica extends ClassLoader {
     private static final String REPLICA = "org.lockstep.replica.";
     private static final String LOG = "org.lockstep.log.";
-    private static final String SERVER = "org.lockstep.server.";
+    private static final String FRONTEND = "org.lockstep.frontend.";
 
     private final Map<String, ByteArrayOutputStream> changed = new HashMap<>();
 
@@ -69,7 +69,7 @@ final class BrokenReplica extends ClassLoader {
     /** The rooms' classes are defined here, so that all of them see the changed ones. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(REPLICA) && !name.startsWith(LOG) && !name.startsWith(SERVER)) {
+        if (!name.startsWith(REPLICA) && !name.startsWith(LOG) && !name.startsWith(FRONTEND)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

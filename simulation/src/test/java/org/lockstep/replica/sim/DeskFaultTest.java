@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** As {@link PlantedFaultTest}, with errors in the desk's own code. */
 class DeskFaultTest {
-    private static final Path ROOM = Path.of("../server/src/main/java/org/lockstep/server/desk");
+    private static final Path ROOM = Path.of("../frontend/src/main/java/org/lockstep/frontend");
 
     /** A place in a source file, what stands there instead, the violation that must expose it, and a seed that does. */
     enum Fault {

@@ -3,11 +3,11 @@ package org.lockstep.replica.sim;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import org.lockstep.frontend.Frontend;
+import org.lockstep.frontend.SimFrontends;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.replica.disk.LostWrites;
-import org.lockstep.server.desk.ClientDesk;
-import org.lockstep.server.desk.SimDesks;
 import org.lockstep.wire.door.Reception;
 import org.lockstep.wire.door.SimDoor;
 
@@ -21,7 +21,7 @@ final class RealDesk implements Service {
     private final LostWrites lostWrites;
     private final SimEventLoop loop;
     private final CheckedOrder order;
-    private final ClientDesk desk;
+    private final Frontend desk;
     private final SimDoor door;
     private final List<WireLine> lines = new ArrayList<>();
 
@@ -31,7 +31,7 @@ final class RealDesk implements Service {
         this.lostWrites = lostWrites;
         this.loop = new SimEventLoop(world, process);
         this.order = new CheckedOrder(simulation, machine, replica, lostWrites);
-        this.desk = SimDesks.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
+        this.desk = SimFrontends.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
                 simulation.config().seed() % TIGHT_SEEDS == 0);
         this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
         if (machine.isObserver()) {
@@ -59,7 +59,7 @@ final class RealDesk implements Service {
 
     /** A session's timeout runs from the time that the desk puts down for its request. */
     private void requireFreshClock() {
-        long ageNanos = world.now() + process.machine().clockNanos() - SimDesks.burstNanos(desk);
+        long ageNanos = world.now() + process.machine().clockNanos() - SimFrontends.burstNanos(desk);
         SimulationFailure.require(ageNanos < World.MILLI, "a request is dated %d ms before it was read", ageNanos / World.MILLI);
     }
 

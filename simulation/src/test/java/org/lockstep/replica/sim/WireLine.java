@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import org.lockstep.server.desk.SimDesks;
+import org.lockstep.frontend.SimFrontends;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -48,7 +48,7 @@ final class WireLine implements Line {
 
     void hello() {
         send(new JuteWriter().writeInt(0).writeLong(client.zxidSeen()).writeInt(client.timeoutMillis())
-                .writeLong(client.sessionId()).writeBuffer(SimDesks.passwordOf(client.sessionId())).writeBoolean(false));
+                .writeLong(client.sessionId()).writeBuffer(SimFrontends.passwordOf(client.sessionId())).writeBoolean(false));
     }
 
     @Override

@@ -1,0 +1,30 @@
+package org.lockstep.frontend.config;
+
+import org.lockstep.state.HeapShare;
+
+/**
+ * What a client may have, so that no request costs more than the servers can bear; names as in zoo.cfg.
+ *
+ * @param maxIdentities most identities of a connection, its address among them
+ * @param maxAclEntries most entries of an ACL, each {@code auth} counted as the identities it stands for
+ * @param watches heap for watches
+ * @param keptPaths heap for the paths of ephemerals and of other nodes that are always in memory
+ */
+public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watches, HeapShare keptPaths) {
+    /** What an identity may take on average. All of them travel with each request that is ordered. */
+    private static final int IDENTITY_BYTES = 256;
+
+    public static final ClientLimits DEFAULTS = of(64, 1000, Runtime.getRuntime().maxMemory() / 4,
+            Runtime.getRuntime().maxMemory() / 3);
+
+    /** One connection may have half of the {@code watchBytes}, one session three quarters of the {@code ephemeralBytes}. */
+    public static ClientLimits of(int maxIdentities, int maxAclEntries, long watchBytes, long ephemeralBytes) {
+        return new ClientLimits(maxIdentities, maxAclEntries, new HeapShare(watchBytes / 2, watchBytes),
+                new HeapShare(ephemeralBytes / 4 * 3, ephemeralBytes));
+    }
+
+    /** What the identities of a connection may take together. */
+    public int identityBytesMax() {
+        return maxIdentities * IDENTITY_BYTES;
+    }
+}

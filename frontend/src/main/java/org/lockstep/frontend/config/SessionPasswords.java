@@ -1,0 +1,79 @@
+package org.lockstep.frontend.config;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Random;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Session passwords: a pure function of the session id, so that any server can check one.
+ *
+ * <p>ZooKeeper's own function is known to everybody, and so are the ids, which stand in the Stat of each ephemeral node: it
+ * guards against mix-ups, not against attackers. With a secret of the ensemble's, nobody outside can compute a password.
+ * Sessions that have begun without it go on as long as ZooKeeper's are accepted besides; a client is given its password anew at
+ * each connection.
+ *
+ * <p>Belongs to one thread.
+ */
+public final class SessionPasswords {
+    /** As ZooKeeper has them. */
+    public static final SessionPasswords ZOOKEEPERS = new SessionPasswords(null, false, false);
+
+    private static final long SUPER_SECRET = 0xB3415C00L;
+    private static final int BYTES = 16;
+    private static final String ALGORITHM = "HmacSHA256";
+
+    private final Mac mac;
+    private final boolean given;
+    private final boolean required;
+
+    private SessionPasswords(Mac mac, boolean given, boolean required) {
+        this.mac = mac;
+        this.given = given;
+        this.required = required;
+    }
+
+    /**
+     * @param secret the same on every server
+     * @param given clients get passwords made with it; else those are only accepted
+     * @param required no others are accepted
+     */
+    public static SessionPasswords of(String secret, boolean given, boolean required) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
+            return new SessionPasswords(mac, given, required);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+        }
+    }
+
+    /** What the client of this session is given. */
+    public byte[] of(long sessionId) {
+        return given ? secret(sessionId) : zooKeepers(sessionId);
+    }
+
+    public boolean matches(long sessionId, byte[] password) {
+        return password != null && (!required && MessageDigest.isEqual(zooKeepers(sessionId), password)
+                || mac != null && MessageDigest.isEqual(secret(sessionId), password));
+    }
+
+    /** Whether there is a secret, which other servers may have otherwise. */
+    public boolean haveSecret() {
+        return mac != null;
+    }
+
+    private byte[] secret(long sessionId) {
+        return Arrays.copyOf(mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(sessionId).array()), BYTES);
+    }
+
+    private static byte[] zooKeepers(long sessionId) {
+        byte[] password = new byte[BYTES];
+        new Random(sessionId ^ SUPER_SECRET).nextBytes(password);
+        return password;
+    }
+}

@@ -1,0 +1,67 @@
+package org.lockstep.frontend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.lockstep.frontend.FrontendRig.Server;
+import org.lockstep.wire.ErrorCode;
+
+/** One disk that is nearly full: no server takes in what that one could not keep. */
+class FullDisksTest {
+    private static final int PERSISTENT = 0;
+    private FrontendRig rig;
+    private Server one;
+    private Server two;
+    private volatile boolean low;
+
+    @BeforeEach
+    void start() throws Exception {
+        rig = new FrontendRig(2);
+        one = rig.server(1);
+        two = rig.server(2);
+        rig.beginView();
+        rig.run(() -> one.desk.setDiskLow(() -> low));
+    }
+
+    @AfterEach
+    void stop() {
+        rig.close();
+    }
+
+    private static int create(Server server, String path) throws Exception {
+        try (RawClient client = server.connect()) {
+            return client.create(path, PERSISTENT);
+        }
+    }
+
+    private void pass(int millis) {
+        rig.advance(millis);
+    }
+
+    @Test
+    void theOthersRefuseWhatGrowsUntilThereIsRoom() throws Exception {
+        assertEquals(ErrorCode.OK, create(two, "/before"));
+        low = true;
+        pass(100);
+        assertEquals(ErrorCode.SYSTEM_ERROR, create(one, "/at-one"));
+        assertEquals(ErrorCode.SYSTEM_ERROR, create(two, "/at-two"));
+        pass(2 * FullDisks.FORGOTTEN_MILLIS);
+        assertEquals(ErrorCode.SYSTEM_ERROR, create(two, "/at-two"), "it lasts");
+        low = false;
+        pass(100);
+        assertEquals(ErrorCode.OK, create(two, "/after"));
+    }
+
+    @Test
+    void aServerThatIsGoneIsForgotten() throws Exception {
+        low = true;
+        pass(100);
+        assertEquals(ErrorCode.SYSTEM_ERROR, create(two, "/at-two"));
+        one.exclude();
+        rig.beginView(two);
+        pass(FullDisks.FORGOTTEN_MILLIS + 1000);
+        assertEquals(ErrorCode.OK, create(two, "/after"));
+    }
+}

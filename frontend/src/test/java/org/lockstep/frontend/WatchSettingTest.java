@@ -1,0 +1,27 @@
+package org.lockstep.frontend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.lockstep.state.Turn;
+
+class WatchSettingTest {
+    private final ArrayDeque<Runnable> loop = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> awaitingWhole = new ArrayDeque<>();
+
+    @Test
+    void oneAtATimeWaitsForTheEndOfASlotAndNoneIsForgotten() {
+        WatchSetting setting = new WatchSetting(new Chores(loop::add, () -> Turn.ENDLESS), awaitingWhole::add);
+        List<Integer> set = new ArrayList<>();
+        List.of(1, 2, 3).forEach(piece -> setting.execute(() -> set.add(piece)));
+        for (int i = 0; i < 3; i++) {
+            loop.poll().run();
+            assertEquals(List.of(0, 1), List.of(loop.size(), awaitingWhole.size()));
+            awaitingWhole.poll().run();
+        }
+        assertEquals(List.of(1, 2, 3), set);
+    }
+}

@@ -1,2 +1,0 @@
-/** The audit log: who has changed what, in the form of ZooKeeper's. */
-package org.lockstep.server.audit;

@@ -1,2 +1,0 @@
-/** Who asks for what: the requests of this server's clients, as operators want to see them. */
-package org.lockstep.server.traffic;
