@@ -34,6 +34,14 @@ final class BulkIn extends FrameReader implements BulkReceiver.Stream, BulkStrea
         this.sender = sender;
     }
 
+    /** Takes the connection over from the reader of its handshake. */
+    void begin(HelloReader reader) {
+        peer.add(this);
+        Sockets.makeBulk(channel);
+        channel.pipeline().addLast(this);
+        channel.pipeline().remove(reader);
+    }
+
     /** Text that surely fits. */
     static String shortened(String text) {
         return text.length() > TEXT_BYTES_MAX / 4 ? text.substring(0, TEXT_BYTES_MAX / 4) : text;

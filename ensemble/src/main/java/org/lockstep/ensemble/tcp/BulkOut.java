@@ -2,19 +2,32 @@ package org.lockstep.ensemble.tcp;
 
 import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.codec.WireReader;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.MemberId;
 
-/** The sending end of a bulk stream, on a connection of its own, which this end dials. */
+/**
+ * The sending end of a bulk stream, on a connection of its own. The side that dialed the pair's main connection dials this one too,
+ * because that direction is known to work; see {@link Callback}. If it fails, the other side tries.
+ */
 final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
+    /** Longer than a {@link Dial} takes to give up, so that the receiver can normally report why it failed. */
+    private static final int CALLBACK_HANDSHAKES = 3;
+
     private final TcpTransport transport;
     private final Peer peer;
     private final byte[] head;
     private final Listener listener;
     private MemberId receiver;
     private Dial dial;
+    /** Set while this stream waits for the receiver to dial. */
+    private ScheduledFuture<?> callbackTimeout;
+    private boolean mayAskForCallback;
+    /** Why the direction that was tried first failed. */
+    private String firstFailure;
     private Channel channel;
     private long sent;
     private long taken;
@@ -37,13 +50,66 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
             return;
         }
         receiver = connection.member();
+        mayAskForCallback = connection.version() >= Callback.SINCE_VERSION;
+        if (mayAskForCallback && !peer.isDialed()) {
+            askForCallback(connection);
+        } else {
+            dial();
+        }
+    }
+
+    private void dial() {
         dial = new Dial(transport, peer.streamAddress(), Hello.Kind.BULK, 0, this);
         dial.start();
     }
 
+    private void askForCallback(PeerConnection connection) {
+        mayAskForCallback = false;
+        long limitMillis = CALLBACK_HANDSHAKES * transport.options().handshakeMillis();
+        callbackTimeout = transport.loop().schedule(() -> onCallbackFailed("no connection within " + limitMillis + " ms"), limitMillis,
+                TimeUnit.MILLISECONDS);
+        connection.sendNow(transport.frames().of(Frames.CALLBACK_REQUEST));
+    }
+
+    boolean awaitsCallback() {
+        return callbackTimeout != null;
+    }
+
+    boolean isFor(MemberId member) {
+        return member.equals(receiver);
+    }
+
+    private void stopAwaitingCallback() {
+        if (callbackTimeout != null) {
+            callbackTimeout.cancel(false);
+            callbackTimeout = null;
+        }
+    }
+
+    void onCallbackFailed(String why) {
+        stopAwaitingCallback();
+        tryOtherDirection("server " + peer.serverId() + " cannot connect to this server: " + why);
+    }
+
+    private void tryOtherDirection(String failure) {
+        if (firstFailure != null) {
+            end(firstFailure + "; " + failure);
+            return;
+        }
+        firstFailure = failure;
+        if (dial == null) {
+            dial();
+        } else if (mayAskForCallback && peer.connection() != null) {
+            askForCallback(peer.connection());
+        } else {
+            end(failure);
+        }
+    }
+
     @Override
     public void onWelcome(Channel welcomed, HelloReader reader, Hello welcome) {
-        if (!welcome.member().equals(receiver)) {
+        stopAwaitingCallback();
+        if (!isFor(welcome.member())) {
             welcomed.close();
             end("a different process is now running as server " + peer.serverId());
             return;
@@ -59,17 +125,20 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
 
     @Override
     public void onRefused(Refusal refusal, String text) {
-        if (!refusal.isQuiet()) {
+        String failure = "server " + peer.serverId() + " refused: " + text;
+        if (refusal.isQuiet()) {
+            end(failure);
+        } else {
             peer.streamFailed();
+            tryOtherDirection(failure);
         }
-        end("server " + peer.serverId() + " refused: " + text);
     }
 
     @Override
     public void onFailed(String why) {
         String where = "server " + peer.serverId() + " at " + peer.streamAddress();
         peer.streamFailed();
-        end("cannot reach " + where + ": " + why);
+        tryOtherDirection("cannot reach " + where + ": " + why);
     }
 
     @Override
@@ -141,6 +210,7 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
     public void close() {
         over = true;
         peer.remove(this);
+        stopAwaitingCallback();
         if (dial != null) {
             dial.abandon();
         }

@@ -4,6 +4,8 @@ package org.lockstep.ensemble.tcp;
 interface BulkStream {
     /** How many chunks may be under way, not yet taken by the receiver. */
     int WINDOW_CHUNKS = 8;
+    /** No further stream is accepted from a server with which there are so many. */
+    int STREAMS_MAX = 8;
 
     /** Ends it and tells its owner that it has failed. */
     void end(String why);

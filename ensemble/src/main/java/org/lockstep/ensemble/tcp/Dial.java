@@ -51,6 +51,11 @@ final class Dial {
     }
 
     void start() {
+        InetAddress known = kind == Hello.Kind.ORDER ? null : transport.peer(address.serverId()).connectedIp(address);
+        if (known != null) {
+            transport.execute(() -> connect(known));
+            return;
+        }
         byte[] literal = NetUtil.createByteArrayFromIpAddressString(address.host());
         if (literal != null) {
             transport.execute(() -> connect(of(literal)));

@@ -23,6 +23,10 @@ final class Frames {
     static final int ENSEMBLE = START + 3;
     /** What is said by whoever extends the transport ({@link SideListener}). */
     static final int SIDE = START + 4;
+    /** Asks the peer to dial the connection for a stream that it is to receive; see {@link Callback}. */
+    static final int CALLBACK_REQUEST = START + 5;
+    /** The peer could not do so; the reason follows. */
+    static final int CALLBACK_FAILED = START + 6;
     static final int BULK_HEAD = START + 8;
     static final int BULK_CHUNK = START + 9;
     static final int BULK_ACK = START + 10;

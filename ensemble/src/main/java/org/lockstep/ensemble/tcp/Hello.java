@@ -40,8 +40,8 @@ record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal re
     private static final int HOST_BYTES_MAX = 400;
     private static final int SHORT_MAX = 0xffff;
 
-    /** What the connection is for, or what the answer is. */
-    enum Kind { ORDER, BULK, WELCOME, REFUSED, LIFELINE }
+    /** What the connection is for, or what the answer is. {@code BULK} is dialed by a stream's sender, {@code CALLBACK} by its receiver. */
+    enum Kind { ORDER, BULK, WELCOME, REFUSED, LIFELINE, CALLBACK }
 
     /** A hello of version 2. */
     Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal refusal, String text) {
@@ -147,6 +147,7 @@ record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal re
             case WELCOME -> 3;
             case REFUSED -> 4;
             case LIFELINE -> 5;
+            case CALLBACK -> 6;
         };
     }
 
@@ -157,11 +158,12 @@ record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal re
             case 3 -> Kind.WELCOME;
             case 4 -> Kind.REFUSED;
             case 5 -> Kind.LIFELINE;
+            case 6 -> Kind.CALLBACK;
             default -> throw new MalformedMessageException("unknown hello kind: " + code);
         };
     }
 
     boolean isGreeting() {
-        return kind == Kind.ORDER || kind == Kind.BULK || kind == Kind.LIFELINE;
+        return kind == Kind.ORDER || kind == Kind.BULK || kind == Kind.LIFELINE || kind == Kind.CALLBACK;
     }
 }

@@ -3,8 +3,10 @@ package org.lockstep.ensemble.tcp;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.core.MemberId;
@@ -47,6 +49,8 @@ final class Peer implements Dial.Outcome {
     private Dial lifelineDial;
     /** Whether this side has dialed {@link #current}: then it dials the lifeline, too. */
     private boolean dialed;
+    /** Where {@link #current} was dialed, if {@link #dialed}. */
+    private PeerAddress dialedAt;
     private PeerConnection current;
     private Dial dial;
     private Waiting waiting;
@@ -114,6 +118,19 @@ final class Peer implements Dial.Outcome {
     private void tryElsewhere() {
         address = !address.equals(ordered) ? ordered
                 : transport.options().elsewhere().stream().filter(other -> other.serverId() == serverId()).findFirst().orElse(ordered);
+    }
+
+    /** Whether this side dialed the current connection. */
+    boolean isDialed() {
+        return dialed;
+    }
+
+    /**
+     * The IP address at which the current connection reached {@code target}; null if it was not dialed there. Further connections
+     * go to the same one, because the name may no longer resolve, or may have other addresses that do not work.
+     */
+    InetAddress connectedIp(PeerAddress target) {
+        return dialed && current != null && target.equals(dialedAt) ? Sockets.remoteIp(current.channel()) : null;
     }
 
     /** Where a bulk stream is dialed. */
@@ -184,6 +201,7 @@ final class Peer implements Dial.Outcome {
         PeerConnection connection = new PeerConnection(transport, this, channel, welcome);
         current = connection;
         dialed = true;
+        dialedAt = address;
         announced = null;
         streamsUseAnnounced = false;
         takeOver(channel, reader, connection);
@@ -415,6 +433,11 @@ final class Peer implements Dial.Outcome {
 
     int streamCount() {
         return streams.size();
+    }
+
+    /** The outgoing stream that has waited longest for the server to call back. Callbacks are interchangeable. */
+    Optional<BulkOut> streamAwaitingCallback() {
+        return streams.stream().filter(BulkOut.class::isInstance).map(BulkOut.class::cast).filter(BulkOut::awaitsCallback).findFirst();
     }
 
     void add(BulkStream stream) {

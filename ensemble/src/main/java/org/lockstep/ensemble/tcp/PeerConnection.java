@@ -210,6 +210,14 @@ final class PeerConnection extends FrameReader {
                     side.onSide(member, content);
                 }
             }
+            case Frames.CALLBACK_REQUEST -> new Callback(transport, peer, this).start();
+            case Frames.CALLBACK_FAILED -> {
+                WireReader in = new WireReader(frame);
+                in.readByte("type");
+                String why = in.readText(BulkIn.TEXT_BYTES_MAX, "reason");
+                in.end("a failed callback");
+                peer.streamAwaitingCallback().ifPresent(stream -> stream.onCallbackFailed(why));
+            }
             default -> throw new MalformedMessageException("unknown frame " + type);
         }
     }

@@ -31,6 +31,14 @@ public interface PeerSecurity {
      */
     String doubt(Channel channel, PeerAddress claimed);
 
+    /**
+     * Whether an incoming connection that has passed {@link #doubt} is protected as well as one that this server dials. It may not
+     * be while unprotected connections are still accepted.
+     */
+    default boolean isAsSafeAsDialed(Channel arrival) {
+        return false;
+    }
+
     /** Whether what is sent passes through handlers that may put small frames together where the first lies. */
     boolean joinsFrames();
 }

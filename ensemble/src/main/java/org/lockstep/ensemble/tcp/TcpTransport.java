@@ -35,7 +35,6 @@ public final class TcpTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
     private static final long TICK_MILLIS = 250;
     private static final int ARRIVALS_MAX = 256;
-    private static final int STREAMS_MAX = 8;
 
     private final EventLoop loop;
     private final Door door;
@@ -341,6 +340,8 @@ public final class TcpTransport implements Transport {
                     + " but reached server " + self.serverId());
         } else if (hello.kind() == Hello.Kind.BULK) {
             acceptBulk(channel, reader, hello);
+        } else if (hello.kind() == Hello.Kind.CALLBACK) {
+            acceptCallback(channel, reader, hello);
         } else if (hello.kind() == Hello.Kind.LIFELINE) {
             peers.get(id).acceptLifeline(channel, reader, hello);
         } else if (peers.containsKey(id)) {
@@ -384,17 +385,31 @@ public final class TcpTransport implements Transport {
     private void acceptBulk(Channel channel, HelloReader reader, Hello hello) {
         Peer peer = peers.get(hello.member().serverId());
         PeerConnection connection = peer.connection();
-        if (connection == null || !connection.member().equals(hello.member()) || peer.streamCount() >= STREAMS_MAX) {
+        if (connection == null || !connection.member().equals(hello.member()) || peer.streamCount() >= BulkStream.STREAMS_MAX) {
             HelloReader.refuse(channel, Refusal.NO_STREAM, "streams are accepted only from a connected server, and at most "
-                    + STREAMS_MAX + " at a time");
+                    + BulkStream.STREAMS_MAX + " at a time");
             return;
         }
-        BulkIn stream = new BulkIn(this, peer, channel, hello.member());
-        peer.add(stream);
-        Sockets.makeBulk(channel);
-        channel.pipeline().addLast(stream);
-        channel.pipeline().remove(reader);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(hello(Hello.Kind.WELCOME, peer.serverId(), hello.version()).encode()));
+        new BulkIn(this, peer, channel, hello.member()).begin(reader);
+        welcome(channel, hello);
+    }
+
+    private void acceptCallback(Channel channel, HelloReader reader, Hello hello) {
+        BulkOut stream = peers.get(hello.member().serverId()).streamAwaitingCallback().orElse(null);
+        if (stream == null || !stream.isFor(hello.member())) {
+            HelloReader.refuse(channel, Refusal.NO_STREAM, "no stream is waiting for this connection");
+        } else if (options.security() != null && !options.security().isAsSafeAsDialed(channel)) {
+            String why = "it connects without the TLS or SASL that server " + self.serverId() + " uses";
+            HelloReader.refuse(channel, Refusal.NO_STREAM, why);
+            stream.onCallbackFailed(why);
+        } else {
+            welcome(channel, hello);
+            stream.onWelcome(channel, reader, hello);
+        }
+    }
+
+    private void welcome(Channel channel, Hello hello) {
+        channel.writeAndFlush(Unpooled.wrappedBuffer(hello(Hello.Kind.WELCOME, hello.member().serverId(), hello.version()).encode()));
     }
 
     /** Says no to whoever has come, and logs it. */

@@ -24,6 +24,11 @@ record TwoGuards(PeerSecurity outer, PeerSecurity inner) implements PeerSecurity
     }
 
     @Override
+    public boolean isAsSafeAsDialed(Channel arrival) {
+        return outer.isAsSafeAsDialed(arrival) && inner.isAsSafeAsDialed(arrival);
+    }
+
+    @Override
     public boolean joinsFrames() {
         return outer.joinsFrames() || inner.joinsFrames();
     }

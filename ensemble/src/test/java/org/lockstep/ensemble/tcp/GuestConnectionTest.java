@@ -128,8 +128,7 @@ class GuestConnectionTest {
         TestNode moved = open(TestNode.patient(second, List.of(first)), ENSEMBLE);
         TestNode.awaitConnected(member, moved);
 
-        assertFalse(streamOpens(member, 2), "nothing listens at the listed address");
-        assertTrue(streamOpens(member, 2));
+        assertTrue(streamOpens(member, 2), "although nothing listens at the listed address");
     }
 
     private static PeerAddress loopback(int serverId) {

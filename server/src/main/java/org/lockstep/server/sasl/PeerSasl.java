@@ -79,6 +79,11 @@ public final class PeerSasl implements PeerSecurity, AutoCloseable {
     }
 
     @Override
+    public boolean isAsSafeAsDialed(Channel arrival) {
+        return !config.dials() || arrival.attr(ArrivalProof.NAME).get() != null;
+    }
+
+    @Override
     public boolean joinsFrames() {
         return false;
     }

@@ -131,6 +131,11 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     }
 
     @Override
+    public boolean isAsSafeAsDialed(Channel arrival) {
+        return !current().dials() || arrival.pipeline().get(SslHandler.class) != null;
+    }
+
+    @Override
     public boolean joinsFrames() {
         return true;
     }
