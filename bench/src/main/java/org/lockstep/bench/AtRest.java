@@ -114,7 +114,7 @@ final class AtRest {
         InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
         BenchOptions base = BenchOptions.of(List.of(address), Op.CREATE);
         BenchOptions load = new BenchOptions(base.servers(), Op.CREATE, 16, 16, VALUE_BYTES, 1, 3600, 0, nodes, 0, 1, PREFIX,
-                false, false, 0, true, false);
+                false, false, 0, true, false, 0);
         BenchResult result = Bench.run(load, runId, progress);
         if (result.errors() > 0 || result.requests() != nodes) {
             throw new IOException(server.name() + " created " + result.requests() + " of " + nodes + " nodes, with errors "

@@ -23,55 +23,61 @@ import java.util.List;
  * @param heapPid its process id, 0 to find it by the port it listens on
  * @param quiet no progress lines
  * @param tls the ports of {@code servers} take TLS; certificates are not looked at
+ * @param rate requests per second over all connections, sent by the clock; 0 for a closed loop
  */
 public record BenchOptions(
         List<InetSocketAddress> servers, Op op, int connections, int depth, int sizeBytes, int keys, double seconds,
         double warmupSeconds, long count, int readPercent, int batch, String prefix, boolean json, boolean heap, int heapPid,
-        boolean quiet, boolean tls) {
+        boolean quiet, boolean tls, double rate) {
 
     /** The options that most runs start from: 16 connections, 16 deep, 100 bytes, 1000 keys, 10 s after 3 s of warm-up. */
     public static BenchOptions of(List<InetSocketAddress> servers, Op op) {
         return new BenchOptions(
-                List.copyOf(servers), op, 16, 16, 100, 1000, 10, 3, 0, 80, 10, "/zkbench", false, false, 0, false, false);
+                List.copyOf(servers), op, 16, 16, 100, 1000, 10, 3, 0, 80, 10, "/zkbench", false, false, 0, false, false, 0);
     }
 
     public BenchOptions withShape(int newConnections, int newDepth) {
         return new BenchOptions(servers, op, newConnections, newDepth, sizeBytes, keys, seconds, warmupSeconds, count,
-                readPercent, batch, prefix, json, heap, heapPid, quiet, tls);
+                readPercent, batch, prefix, json, heap, heapPid, quiet, tls, rate);
     }
 
     public BenchOptions withTimes(double newSeconds, double newWarmupSeconds) {
         return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, newSeconds, newWarmupSeconds, count,
-                readPercent, batch, prefix, json, heap, heapPid, quiet, tls);
+                readPercent, batch, prefix, json, heap, heapPid, quiet, tls, rate);
     }
 
     public BenchOptions withKeys(int newKeys, int newSizeBytes) {
         return new BenchOptions(servers, op, connections, depth, newSizeBytes, newKeys, seconds, warmupSeconds, count,
-                readPercent, batch, prefix, json, heap, heapPid, quiet, tls);
+                readPercent, batch, prefix, json, heap, heapPid, quiet, tls, rate);
     }
 
     public BenchOptions withCount(long newCount) {
         return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, seconds, warmupSeconds, newCount,
-                readPercent, batch, prefix, json, heap, heapPid, quiet, tls);
+                readPercent, batch, prefix, json, heap, heapPid, quiet, tls, rate);
     }
 
     public BenchOptions withReadPercent(int newReadPercent) {
         return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, seconds, warmupSeconds, count,
-                newReadPercent, batch, prefix, json, heap, heapPid, quiet, tls);
+                newReadPercent, batch, prefix, json, heap, heapPid, quiet, tls, rate);
     }
 
     public BenchOptions withPrefix(String newPrefix) {
         return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, seconds, warmupSeconds, count,
-                readPercent, batch, newPrefix, json, heap, heapPid, quiet, tls);
+                readPercent, batch, newPrefix, json, heap, heapPid, quiet, tls, rate);
     }
 
     public BenchOptions withQuiet(boolean newQuiet) {
         return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, seconds, warmupSeconds, count,
-                readPercent, batch, prefix, json, heap, heapPid, newQuiet, tls);
+                readPercent, batch, prefix, json, heap, heapPid, newQuiet, tls, rate);
     }
 
     public BenchOptions withTls(boolean newTls) {
         return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, seconds, warmupSeconds, count,
-                readPercent, batch, prefix, json, heap, heapPid, quiet, newTls);
+                readPercent, batch, prefix, json, heap, heapPid, quiet, newTls, rate);
+    }
+
+    public BenchOptions withRate(double newRate) {
+        return new BenchOptions(servers, op, connections, depth, sizeBytes, keys, seconds, warmupSeconds, count,
+                readPercent, batch, prefix, json, heap, heapPid, quiet, tls, newRate);
     }
 }

@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class CompareCommand implements BenchCommand {
     private static final List<String> POLICIES = List.of("durable", "no-sync");
+    private static final List<String> TURNS = List.of("1", "2", "3");
     private static final int MAX_SERVERS = 9;
     private static final double MAX_SECONDS = 3600;
 
@@ -82,6 +83,31 @@ final class CompareCommand implements BenchCommand {
     private @Nullable Double warmup;
 
     @Option(
+            names = "--turns",
+            paramLabel = "N[,...]",
+            description = "Which servers take a turn as the sick one: 1 and 2 are the followers, 3 is the leader"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private String turns = String.join(",", TURNS);
+
+    @Option(
+            names = "--cold-seconds",
+            paramLabel = "S",
+            description = "How long single-writer measures newly started servers (default: ${DEFAULT-VALUE}).")
+    private double coldSeconds = 60;
+
+    @Option(
+            names = "--overload-seconds",
+            paramLabel = "S",
+            description = "Length of the overload benchmark (default: 600, with --report 60).")
+    private @Nullable Double overloadSeconds;
+
+    @Option(
+            names = "--logs",
+            paramLabel = "DIR",
+            description = "Copy the server logs of the three-server scenarios to this directory.")
+    private @Nullable Path logs;
+
+    @Option(
             names = "--znodes",
             paramLabel = "N",
             description = "Tree size for heap, restart and rejoin (default: 690000, for ensembles or --report 500000).")
@@ -112,7 +138,7 @@ final class CompareCommand implements BenchCommand {
             names = "--sides",
             paramLabel = "A,B",
             description = "What to compare: two of apache, lockstep, before and local (Lockstep with reads=local)."
-                    + " apache,apache shows the measurement noise.")
+                    + " apache,apache shows the measurement noise. The three-server scenarios also run with one side.")
     private @Nullable String sides;
 
     @Option(
@@ -132,6 +158,13 @@ final class CompareCommand implements BenchCommand {
                 "Benchmarks for ensembles: " + String.join(" ", Contest.names(3)),
                 "Topics of --report: " + String.join(" ", ReportTopic.words()),
                 "--only " + BarrierCost.NAME + " compares no-sync with and without barrierPaths.",
+                "",
+                "These scenarios need --servers 3 and run only when named; --only " + Scenario.ALL + " runs them all:"));
+        for (Scenario scenario : Scenario.values()) {
+            lines.add(String.format(Locale.ROOT, "  %-19s %s", scenario.word(), scenario.description()));
+        }
+        lines.addAll(List.of(
+                "--only " + Contest.SATURATED + " compares an ensemble's throughput with that of the build in --before.",
                 "",
                 "These benchmarks run only when named; --only " + Greed.ALL + " runs them all. Each of ten clients:"));
         for (Greed greed : Greed.values()) {
@@ -169,14 +202,14 @@ final class CompareCommand implements BenchCommand {
             throw new UsageException("--dir " + directory + ": not a writable directory");
         }
         Set<String> selection = selection(size);
-        List<Side> pair = selection.contains(BarrierCost.NAME) ? barrierPair(selection) : pair();
+        List<Side> pair = selection.contains(BarrierCost.NAME) ? barrierPair(selection) : pair(selection);
         Defaults defaults = defaults(size);
         return new ComparisonOptions(
                 size,
                 selection,
                 policies == null ? Set.copyOf(POLICIES) : choose("--policies", policies, POLICIES),
                 pair.get(0),
-                pair.get(1),
+                pair.get(pair.size() - 1),
                 Arguments.integer("--rounds", requireNonNullElse(rounds, defaults.rounds()), 1, 1000),
                 Arguments.number("--seconds", requireNonNullElse(seconds, defaults.seconds()), 0.1, MAX_SECONDS),
                 Arguments.number("--warmup", requireNonNullElse(warmup, defaults.warmup()), 0, MAX_SECONDS),
@@ -186,7 +219,21 @@ final class CompareCommand implements BenchCommand {
                 flags(apacheJvm),
                 flags(lockstepJvm),
                 before == null ? null : Jvm.jarsIn(before),
-                json);
+                json,
+                scenarioOptions(pair.size() == 1));
+    }
+
+    private ScenarioOptions scenarioOptions(boolean candidateOnly) throws UsageException {
+        if (logs != null && !(Files.isDirectory(logs) && Files.isWritable(logs))) {
+            throw new UsageException("--logs " + logs + ": not a writable directory");
+        }
+        double overload = requireNonNullElse(overloadSeconds, report == null ? 600.0 : 60.0);
+        return new ScenarioOptions(
+                choose("--turns", turns, TURNS).stream().map(Integer::valueOf).toList(),
+                Arguments.number("--cold-seconds", coldSeconds, 0.2, MAX_SECONDS),
+                Arguments.number("--overload-seconds", overload, 0.1, MAX_SECONDS),
+                candidateOnly,
+                logs);
     }
 
     private Defaults defaults(int size) {
@@ -206,6 +253,12 @@ final class CompareCommand implements BenchCommand {
         if (skip != null) {
             selected.removeAll(named("--skip", skip, standard));
         }
+        if (report == null && size != Scenario.SERVERS && selected.stream().anyMatch(Scenario.words()::contains)) {
+            throw new UsageException("--only " + only + ": needs --servers " + Scenario.SERVERS);
+        }
+        if (selected.contains(Contest.SATURATED) && (size == 1 || before == null)) {
+            throw new UsageException("--only " + Contest.SATURATED + ": needs --before DIR and --servers 3 or more");
+        }
         return selected;
     }
 
@@ -215,11 +268,17 @@ final class CompareCommand implements BenchCommand {
         }
         List<String> known = new ArrayList<>(standard);
         known.add(BarrierCost.NAME);
+        known.add(Contest.SATURATED);
+        known.add(Scenario.ALL);
+        known.addAll(Scenario.words());
         known.add(Greed.ALL);
         known.addAll(Greed.words());
         Set<String> chosen = choose(option, value, known);
         if (chosen.remove(Greed.ALL)) {
             chosen.addAll(Greed.words());
+        }
+        if (chosen.remove(Scenario.ALL)) {
+            chosen.addAll(Scenario.words());
         }
         return chosen;
     }
@@ -244,14 +303,15 @@ final class CompareCommand implements BenchCommand {
         return List.of(Side.LOCKSTEP, Side.BARRIERS);
     }
 
-    private List<Side> pair() throws UsageException {
+    private List<Side> pair(Set<String> selection) throws UsageException {
         String value = requireNonNullElse(sides, before == null ? "apache,lockstep" : "before,lockstep");
         String[] words = value.split(",", -1);
         List<Side> pair = Arrays.stream(words)
                 .flatMap(word ->
                         Arrays.stream(Side.values()).filter(side -> side.name().equalsIgnoreCase(word)))
                 .toList();
-        if (words.length != 2 || pair.size() != 2) {
+        boolean isAlone = words.length == 1 && Scenario.words().containsAll(selection);
+        if (pair.size() != words.length || (words.length != 2 && !isAlone)) {
             throw new UsageException("--sides " + value + ": must be two of apache, lockstep, local and before");
         }
         if (pair.contains(Side.BEFORE) && before == null) {

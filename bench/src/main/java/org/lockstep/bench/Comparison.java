@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * server stays up, idle, except where the tree grows (create): there each measurement has its own server and no other is up.
  */
 final class Comparison {
+    /** For throughput against another build. Smaller differences are noise. */
+    private static final Target NO_REGRESSION = Target.ratioAtLeast(0.9);
+
     private final ComparisonOptions options;
     private final PrintStream out;
     private final PrintStream progress;
@@ -58,6 +61,12 @@ final class Comparison {
         if (options.only().contains(BarrierCost.NAME)) {
             rows.addAll(new BarrierCost(options, directory, progress).run());
         }
+        if (options.policies().contains("durable")) {
+            new ScenarioRunner(options, directory, progress).run(rows);
+        }
+        if (options.only().contains(Contest.SATURATED)) {
+            new LoadRunner(options, directory, progress).runShared(List.of(Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_SET_DURABLE), rows);
+        }
         boolean heap = options.only().contains(Contest.HEAP);
         boolean restart = options.only().contains(Contest.RESTART);
         if ((heap || restart) && options.policies().contains("durable")) {
@@ -85,6 +94,9 @@ final class Comparison {
         if (options.baseline() != Side.APACHE && !options.only().contains(BarrierCost.NAME)) {
             rows.forEach(Score::forgetRatio);
         }
+        if (options.baseline() == Side.BEFORE) {
+            rows.stream().filter(row -> row.unit().equals("ops/s")).forEach(row -> row.setTarget(NO_REGRESSION));
+        }
         if (options.json()) {
             out.println("{\"baseline\":\"" + options.baseline().title() + "\",\"candidate\":\"" + options.candidate().title()
                     + "\",\"rows\":[" + String.join(",", rows.stream().map(Score::json).toList()) + "]}");
@@ -96,8 +108,8 @@ final class Comparison {
                 LoadRunner.VALUE_BYTES, LoadRunner.KEYS, options.rounds(), options.seconds(), options.warmupSeconds());
         machine.warnings().forEach(out::println);
         out.println();
-        out.printf("| | %s | %s | ratio | target | |%n|---|---|---|---|---|---|%n", options.baseline().title(),
-                options.candidate().title());
+        out.printf("| | %s | %s | ratio | target | |%n|---|---|---|---|---|---|%n",
+                options.scenarios().candidateOnly() ? "-" : options.baseline().title(), options.candidate().title());
         rows.forEach(row -> out.println(row.markdown()));
         long missed = rows.stream().filter(row -> !row.isMet()).count();
         out.printf("%n%s%n", missed == 0 ? "All targets met." : missed + " target(s) missed.");

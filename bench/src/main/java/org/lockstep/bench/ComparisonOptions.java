@@ -22,11 +22,12 @@ import java.util.Set;
  * @param lockstepJvm more flags for Lockstep's JVM
  * @param jarsBefore class path of another build of Lockstep; null where none takes part
  * @param json print one JSON object instead of markdown
+ * @param scenarios what only the {@link Scenario}s need
  */
 record ComparisonOptions(
         int servers, Set<String> only, Set<String> policies, Side baseline, Side candidate, int rounds, double seconds,
         double warmupSeconds, int znodes, int heapMegabytes, Path directory, List<String> apacheJvm, List<String> lockstepJvm,
-        String jarsBefore, boolean json) {
+        String jarsBefore, boolean json, ScenarioOptions scenarios) {
 
     /** What the servers of a side run in. */
     Jvm jvm(Side side) {
@@ -35,16 +36,16 @@ record ComparisonOptions(
 
     ComparisonOptions withServers(int newServers) {
         return new ComparisonOptions(newServers, only, policies, baseline, candidate, rounds, seconds, warmupSeconds, znodes,
-                heapMegabytes, directory, apacheJvm, lockstepJvm, jarsBefore, json);
+                heapMegabytes, directory, apacheJvm, lockstepJvm, jarsBefore, json, scenarios);
     }
 
     ComparisonOptions withOnly(Set<String> newOnly) {
         return new ComparisonOptions(servers, newOnly, policies, baseline, candidate, rounds, seconds, warmupSeconds, znodes,
-                heapMegabytes, directory, apacheJvm, lockstepJvm, jarsBefore, json);
+                heapMegabytes, directory, apacheJvm, lockstepJvm, jarsBefore, json, scenarios);
     }
 
     ComparisonOptions withTiming(int newRounds, double newSeconds, double newWarmupSeconds) {
         return new ComparisonOptions(servers, only, policies, baseline, candidate, newRounds, newSeconds, newWarmupSeconds, znodes,
-                heapMegabytes, directory, apacheJvm, lockstepJvm, jarsBefore, json);
+                heapMegabytes, directory, apacheJvm, lockstepJvm, jarsBefore, json, scenarios);
     }
 }

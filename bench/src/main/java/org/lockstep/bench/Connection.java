@@ -98,6 +98,11 @@ final class Connection {
         return lastXidSent - lastXidAnswered;
     }
 
+    /** How many requests it has sent. */
+    int sent() {
+        return lastXidSent;
+    }
+
     /** The xid for a new request, which is in flight from now on. */
     int nextXid() {
         return ++lastXidSent;

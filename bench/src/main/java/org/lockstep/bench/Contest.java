@@ -43,6 +43,8 @@ enum Contest {
     static final String FREEZE = "failover-freeze";
     /** A wiped server gets everything while writes go on. */
     static final String REJOIN = "rejoin";
+    /** The mix and the durable sets of an ensemble, after one long warm-up: for comparing two builds. */
+    static final String SATURATED = "saturated";
     /** Share of gets in the mix. */
     static final int READ_PERCENT = 90;
 

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.ServerProcess;
 
 /**
  * What the clients of the other servers see when one fails: a few at each server write all the time, then the leader (at
@@ -19,17 +18,12 @@ import org.lockstep.compat.servers.ServerProcess;
  */
 final class Failover {
     private static final int WRITERS_PER_SERVER = 4;
-    private static final int BEFORE_MILLIS = 3000;
-    private static final int AFTER_MILLIS = 3000;
-    private static final int LOOK_MILLIS = 20;
-    private static final long OUTAGE_NANOS_MAX = 60_000_000_000L;
+    private static final int BEFORE_AND_AFTER_MILLIS = 3000;
     private static final Duration LEADER_MAX = Duration.ofSeconds(30);
-    private static final Duration BACK_MAX = Duration.ofSeconds(90);
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int KEYS = 1000;
     private static final int VALUE_BYTES = 100;
     private static final int WARMUP_SHAPE = 15;
-    private static final double NANOS_PER_MILLI = 1e6;
     static final String ROOT = "/failover";
 
     private final ComparisonOptions options;
@@ -105,33 +99,13 @@ final class Failover {
         if (victim < 0) {
             throw new IOException("no server reports the mode leader:\n" + ensemble.logTails());
         }
-        List<FailoverWriter> writers = writers(ensemble, round);
-        List<FailoverWriter> survivors = writers.stream().filter(writer -> writer.server() != victim).toList();
-        try {
-            writers.forEach(FailoverWriter::start);
-            pause(BEFORE_MILLIS);
-            fail(ensemble.server(victim));
-            long failed = System.nanoTime(); // what is begun before may still be answered, by who fails
-            awaitWrites(survivors, failed, ensemble);
-            pause(AFTER_MILLIS);
-        } finally {
-            writers.forEach(FailoverWriter::stop);
-        }
-        int survivor = (victim + 1) % ensemble.size();
-        long gone = 0;
-        for (FailoverWriter writer : writers) {
-            gone += writer.missing(ensemble.addresses().get(survivor));
-        }
-        int connections = survivors.stream().mapToInt(FailoverWriter::connectionsLost).sum();
-        double millis = survivors.stream().mapToLong(FailoverWriter::longestGapNanos).max().orElse(0) / NANOS_PER_MILLI;
-        lost.add(isBaseline, connections);
-        gap.add(isBaseline, millis);
-        missing.add(isBaseline, gone);
-        int acknowledged = writers.stream().mapToInt(FailoverWriter::acknowledged).sum();
-        progress.printf(Locale.ROOT,
-                "%s, round %d of %d, %s: %d connections lost, longest gap %.0f ms, %d of %d writes missing%n", signal.contest(),
-                round + 1, options.rounds(), ensemble.server(0).name(), connections, millis, gone, acknowledged);
-        mend(ensemble, victim);
+        Outage.Kind kind = signal == Signal.KILL ? Outage.Kind.KILL : Outage.Kind.FREEZE;
+        Outage outage = Outage.measure(ensemble, victim, kind, round, BEFORE_AND_AFTER_MILLIS);
+        lost.add(isBaseline, outage.connectionsLost());
+        gap.add(isBaseline, outage.gapMillis());
+        missing.add(isBaseline, outage.missing());
+        progress.printf(Locale.ROOT, "%s, round %d of %d, %s: %s%n", signal.contest(), round + 1, options.rounds(),
+                ensemble.server(0).name(), outage.describe());
     }
 
     /** A few writers at each server, not yet started, with parents of their own for this {@code round}. */
@@ -148,33 +122,6 @@ final class Failover {
             }
         }
         return writers;
-    }
-
-    private void fail(ServerProcess server) throws IOException {
-        if (signal == Signal.KILL) {
-            server.kill();
-        } else {
-            server.freeze();
-        }
-    }
-
-    private static void awaitWrites(List<FailoverWriter> survivors, long failedNanos, EnsembleProcesses ensemble)
-            throws IOException {
-        while (!survivors.stream().allMatch(writer -> writer.lastBegunNanos() > failedNanos)) {
-            if (System.nanoTime() - failedNanos > OUTAGE_NANOS_MAX) {
-                throw new IOException("writes did not resume within a minute after a server failed:\n" + ensemble.logTails());
-            }
-            pause(LOOK_MILLIS);
-        }
-    }
-
-    private void mend(EnsembleProcesses ensemble, int victim) throws IOException {
-        if (signal == Signal.KILL) {
-            ensemble.server(victim).launch();
-        } else {
-            ensemble.server(victim).thaw();
-        }
-        ensemble.awaitServing(BACK_MAX);
     }
 
     static void pause(int millis) throws IOException {

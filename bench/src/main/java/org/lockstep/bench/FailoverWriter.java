@@ -109,10 +109,21 @@ public final class FailoverWriter {
      * just lost its leader refuses connections or drops them for a while: it is asked again.
      */
     public int missing(InetSocketAddress at) throws IOException {
+        Set<String> left = new HashSet<>(acknowledged);
+        list(at).forEach(left::remove);
+        return left.size();
+    }
+
+    /** How many of its nodes a server shows that were never acknowledged. To be called after {@link #stop}. */
+    int appliedUnanswered(InetSocketAddress at) throws IOException {
+        return (int) list(at).stream().filter(name -> !acknowledged.contains(name)).count();
+    }
+
+    private List<String> list(InetSocketAddress at) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_TIMEOUT_MILLIS);
         while (true) {
             try {
-                return missingNow(at);
+                return listNow(at);
             } catch (IOException e) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new IOException("server " + server + " at " + at + " did not list its znodes within " + READ_TIMEOUT_MILLIS
@@ -123,17 +134,15 @@ public final class FailoverWriter {
         }
     }
 
-    private int missingNow(InetSocketAddress at) throws IOException {
+    private List<String> listNow(InetSocketAddress at) throws IOException {
         FailoverWriter reader = new FailoverWriter(server, at, parent);
         try {
             reader.connect(READ_TIMEOUT_MILLIS);
             reader.call(OpCode.SYNC, new JuteWriter().writeString("/"));
             List<String> names = reader.call(OpCode.GET_CHILDREN, new JuteWriter().writeString(parent).writeBoolean(false))
                     .readStrings();
-            Set<String> left = new HashSet<>(acknowledged);
-            names.forEach(left::remove);
             reader.call(OpCode.CLOSE_SESSION, new JuteWriter());
-            return left.size();
+            return names;
         } catch (MalformedRecordException e) {
             throw new IOException(e);
         } finally {

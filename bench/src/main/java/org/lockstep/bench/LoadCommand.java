@@ -26,6 +26,7 @@ final class LoadCommand implements BenchCommand {
     private static final int MAX_VALUE_BYTES = 64 << 20;
     private static final int MAX_PORT = 65_535;
     private static final double MAX_SECONDS = 1e6;
+    private static final double MAX_RATE = 1e7;
 
     /** Selects {@link CompareCommand}. It is declared here for the help and for suggestions. */
     @Option(names = "--compare", description = "Compare Lockstep with Apache ZooKeeper. See --compare --help.")
@@ -51,6 +52,12 @@ final class LoadCommand implements BenchCommand {
             paramLabel = "N",
             description = "Requests in flight per connection (default: ${DEFAULT-VALUE}).")
     private int depth = 16;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Send N requests per second in all, by the clock (default: a closed loop).")
+    private @Nullable Double rate;
 
     @Option(names = "--size", paramLabel = "BYTES", description = "Size of a znode's data (default: ${DEFAULT-VALUE}).")
     private int size = 100;
@@ -120,9 +127,11 @@ final class LoadCommand implements BenchCommand {
         }
         lines.addAll(List.of(
                 "",
-                "The load is a closed loop: a connection sends a new request only when it receives a reply.",
+                "Without --rate the load is a closed loop: a connection sends a request only when it receives a reply.",
                 "A stalled server therefore gets fewer requests, and the stall shows only in those in flight.",
                 "Compare percentiles only at equal --connections and --depth. Error replies are counted by code.",
+                "With --rate, latency counts from the planned time, also if a request must wait for --depth.",
+                "A request that is unanswered at the end counts in the percentiles with its wait so far.",
                 "A reply out of order or a lost connection ends the run.",
                 "",
                 "Exit codes: 0 success, 1 the run failed or received error replies, 2 invalid command line."));
@@ -154,6 +163,9 @@ final class LoadCommand implements BenchCommand {
         if (tls && operation == Op.CONNECT) {
             throw new UsageException("--tls cannot be combined with --op connect. Use --compare --only tls-storm.");
         }
+        if (rate != null && operation == Op.CONNECT) {
+            throw new UsageException("--rate cannot be combined with --op connect");
+        }
         return new BenchOptions(
                 addresses(),
                 operation,
@@ -171,7 +183,8 @@ final class LoadCommand implements BenchCommand {
                 heap,
                 pid == null ? 0 : Arguments.integer("--pid", pid, 1, Integer.MAX_VALUE),
                 quiet,
-                tls);
+                tls,
+                rate == null ? 0 : Arguments.number("--rate", rate, 1, MAX_RATE));
     }
 
     private List<InetSocketAddress> addresses() throws UsageException {

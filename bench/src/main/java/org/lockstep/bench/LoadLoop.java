@@ -13,6 +13,8 @@ import java.util.function.Consumer;
  *
  * <p>A closed loop: each answer is followed by one new request, so a server that stalls is asked less, and its stall counts once
  * for each request in flight and no more. For every burst of answers there is one read, one write, and two looks at the clock.
+ *
+ * <p>With a rate it is an open loop instead: requests fall due by a {@link Schedule}, and the depth is only a limit.
  */
 final class LoadLoop {
     private static final int NOTIFICATION_XID = -1;
@@ -29,6 +31,9 @@ final class LoadLoop {
     private final List<Connection> connections = new ArrayList<>();
     private final Consumer<SelectionKey> onReady = this::onReady;
 
+    /** Null in a closed loop. */
+    private Schedule schedule;
+    private long nextDue;
     private boolean issuing = true;
     private long requestsLeft;
     private long lastReplyNanos;
@@ -62,6 +67,10 @@ final class LoadLoop {
             }
             lastReplyNanos = System.nanoTime();
             meter.start(lastReplyNanos);
+            if (options.rate() > 0) {
+                schedule = new Schedule(lastReplyNanos, options.rate(), options.connections());
+                schedule.startAlarm(selector::wakeup);
+            }
             if (minority != null) {
                 minority.meter().start(lastReplyNanos);
             }
@@ -75,14 +84,40 @@ final class LoadLoop {
                     nextMinority = (nextMinority + 1) % minority.connections();
                     send(connections.get(options.connections() + nextMinority));
                 }
+                if (schedule != null) {
+                    sendDue(now);
+                }
                 now = select(selector);
+            }
+            if (schedule != null) {
+                countUnanswered(now);
             }
             BenchResult result = meter.result(now, workload.operationsPerRequest());
             leave(selector);
             return result;
         } finally {
+            if (schedule != null) {
+                schedule.stopAlarm();
+            }
             for (Connection connection : connections) {
                 connection.close();
+            }
+        }
+    }
+
+    /** Visits the connections that have a request newly due. One that is at its depth catches up when replies arrive. */
+    private void sendDue(long now) throws IOException {
+        long due = schedule.dueInAll(now);
+        for (nextDue = Math.max(nextDue, due - options.connections()); nextDue < due; nextDue++) {
+            send(connections.get((int) (nextDue % options.connections())));
+        }
+    }
+
+    private void countUnanswered(long now) {
+        for (Connection connection : connections) {
+            long due = Math.min(schedule.due(connection.index, now), connection.sent() + Math.min(requestsLeft, Integer.MAX_VALUE));
+            for (long number = connection.sent() - connection.inFlight(); number < due; number++) {
+                meter.unanswered(now - schedule.plannedNanos(connection.index, number));
             }
         }
     }
@@ -191,6 +226,9 @@ final class LoadLoop {
         if (sent < 0) {
             throw new IOException("answer " + xid + " is out of order");
         }
+        if (schedule != null) {
+            sent = schedule.plannedNanos(connection.index, xid - 1);
+        }
         lastReplyNanos = now;
         if (issuing) {
             int error = workloadOf(connection.index).errorOf(in, at, length);
@@ -205,6 +243,9 @@ final class LoadLoop {
             int room = options.depth() - connection.inFlight();
             if (isMinority(connection.index)) {
                 room = minority.take(room, meter.repliesInAll());
+            }
+            if (schedule != null) {
+                room = (int) Math.min(room, schedule.due(connection.index, System.nanoTime()) - connection.sent());
             }
             Workload own = workloadOf(connection.index);
             for (; room > 0 && requestsLeft > 0; room--, requestsLeft--) {

@@ -33,6 +33,7 @@ final class Meter {
     private long replies;
     private long repliesAtProgress;
     private long repliesInAll;
+    private long longestNanos;
     private long errors;
     private long notifications;
 
@@ -77,11 +78,23 @@ final class Meter {
     void reply(long latencyNanos, int error) {
         replies++;
         repliesInAll++;
+        longestNanos = Math.max(longestNanos, latencyNanos);
         latencies.recordValue(Math.min(latencyNanos, LATENCY_NANOS_MAX));
         if (error != 0) {
             errors++;
             errorsByCode.merge(error, 1L, Long::sum);
         }
+    }
+
+    /** A request without an answer at the end of an open loop. It counts in the percentiles only. */
+    void unanswered(long waitedNanos) {
+        longestNanos = Math.max(longestNanos, waitedNanos);
+        latencies.recordValue(Math.min(waitedNanos, LATENCY_NANOS_MAX));
+    }
+
+    /** The highest latency since the start of the warm-up. */
+    long longestNanos() {
+        return longestNanos;
     }
 
     void notification() {

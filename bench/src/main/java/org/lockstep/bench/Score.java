@@ -58,6 +58,17 @@ final class Score {
         }
     }
 
+    /** For a target that depends on other results of the same run. */
+    void setTarget(Target newTarget) {
+        target = newTarget;
+    }
+
+    /** Keeps only the highest of a side's values. */
+    void addWorst(boolean isBaseline, double value) {
+        List<Double> worst = isBaseline ? baseline : candidate;
+        worst.add(worst.isEmpty() ? value : Math.max(value, worst.remove(0)));
+    }
+
     void add(boolean isBaseline, double value) {
         (isBaseline ? baseline : candidate).add(value);
     }

@@ -36,7 +36,7 @@ record Service(String name, List<InetSocketAddress> addresses, List<ServerProces
                 server::close);
     }
 
-    private static Service of(Side side, EnsembleProcesses ensemble) {
+    static Service of(Side side, EnsembleProcesses ensemble) {
         return new Service(ensemble.size() + " x " + side.title(), ensemble.addresses(),
                 IntStream.range(0, ensemble.size()).mapToObj(ensemble::server).toList(), ensemble::close);
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.LockstepProcess;
@@ -120,11 +121,18 @@ enum Side {
 
     /** Starts an ensemble with empty data directories below {@code parent}, with ZooKeeper's timings. */
     EnsembleProcesses startEnsemble(Path parent, int servers, String policy, Jvm jvm) throws IOException {
+        return startEnsemble(parent, servers, policy, jvm, options -> {});
+    }
+
+    /** As the other; {@code more} changes each server's options last. */
+    EnsembleProcesses startEnsemble(Path parent, int servers, String policy, Jvm jvm, Consumer<ServerOptions> more)
+            throws IOException {
         Path directory = Files.createTempDirectory(parent, name().toLowerCase(Locale.ROOT));
         EnsembleProcesses ensemble =
                 new EnsembleProcesses(kind, servers, EnsembleProcesses.Place.LOOPBACK, directory, options -> {
                     jvm.apply(options);
                     configure(options, policy);
+                    more.accept(options);
                 });
         try {
             return ensemble.start();

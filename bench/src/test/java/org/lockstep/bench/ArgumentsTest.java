@@ -30,7 +30,9 @@ class ArgumentsTest {
         "--compare --sides apache", "--compare --sides before,lockstep", "--compare --before /no/such/build",
         "--compare --dir /no/such/directory", "--compare --op set", "--tls --op connect", "--seconds soon",
         "--seconds NaN", "--op --json", "@options", "--compare --report /no/such/directory", "--compare --report . --json",
-        "--compare --only get --report ."})
+        "--compare --only get --report .", "--rate 0", "--rate 10 --op connect", "--compare --sides lockstep",
+        "--compare --only sick-pause", "--compare --turns 4", "--compare --only saturated --servers 3",
+        "--compare --overload-seconds 0"})
     void wrongCommandLineGivesOneLineAndCode2(String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -53,7 +55,7 @@ class ArgumentsTest {
         assertEquals(BenchOptions.of(options.servers(), Op.MIX).withShape(3, 4).withKeys(6, 0).withTimes(0.5, 0).withCount(7),
                 new BenchOptions(options.servers(), options.op(), options.connections(), options.depth(), options.sizeBytes(),
                         options.keys(), options.seconds(), options.warmupSeconds(), options.count(), 80, 10, "/zkbench", false,
-                        false, 0, false, false));
+                        false, 0, false, false, 0));
         assertEquals(0, options.readPercent());
         assertEquals(8, options.batch());
         assertEquals("/p/q", options.prefix());
