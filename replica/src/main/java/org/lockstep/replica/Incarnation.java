@@ -21,7 +21,6 @@ import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.Turn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * One incarnation of this server in the ensemble: hands the core what comes, and does what it asks, in order. Everything runs on
@@ -385,7 +384,11 @@ final class Incarnation implements TransportListener {
         } else if (effect instanceof Effect.Secure) {
             secures.add(effect);
         } else if (effect instanceof Effect.Note note) {
-            LOG.atLevel(note.isWarning() ? Level.WARN : Level.INFO).log("This server {}", note.text());
+            if (note.isWarning()) {
+                LOG.warn("This server {}", note.text());
+            } else {
+                LOG.info("This server {}", note.text());
+            }
         } else if (isForLog(effect)) {
             records.add(effect);
         } else if (effect instanceof Effect.Peers peers) {
