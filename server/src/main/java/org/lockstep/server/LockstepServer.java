@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,7 +21,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -123,6 +121,8 @@ public final class LockstepServer implements AutoCloseable {
     private final long startNanos = System.nanoTime();
     private long startMillis;
     private boolean closed;
+    /** What has stopped an embedded server, or null. */
+    private volatile Throwable stoppedBy;
     private volatile int startOverCount;
 
     private LockstepServer(ServerConfig config, FatalHandler fatal) {
@@ -138,12 +138,15 @@ public final class LockstepServer implements AutoCloseable {
     /** Starts an embedded server; when its storage fails it logs why and stops serving, so that clients go elsewhere. */
     public static LockstepServer start(ServerConfig config) throws StartException {
         JdkAccess.open();
-        AtomicReference<LockstepServer> self = new AtomicReference<>();
+        CompletableFuture<Throwable> failed = new CompletableFuture<>();
         LockstepServer server = start(config, (what, cause) -> {
             LOG.error("Stopped serving: {}", what, cause);
-            Optional.ofNullable(self.getAndSet(null)).ifPresent(failed -> new Thread(failed::close, "lockstep-failed").start());
+            failed.complete(failure(what, cause));
         });
-        self.set(server);
+        failed.thenAccept(failure -> {
+            server.stoppedBy = failure;
+            new Thread(server::close, "lockstep-failed").start();
+        });
         return server;
     }
 
@@ -507,9 +510,13 @@ public final class LockstepServer implements AutoCloseable {
     /** Until the start is over, who starts is told what went wrong; afterwards the handler. */
     private void failed(String what, Throwable cause) {
         if (started.isDone() || !started.completeExceptionally(
-                cause instanceof RuntimeException ? cause : new IllegalStateException(what, cause))) {
+                cause instanceof RuntimeException ? cause : failure(what, cause))) {
             fatal.onFatal(what, cause);
         }
+    }
+
+    private static IllegalStateException failure(String what, Throwable cause) {
+        return new IllegalStateException(what + ": " + cause, cause);
     }
 
     private void openDoor() throws StartException {
@@ -566,7 +573,11 @@ public final class LockstepServer implements AutoCloseable {
 
     /** Runs {@code task} on the main event loop, where everything lives, and waits for what it returns. */
     public <T> T onLoop(Callable<T> task) {
-        return loop.submit(task).syncUninterruptibly().getNow();
+        try {
+            return loop.submit(task).syncUninterruptibly().getNow();
+        } catch (RejectedExecutionException e) {
+            throw stoppedBy == null ? e : new RejectedExecutionException("the server has stopped: " + stoppedBy.getMessage(), stoppedBy);
+        }
     }
 
     /** As {@link org.lockstep.server.admin.Facts#ask}: null while this server starts, starts over, or does not come to answer. */
