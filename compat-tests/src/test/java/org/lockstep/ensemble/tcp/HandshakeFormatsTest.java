@@ -63,6 +63,10 @@ class HandshakeFormatsTest {
         PeerAddress address = new PeerAddress(1, "one.example", 2888);
         Hello hello = new Hello(Hello.Kind.ORDER, Samples.FIRST, 2, Samples.ENSEMBLE, null, null, 2, 3, address);
         GoldenFile golden = GoldenFile.of("peer-handshake", 3).add("hello", hello.encode());
+        golden.add(
+                "hello CALLBACK",
+                new Hello(Hello.Kind.CALLBACK, Samples.FIRST, 2, Samples.ENSEMBLE, null, null, 2, 3, address).encode());
+        golden.add("callback frame types " + List.of(Frames.CALLBACK_REQUEST, Frames.CALLBACK_FAILED));
         golden.verify();
         assertEquals(hello, Hello.decode(golden.stored("hello")));
     }
