@@ -60,9 +60,9 @@ public final class ServerOptions {
         return this;
     }
 
-    /** For an ensemble in which nobody is meant to fail: a busy machine does not pass for a dead server. */
+    /** For an ensemble in which nobody is meant to fail: a busy machine does not pass for a dead or lagging server. */
     public ServerOptions patient() {
-        return set("failureTimeout", "6000").set("slowTimeout", "30000");
+        return set("failureTimeout", "6000").set("slowTimeout", "30000").set("lagTimeout", "off");
     }
 
     /** For a server on loopback that is sent SIGHUP: it would not hear that when whoever has started the tests ignores it. */
