@@ -74,6 +74,19 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The oldest SLF4J that users of lockstep-testing may have. -->
+            <id>oldest-slf4j</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>1.7.36</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/oldest</outputDirectory>
+              <stripVersion>true</stripVersion>
+            </configuration>
+          </execution>
+          <execution>
             <id>bundled-jars</id>
             <phase>prepare-package</phase>
             <goals><goal>build-classpath</goal></goals>

@@ -11,6 +11,7 @@ final class Build {
     static final Path TARBALL = DIST.resolve("target/lockstep-" + VERSION + ".tar.gz");
     static final Path DEB = DIST.resolve("target/lockstep_" + VERSION + "_all.deb");
     static final Path SHADED_JAR = ROOT.resolve("testing/target/lockstep-testing-" + VERSION + ".jar");
+    static final Path OLDEST_SLF4J = DIST.resolve("target/oldest/slf4j-api.jar");
 
     private Build() {}
 }

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,6 +55,24 @@ class ShadedJarTest {
         assertTrue(used.contains(SHADED + "io/netty/channel/epoll/Epoll"), used.toString());
         used.removeIf(name -> jar.files().containsKey(name + ".class"));
         assertEquals(Set.of(), used);
+    }
+
+    /** The user's build chooses SLF4J. A method that only version 2 has would stop the server when it first logs that line. */
+    @Test
+    void everyCallOfSlf4jWorksWithItsOldestVersion() throws Exception {
+        Set<Call> calls = new HashSet<>();
+        jar.files().forEach((name, content) -> {
+            if (name.endsWith(".class") && new String(content, StandardCharsets.ISO_8859_1).contains("org/slf4j/")) {
+                calls.addAll(Call.allIn(content));
+            }
+        });
+        calls.removeIf(call -> !call.owner().startsWith("org/slf4j/"));
+        assertTrue(calls.stream().anyMatch(call -> call.name().equals("warn")), calls.toString());
+        URL[] oldest = {Build.OLDEST_SLF4J.toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(oldest, ClassLoader.getPlatformClassLoader())) {
+            calls.removeIf(call -> call.resolvesIn(loader));
+        }
+        assertEquals(Set.of(), calls);
     }
 
     @Test
