@@ -1,5 +1,10 @@
-# Sourced by .ci/run and .ci/slow, which run at the top of the repository.
+# Sourced by .ci/run, .ci/slow and .ci/simulations, which run at the top of the repository.
 # shellcheck shell=bash
+
+readonly NEWER_JDKS=(25 21)
+# .ci/simulations runs the slow tests that match, and .ci/slow all the others.
+# shellcheck disable=SC2034
+readonly SIMULATOR_TESTS='**/sim/*Test.java'
 
 step() { printf '\n== %s (%s s)\n' "$*" "$SECONDS"; }
 
@@ -47,6 +52,50 @@ require_jdk_and_maven() {
     command -v mvn >/dev/null || require_packages maven
     JAVA_HOME=$(jdk_home 17)
     export JAVA_HOME
+}
+
+# Prints the home of the newest JDK that is installed or can be.
+newer_jdk() {
+    local version
+    for version in "${NEWER_JDKS[@]}"; do
+        jdk_home "$version" && return
+    done
+    for version in "${NEWER_JDKS[@]}"; do
+        apt_install "openjdk-$version-jdk-headless" >&2 && jdk_home "$version" && return
+    done
+    return 1
+}
+
+# Exports NEWER_JDK, the home of the JDK that runs the modules' own slow tests.
+require_newer_jdk() {
+    NEWER_JDK=$(newer_jdk) || fail "no JDK newer than 17 is installed, and apt-get has none"
+    export NEWER_JDK
+}
+
+# Copies the working tree, without what git ignores, into the directory $1.
+copy_sources() {
+    git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$1"
+}
+
+# Starts .ci/simulations on the processor time that everything else leaves. It gets a process group, so that it can be ended whole.
+start_simulations() {
+    require_packages gcc libc6-dev spin
+    require_newer_jdk
+    mkdir -p target
+    set -m
+    chrt --idle 0 .ci/simulations </dev/null >target/ci-simulations.log 2>&1 &
+    simulations=$!
+    set +m
+    trap 'kill -- -"$simulations" 2>/dev/null' EXIT
+}
+
+await_simulations() {
+    local code=0
+    step "the rest of the simulators and the model: .ci/simulations"
+    wait "$simulations" || code=$?
+    trap - EXIT
+    cat target/ci-simulations.log
+    ((code == 0)) || fail "the simulators or the model"
 }
 
 # run_tests LABEL COMMAND...: runs a Maven command and prints its summary lines; the whole output is in target/ci-LABEL.log.
