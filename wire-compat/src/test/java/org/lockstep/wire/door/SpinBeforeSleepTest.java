@@ -1,6 +1,8 @@
 package org.lockstep.wire.door;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.SelectStrategy;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,8 +13,11 @@ class SpinBeforeSleepTest {
     private static final long SPIN_NANOS = 10 * LOOK_NANOS;
 
     private final AtomicInteger looks = new AtomicInteger();
+    private long yieldNanos;
+    private long otherNanos;
     /** A look takes a tenth of the time that there is. */
-    private final SpinBeforeSleep idling = new SpinBeforeSleep(SPIN_NANOS, () -> looks.get() * LOOK_NANOS);
+    private final SpinBeforeSleep idling =
+            new SpinBeforeSleep(SPIN_NANOS, () -> looks.get() * LOOK_NANOS + otherNanos, () -> otherNanos += yieldNanos);
 
     @Test
     void goesToSleepAtOnceUnlessItPays() throws Exception {
@@ -22,7 +27,7 @@ class SpinBeforeSleepTest {
 
     @Test
     void goesToSleepAtOnceWhenThereIsNoTimeToLook() throws Exception {
-        SpinBeforeSleep never = new SpinBeforeSleep(0, () -> 0);
+        SpinBeforeSleep never = new SpinBeforeSleep(0);
         never.setWorthwhile(() -> true, () -> false);
         assertEquals(SelectStrategy.SELECT, never.calculateStrategy(looks::incrementAndGet, false));
         assertEquals(0, looks.get());
@@ -62,6 +67,49 @@ class SpinBeforeSleepTest {
         idling.calculateStrategy(() -> 0, false);
         idling.lookOut(() -> looks.incrementAndGet() < 0);
         assertEquals(0, looks.get());
+    }
+
+    @Test
+    void losesLittleTimeToOtherWorkAndSpinsAgainWhenItEnds() throws Exception {
+        idling.setWorthwhile(() -> true, () -> false);
+        yieldNanos = 3_000_000;
+        int spins = 0;
+        for (int millis = 0; millis < 30_000; millis++) {
+            otherNanos += 1_000_000;
+            spins += spins() ? 1 : 0;
+        }
+        assertEquals(100, spins, 5, "slices of 3 ms lost in 30 s");
+
+        yieldNanos = 0;
+        otherNanos += 1_000_000_000;
+        assertTrue(spins() && spins());
+    }
+
+    @Test
+    void oneShortDelayIsForgivenAndALongOneSuspendsForASecond() throws Exception {
+        idling.setWorthwhile(() -> true, () -> false);
+        yieldNanos = 1_000_000;
+        assertTrue(spins());
+        yieldNanos = 60_000_000_000L;
+        assertTrue(spins());
+        assertFalse(spins());
+        otherNanos += 1_000_000_000;
+        assertTrue(spins());
+    }
+
+    @Test
+    void aWorkersLostTimeSliceSuspendsTheLoopToo() throws Exception {
+        idling.setWorthwhile(() -> true, () -> false);
+        assertTrue(spins());
+        yieldNanos = 4_000_000;
+        idling.lookOut(() -> false);
+        assertFalse(spins());
+    }
+
+    private boolean spins() throws Exception {
+        int before = looks.get();
+        idling.calculateStrategy(() -> looks.incrementAndGet() * 0, false);
+        return looks.get() > before;
     }
 
     @Test
