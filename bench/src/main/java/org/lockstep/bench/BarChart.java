@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** Draws the README's chart: a pair of bars per workload, all on one linear scale. */
+/** Draws the README's charts: a pair of bars per result, on a linear scale. */
 @NullMarked
-final class ThroughputChart {
+final class BarChart {
     // The background is transparent. These mid-tones are legible on both white and near-black pages.
     private static final String TEXT_COLOR = "#737c86";
     private static final String APACHE_COLOR = "#c77c1e";
@@ -25,27 +25,63 @@ final class ThroughputChart {
     private final StringBuilder shapes = new StringBuilder();
     private int top;
 
-    private ThroughputChart() {}
+    private BarChart(String caption) {
+        heading(caption);
+        legend();
+    }
 
-    /** @param groups throughput results by heading, in the order in which they are drawn */
-    static String svg(Map<String, List<Score>> groups, int cores) {
-        double max = groups.values().stream()
-                .flatMap(List::stream)
-                .mapToDouble(row -> Math.max(row.baselineMedian(), row.candidateMedian()))
-                .reduce(1, Math::max);
-        ThroughputChart chart = new ThroughputChart();
-        chart.heading("Operations per second, with servers and clients sharing " + cores + " cores");
-        chart.legend();
+    /** @param groups throughput results by heading, in the order in which they are drawn, all on one scale */
+    static String throughput(Map<String, List<Score>> groups, int cores) {
+        BarChart chart = new BarChart("Operations per second, with servers and clients sharing " + cores + " cores");
+        double scale = scale(groups.values().stream().flatMap(List::stream).toList());
         groups.forEach((heading, rows) -> {
             chart.heading(heading);
-            rows.forEach(row -> chart.pair(row, LONGEST_BAR / max));
+            for (Score row : rows) {
+                String ratio = row.baselineMedian() > 0 ? String.format(Locale.ROOT, " (%.1f×)", row.ratio()) : "";
+                chart.pair(row.title(), row, scale, ratio);
+            }
         });
+        return chart.svg("Throughput of Lockstep and Apache ZooKeeper");
+    }
+
+    /** Draws the main results of the {@link Scenario}s, each group on a scale of its own. */
+    static String sickServer(List<Score> rows) {
+        BarChart chart = new BarChart("Milliseconds at the two healthy servers of three; shorter is better");
+        chart.roles("One server stops for 200 ms each second: p99 of writes", SickServer.PAUSES + ": p99 of writes", rows);
+        chart.roles("One server is 20 ms away: p50 of writes", SickServer.DISTANT + ": p50 of writes", rows);
+        chart.roles("One server freezes: longest gap between writes", "SIGSTOP: " + ScenarioRunner.GAP, rows);
+        chart.roles("One server is killed: longest gap between writes", "kill -9: " + ScenarioRunner.GAP, rows);
+        chart.roles("One server is shut down: longest gap between writes", "planned stop: " + ScenarioRunner.GAP, rows);
+        return chart.svg("What one sick server costs the clients of Lockstep and Apache ZooKeeper");
+    }
+
+    private void roles(String heading, String label, List<Score> all) {
+        List<Score> rows = all.stream()
+                .filter(row -> row.label().equals(label + ", follower") || row.label().equals(label + ", leader"))
+                .toList();
+        if (!rows.isEmpty()) {
+            heading(heading);
+        }
+        for (Score row : rows) {
+            pair(row.label().endsWith("leader") ? "the leader, or rank 0" : "another server", row, scale(rows), "");
+        }
+    }
+
+    /** Pixels per unit, so that the longest of these bars fits. */
+    private static double scale(List<Score> rows) {
+        return LONGEST_BAR
+                / rows.stream()
+                        .mapToDouble(row -> Math.max(row.baselineMedian(), row.candidateMedian()))
+                        .reduce(1, Math::max);
+    }
+
+    private String svg(String title) {
         return """
                 <svg xmlns="http://www.w3.org/2000/svg" width="%1$s" height="%2$s" viewBox="0 0 %1$s %2$s" role="img"
                      font-family="system-ui, Helvetica, Arial, sans-serif" font-size="14" fill="%3$s">
-                <title>Throughput of Lockstep and Apache ZooKeeper</title>
-                %4$s</svg>
-                """.formatted(WIDTH, chart.top, TEXT_COLOR, chart.shapes);
+                <title>%4$s</title>
+                %5$s</svg>
+                """.formatted(WIDTH, top, TEXT_COLOR, title, shapes);
     }
 
     private void heading(String heading) {
@@ -60,13 +96,12 @@ final class ThroughputChart {
         top += LINE_HEIGHT;
     }
 
-    private void pair(Score row, double scale) {
+    private void pair(String title, Score row, double scale, String suffix) {
         double apache = row.baselineMedian();
         double lockstep = row.candidateMedian();
-        String ratio = apache > 0 ? String.format(Locale.ROOT, " (%.1f×)", row.ratio()) : "";
-        text(BARS_LEFT - MARGIN, top + BAR_HEIGHT, " text-anchor=\"end\"", row.title());
+        text(BARS_LEFT - MARGIN, top + BAR_HEIGHT, " text-anchor=\"end\"", title);
         bar(BARS_LEFT, top, apache * scale, APACHE_COLOR, ReportTables.number(apache));
-        bar(BARS_LEFT, top + BAR_HEIGHT + 1, lockstep * scale, LOCKSTEP_COLOR, ReportTables.number(lockstep) + ratio);
+        bar(BARS_LEFT, top + BAR_HEIGHT + 1, lockstep * scale, LOCKSTEP_COLOR, ReportTables.number(lockstep) + suffix);
         top += PAIR_HEIGHT;
     }
 

@@ -45,8 +45,8 @@ final class CompareCommand implements BenchCommand {
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Run all topics, rewrite the tables in DIR/performance.md and draw DIR/performance.svg."
-                    + " Takes about 15 minutes.")
+            description = "Run all topics, rewrite the tables in DIR/performance.md and draw its charts."
+                    + " Takes about 30 minutes.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +29,8 @@ final class Report {
     private static final double SCENARIO_WARMUP_SHARE = 0.4;
     /** Stalls under greedy clients are long, so they need a longer measurement. */
     private static final double GREEDY_SECONDS_FACTOR = 1.5;
+    /** A turn as the sick server has to span several pauses. */
+    private static final double SICK_SECONDS_FACTOR = 2;
 
     private static final List<Greed> GREEDY_KINDS =
             List.of(Greed.LIST, Greed.CHANGING, Greed.WATCHES, Greed.UNREAD, Greed.MULTIS, Greed.EPHEMERALS);
@@ -38,7 +39,6 @@ final class Report {
     private final ReportFiles files;
     private final PrintStream out;
     private final PrintStream progress;
-    private final Map<String, String> sections = new HashMap<>();
     private final Map<String, List<Score>> chartGroups = new LinkedHashMap<>();
 
     Report(ComparisonOptions options, ReportFiles files, PrintStream out, PrintStream progress) {
@@ -53,11 +53,10 @@ final class Report {
         long startNanos = System.nanoTime();
         Machine machine = Machine.inspect(options.directory());
         machine.warnings().forEach(progress::println);
-        sections.put(ReportFiles.CONDITIONS, conditions(machine));
         List<String> failed = new ArrayList<>();
         for (ReportTopic topic : ReportTopic.values()) {
             if (options.only().contains(topic.word())) {
-                if (!measureAndSave(topic)) {
+                if (!measureAndSave(topic, machine)) {
                     failed.add(topic.word());
                 }
                 long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
@@ -70,7 +69,7 @@ final class Report {
         return failed.isEmpty();
     }
 
-    private boolean measureAndSave(ReportTopic topic) throws IOException {
+    private boolean measureAndSave(ReportTopic topic, Machine machine) throws IOException {
         List<Score> rows = new ArrayList<>();
         boolean complete = true;
         Path directory = Files.createTempDirectory(options.directory(), "zkBench");
@@ -83,14 +82,16 @@ final class Report {
         String table = topic == ReportTopic.GREEDY ? ReportTables.greedy(GREEDY_KINDS, rows) : ReportTables.of(rows);
         String section = complete ? table : table + "\n\nThis table is incomplete because the measurement failed.";
         out.printf("%s%n%n%s%n%n", topic.word(), section);
-        sections.put(topic.word(), section);
-        files.writePage(sections);
+        files.writePage(Map.of(topic.word(), section + "\n\n" + conditions(topic, machine)));
+        if (complete && topic == ReportTopic.SICK_SERVER) {
+            files.writeChart("sick-server.svg", BarChart.sickServer(rows));
+        }
         if (complete && (topic == ReportTopic.ONE_SERVER || topic == ReportTopic.THREE_SERVERS)) {
             chartGroups.put(
                     topic == ReportTopic.ONE_SERVER ? "One server" : "Three servers",
                     rows.stream().filter(row -> row.unit().equals("ops/s")).toList());
             files.writeChart(
-                    ThroughputChart.svg(chartGroups, Runtime.getRuntime().availableProcessors()));
+                    "performance.svg", BarChart.throughput(chartGroups, Runtime.getRuntime().availableProcessors()));
         }
         Comparison.delete(directory);
         return complete;
@@ -116,6 +117,11 @@ final class Report {
                         Contest.ENSEMBLE_SET_DURABLE_ALONE,
                         Contest.ENSEMBLE_CREATE_DURABLE);
                 new LoadRunner(options.withServers(ENSEMBLE_SIZE), directory, progress).runShared(contests, rows);
+            }
+            case SICK_SERVER -> {
+                ComparisonOptions scenarios = options.withOnly(Set.copyOf(Scenario.words()))
+                        .withTiming(options.rounds(), options.seconds() * SICK_SECONDS_FACTOR, options.warmupSeconds());
+                new ScenarioRunner(scenarios, directory, progress).run(rows);
             }
             case FAILOVER -> {
                 ComparisonOptions ensemble = once(options).withServers(ENSEMBLE_SIZE);
@@ -144,33 +150,43 @@ final class Report {
         return options.warmupSeconds() * SCENARIO_WARMUP_SHARE;
     }
 
-    private String conditions(Machine machine) {
+    /** Each table states its own conditions, because a run may measure only some topics. */
+    private String conditions(ReportTopic topic, Machine machine) {
         List<String> lines = new ArrayList<>(List.of(
-                "- Run of %s: Lockstep %s and Apache ZooKeeper %s on JDK %s, with %s MB of heap per server."
+                "Run of %s: Lockstep %s and Apache ZooKeeper %s on JDK %s, with %s MB of heap per server."
                         .formatted(
                                 LocalDate.now(ZoneOffset.UTC),
                                 Version.lockstep(),
                                 Version.zooKeeper(),
                                 System.getProperty("java.version"),
                                 options.heapMegabytes()),
-                "- Machine: " + machine.describe() + ".",
-                "- Rounds: %s of %s s. Greedy clients: one of %s s."
-                        .formatted(
-                                options.rounds(),
-                                seconds(options.seconds()),
-                                seconds(options.seconds() * GREEDY_SECONDS_FACTOR)),
-                "- Warm-up: %s s (ensembles %s s), then %s s per workload. Failover and greedy clients: %s s."
-                        .formatted(
-                                seconds(options.warmupSeconds()),
-                                seconds(options.warmupSeconds() * LoadRunner.ENSEMBLE_WARMUP_FACTOR),
-                                seconds(options.warmupSeconds() * LoadRunner.WORKLOAD_WARMUP_SHARE),
-                                seconds(scenarioWarmup()))));
+                "Machine: " + machine.describe() + ". " + timing(topic)));
         if (!options.apacheJvm().isEmpty() || !options.lockstepJvm().isEmpty()) {
-            lines.add("- Extra JVM flags: `%s` for Apache ZooKeeper, `%s` for Lockstep."
+            lines.add("Extra JVM flags: `%s` for Apache ZooKeeper, `%s` for Lockstep."
                     .formatted(options.apacheJvm(), options.lockstepJvm()));
         }
-        machine.warnings().forEach(warning -> lines.add("- " + warning));
+        lines.addAll(machine.warnings());
         return String.join("\n", lines);
+    }
+
+    private String timing(ReportTopic topic) {
+        double warmup = options.warmupSeconds();
+        String rounds = "Rounds: %s of %s s. Warm-up: ".formatted(options.rounds(), seconds(options.seconds()));
+        return switch (topic) {
+            case ONE_SERVER, TLS -> rounds + seconds(warmup) + " s.";
+            case THREE_SERVERS -> rounds + seconds(warmup * LoadRunner.ENSEMBLE_WARMUP_FACTOR) + " s.";
+            case MEMORY -> "Rounds: " + options.rounds() + ".";
+            case SICK_SERVER ->
+                "Turns of %s s. Warm-up: %s s. \"After the start\" covers %s s."
+                        .formatted(
+                                seconds(options.seconds() * SICK_SECONDS_FACTOR),
+                                seconds(warmup),
+                                seconds(options.scenarios().coldSeconds()));
+            case FAILOVER -> "Warm-up: " + seconds(scenarioWarmup()) + " s.";
+            case GREEDY ->
+                "One round of %s s. Warm-up: %s s."
+                        .formatted(seconds(options.seconds() * GREEDY_SECONDS_FACTOR), seconds(scenarioWarmup()));
+        };
     }
 
     private static String seconds(double value) {

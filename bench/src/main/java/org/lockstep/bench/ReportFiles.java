@@ -3,23 +3,15 @@ package org.lockstep.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The performance page and its chart. Only the text between the page's markers is ever replaced. */
+/** The performance page and its charts. Only the text between the page's markers is ever replaced. */
 @NullMarked
 final class ReportFiles {
-    /** The section that names the versions, the machine and the timing. */
-    static final String CONDITIONS = "conditions";
-
-    private static final String NOT_MEASURED = "Not measured in this run.";
     private static final String END = "<!-- /zkBench -->";
-    private static final List<String> SECTIONS =
-            Stream.concat(Stream.of(CONDITIONS), ReportTopic.words().stream()).toList();
 
     private final Path page;
 
@@ -35,7 +27,7 @@ final class ReportFiles {
                     + ": contains no writable performance.md. Name the docs directory, or a copy of it.");
         }
         String text = Files.readString(page);
-        for (String name : SECTIONS) {
+        for (String name : ReportTopic.words()) {
             if (!section(name).matcher(text).find()) {
                 throw new UsageException("--report " + directory + ": performance.md needs the line " + start(name)
                         + ", followed by " + END);
@@ -44,18 +36,18 @@ final class ReportFiles {
         return new ReportFiles(page);
     }
 
-    /** Rewrites every section, including those without a result, so that the page never mixes two runs. */
+    /** Rewrites these sections, and leaves the others as they are. */
     void writePage(Map<String, String> sections) throws IOException {
         String text = Files.readString(page);
-        for (String name : SECTIONS) {
-            String replacement = start(name) + "\n\n" + sections.getOrDefault(name, NOT_MEASURED) + "\n\n" + END;
-            text = section(name).matcher(text).replaceFirst(Matcher.quoteReplacement(replacement));
+        for (Map.Entry<String, String> entry : sections.entrySet()) {
+            String replacement = start(entry.getKey()) + "\n\n" + entry.getValue() + "\n\n" + END;
+            text = section(entry.getKey()).matcher(text).replaceFirst(Matcher.quoteReplacement(replacement));
         }
         Files.writeString(page, text);
     }
 
-    void writeChart(String svg) throws IOException {
-        Files.writeString(page.resolveSibling("performance.svg"), svg);
+    void writeChart(String fileName, String svg) throws IOException {
+        Files.writeString(page.resolveSibling(fileName), svg);
     }
 
     private static String start(String name) {

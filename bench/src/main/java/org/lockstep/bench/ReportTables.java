@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 final class ReportTables {
     private static final String NONE = "–";
     private static final double SMALLEST_RATIO = 0.01;
-    private static final List<String> COUNTED_UNITS = List.of("connections", "writes", "times");
+    private static final List<String> COUNTED_UNITS = List.of("connections", "writes", "times", "sessions");
 
     private ReportTables() {}
 

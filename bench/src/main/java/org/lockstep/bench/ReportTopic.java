@@ -11,6 +11,7 @@ enum ReportTopic {
     ONE_SERVER,
     MEMORY,
     THREE_SERVERS,
+    SICK_SERVER,
     FAILOVER,
     TLS,
     GREEDY;

@@ -60,6 +60,24 @@ class ComparisonTest {
         assertNothingIsLeft();
     }
 
+    /** Apache ZooKeeper's leader is the sick one. Only lower bounds are checked, which hold on any machine. */
+    @Test
+    void theScenariosInflictTheirFaults() throws IOException {
+        String table = compare("--servers", "3", "--sides", "apache", "--turns", "3", "--server-heap", "128", "--only",
+                "single-writer,sick-pause,sick-distant,hot-read,overload", "--cold-seconds", "0.2", "--overload-seconds", "0.2");
+        assertTrue(lastSide(table, "single writer warm, beside two busy loops: p50") > 0, table);
+        assertTrue(lastSide(table, "overload for 0 s: sessions lost, of 9") >= 0, table);
+        assertTrue(lastSide(table, "hot znode, 5 ms apart: p99 of writes") >= 15, table);
+        assertTrue(lastSide(table, "pauses: longest wait, including the onset") >= 150, table);
+        assertTrue(lastSide(table, "20 ms away: longest wait, including the onset") >= 80, table);
+        assertNothingIsLeft();
+    }
+
+    private static double lastSide(String table, String title) {
+        return table.lines().map(LINE::matcher).filter(row -> row.matches() && row.group(1).equals(title))
+                .mapToDouble(row -> Double.parseDouble(row.group(5))).findFirst().orElse(Double.NaN);
+    }
+
     /** The table. One flush of a busy disk may outlast a round: then all is done again with longer ones. */
     private String compare(String... more) {
         for (double seconds = 0.3; ; seconds *= 4) {

@@ -37,7 +37,7 @@ class ReportTest {
     }
 
     @Test
-    void aRunReplacesAllEarlierResultsAndNoProse() throws Exception {
+    void aRunReplacesOnlyTheResultsOfItsTopics() throws Exception {
         String prose = prose();
         ReportFiles files = ReportFiles.open(docs);
         files.writePage(Map.of("tls", "first run", "memory", "<0.01 $1"));
@@ -45,8 +45,8 @@ class ReportTest {
 
         files.writePage(Map.of("memory", "second run"));
         String text = Files.readString(page);
-        assertTrue(text.contains("second run"));
-        assertFalse(text.contains("first run") || text.contains("$1"), text);
+        assertTrue(text.contains("second run") && text.contains("first run"), text);
+        assertFalse(text.contains("$1"), text);
         assertEquals(prose, prose());
     }
 
@@ -54,7 +54,7 @@ class ReportTest {
     void aMissingEndMarkerIsRejected() throws IOException {
         Files.writeString(page, Files.readString(page).replaceFirst("<!-- /zkBench -->", ""));
         UsageException error = assertThrows(UsageException.class, () -> ReportFiles.open(docs));
-        assertTrue(error.getMessage().contains("<!-- zkBench conditions -->"), error.getMessage());
+        assertTrue(error.getMessage().contains("<!-- zkBench one-server -->"), error.getMessage());
     }
 
     @Test
@@ -95,10 +95,23 @@ class ReportTest {
 
     @Test
     void barsAreProportionalToTheMedians() throws Exception {
-        ReportFiles.open(docs).writeChart(ThroughputChart.svg(Map.of("A & <B>", List.of(throughput())), 2));
+        ReportFiles.open(docs).writeChart("performance.svg", BarChart.throughput(Map.of("A & <B>", List.of(throughput())), 2));
         List<Double> widths = barWidths();
         assertEquals(2, widths.size());
         assertEquals(4, widths.get(1) / widths.get(0), 0.01);
+    }
+
+    @Test
+    void eachGroupOfTheSickServerChartHasItsOwnScale() throws Exception {
+        Scoreboard board = new Scoreboard();
+        Score pauses = board.millis(SickServer.PAUSES + ": p99 of writes, leader");
+        Score kill = board.millis("kill -9: " + ScenarioRunner.GAP + ", follower");
+        List.of(20, 5).forEach(millis -> pauses.addWorst(true, millis));
+        pauses.addWorst(false, 10);
+        kill.addWorst(true, 100);
+        kill.addWorst(false, 1000);
+        ReportFiles.open(docs).writeChart("performance.svg", BarChart.sickServer(board.rows()));
+        assertEquals(List.of(410.0, 205.0, 41.0, 410.0), barWidths());
     }
 
     /** jcmd cannot attach to Apache ZooKeeper, so the memory topic fails between two that succeed. */
@@ -107,7 +120,7 @@ class ReportTest {
     void aFailedTopicLosesNeitherEarlierNorLaterResults() throws Exception {
         int code = report("--only one-server,memory,three-servers --rounds 1 --seconds 0.2 --warmup 0"
                 + " --server-heap 256 --apache-jvm -XX:+DisableAttachMechanism");
-        String text = Files.readString(page);
+        String text = Files.readString(page).split("<!-- zkBench sick-server -->")[0];
         String log = progress.toString(StandardCharsets.UTF_8);
         assertEquals(ZkBench.EXIT_FAILED, code, log);
         assertTrue(log.strip().endsWith("Failed topics: memory"), log);
