@@ -84,7 +84,12 @@ final class Applier implements AppliedRequest {
 
     /** Applies a slot that the log hands out, for which nobody here waits. */
     void slot(Slot slot) {
-        begin(slot, null, true);
+        slot(slot, null);
+    }
+
+    /** Applies a slot that the log hands out; {@code own} as in {@link #begin(Slot, SlotInFlight)}. */
+    void slot(Slot slot, SlotInFlight own) {
+        begin(slot, own, true);
         goOn(Turn.ENDLESS);
         replayCount++;
     }

@@ -76,7 +76,21 @@ final class CurrentView {
         return new Position(viewId, Long.MAX_VALUE, 0);
     }
 
-    /** A view is to begin here from the disk: nobody can tell what of those who were served outside is in its base. */
+    /** Whether this voter serves clients from outside the view. */
+    boolean servesOutside() {
+        return servesOutside;
+    }
+
+    /** This member is not in {@code next}, and keeps its clients. */
+    void standBy(ViewRecord next, MemberId self) {
+        record = null;
+        changing = false;
+        servesOutside = true;
+        freshReads.servesOutside(true);
+        standsIn(next, self, false);
+    }
+
+    /** A view is to begin here from the disk at feature level 1, where members may order again what this server has forwarded. */
     void endServingOutside() {
         if (servesOutside) {
             serveOutside(false);
@@ -90,6 +104,10 @@ final class CurrentView {
         applier.view(next);
         record = next;
         rank = next.rankOf(self);
+        if (servesOutside) {
+            servesOutside = false;
+            freshReads.servesOutside(false);
+        }
         freshReads.viewBegan(next);
         changing = false;
         LOG.info("View {} begins: servers {}, this is server {} of rank {}", next.viewId(),
@@ -123,7 +141,8 @@ final class CurrentView {
 
     /** What an observer has applied, or a voter that serves as one, stands in this view. */
     void standsIn(ViewRecord next, MemberId self, boolean observer) {
-        followed = new EnsembleView(next.viewId(), self, next.members());
+        // A view that ended before it began here may name this process.
+        followed = new EnsembleView(next.viewId(), self, next.members().stream().filter(member -> !member.equals(self)).toList());
         if (observer || servesOutside) {
             listener.viewBegan(followed);
         }
@@ -137,8 +156,7 @@ final class CurrentView {
         servesOutside = value;
         freshReads.servesOutside(value);
         if (value) {
-            LOG.info("This server serves clients from outside view {}: it is not a voter, or cannot reach every member, or must wait "
-                    + "after repeated exclusions", followed.viewId());
+            LOG.info("This server serves clients from outside view {}: it is a guest or a standby", followed.viewId());
             listener.viewBegan(followed);
         } else {
             listener.excluded();

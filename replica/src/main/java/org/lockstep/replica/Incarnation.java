@@ -31,7 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Incarnation implements TransportListener {
     private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
-    private static final int TICK_MILLIS = 25;
     private static final int OWED_MILLIS = 1;
     /** After so long others get their turn: peers above all, who would take this server for dead. */
     private static final long APPLY_NANOS_MAX = 10_000_000;
@@ -104,6 +103,8 @@ final class Incarnation implements TransportListener {
     private boolean inSlot;
     private long stableBytes;
     private int beginningViews;
+    /** Effects in {@link #later} by which this process leaves the view, or joins it. */
+    private int transitions;
     private boolean unflushed;
     private boolean over;
 
@@ -121,7 +122,7 @@ final class Incarnation implements TransportListener {
         transfers = moving;
         transfers.start(connections);
         loop.execute(this::tick);
-        endTicks = loop.repeat(this::tick, TICK_MILLIS);
+        endTicks = loop.repeat(this::tick, core.tickMillis());
     }
 
     EnsembleMember core() {
@@ -131,6 +132,11 @@ final class Incarnation implements TransportListener {
     /** Whether this process is a live member of a view. */
     boolean isLive() {
         return !over && core.view() != null;
+    }
+
+    /** Whether the core has left the view or joined it, and the host has not followed yet. */
+    boolean isInTransition() {
+        return transitions > 0;
     }
 
     boolean isOver() {
@@ -161,6 +167,7 @@ final class Incarnation implements TransportListener {
         later.clear();
         stableBytes = 0;
         beginningViews = 0;
+        transitions = 0;
         gated.clear();
     }
 
@@ -183,7 +190,9 @@ final class Incarnation implements TransportListener {
 
     @Override
     public void onMessage(MemberId from, Message message) {
-        if (!over && (!(message instanceof Message.Feed) || host.takesFeeds())) {
+        if (!over && message instanceof Message.Feed feed && (isInTransition() || !host.takesFeeds())) {
+            core.skip(from, feed);
+        } else if (!over) {
             hear(from, message);
             scheduleTurn();
         }
@@ -191,7 +200,7 @@ final class Incarnation implements TransportListener {
 
     private void hear(MemberId from, Message message) {
         try {
-            core.message(from, message);
+            core.message(from, message, loop.nanoTime());
         } catch (Throwable e) {
             fatal.onFatal("handling a message from server " + from.serverId() + " failed", e);
         }
@@ -421,8 +430,12 @@ final class Incarnation implements TransportListener {
     private void count(Effect effect, int change) {
         if (effect instanceof Effect.Deliver deliver) {
             stableBytes += change * (long) deliver.slot().payload().length;
-        } else if (effect instanceof Effect.BeginView) {
+        } else if (effect instanceof Effect.BeginView begin) {
             beginningViews += change;
+            transitions += begin.fromDisk() ? change : 0;
+        } else if (effect instanceof Effect.Standby) {
+            beginningViews += change;
+            transitions += change;
         }
     }
 
@@ -515,6 +528,8 @@ final class Incarnation implements TransportListener {
         if (transport != null && effect instanceof Effect.BeginView begin) {
             transport.setEnsembleId(begin.view().ensembleId());
             transport.beginView(begin.view());
+        } else if (transport != null && effect instanceof Effect.Standby standby) {
+            transport.beginView(standby.view());
         } else if (transport != null && effect instanceof Effect.FollowView follow) {
             // An old view may have another id: a standalone server draws a new one when it takes another server id.
             transport.setEnsembleId((core.decided() == null ? follow.view() : core.decided()).ensembleId());

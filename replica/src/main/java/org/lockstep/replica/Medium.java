@@ -46,6 +46,7 @@ final class Medium {
     private final LogRetention retention;
     private Incarnation incarnation;
     private ViewRecord view;
+    private long installedViewId;
     private BooleanSupplier roomIsScarce = () -> false;
 
     /**
@@ -88,6 +89,11 @@ final class Medium {
         this.incarnation = incarnation;
         view = inView;
         usePolicy(ViewRecord.policyOf(inView, options.policy())); // everything is fsynced when a view or an incarnation begins
+    }
+
+    /** The log has installed this view, or none. */
+    void setInstalled(ViewRecord installed) {
+        installedViewId = installed == null ? 0 : installed.viewId();
     }
 
     /** As {@link Replica#setRoomIsScarce}. */
@@ -183,8 +189,8 @@ final class Medium {
 
     /**
      * The state on the medium has reached {@code checkpointed}: slots before it go, unless somebody may still ask for them.
-     * Outside every view the log may be what the next one is made of, and stays; an observer has only a copy, that nobody asks
-     * for.
+     * Outside every view the log may be what the next one is made of, and stays until the state has reached a later view; an
+     * observer has only a copy, that nobody asks for.
      */
     private void letGo(Position checkpointed) {
         if (view != null) {
@@ -196,6 +202,9 @@ final class Medium {
             log.deleteBelow(needless.compareTo(flushedByAll) < 0 ? needless : flushedByAll);
         } else if (observer) {
             log.deleteBelow(checkpointed);
+        } else if (checkpointed.viewId() > installedViewId) {
+            retention.checkpointed(checkpointed);
+            log.deleteBelow(retention.floor(roomIsScarce.getAsBoolean(), false, null, holds));
         }
     }
 

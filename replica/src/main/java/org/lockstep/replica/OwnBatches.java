@@ -41,6 +41,7 @@ final class OwnBatches {
     private long inFlightMultiBytes;
     private long outstandingBytes;
     private boolean namesOrigin;
+    private boolean mayStandBy;
     private long origin;
     private long batches;
 
@@ -58,10 +59,32 @@ final class OwnBatches {
         origin = incarnation;
     }
 
-    /** This process is a member from now on: its batches are known by their slots. Whoever waited for an earlier one is gone. */
+    /**
+     * This process is a member from now on, and has applied the base of its view. What is still in flight was not in the base and
+     * will never be ordered, so it is sent again.
+     */
     void beginMembership() {
-        drop();
+        while (!inFlight.isEmpty()) {
+            SlotInFlight again = inFlight.pollLast();
+            again.sentAs = null;
+            inFlightCount -= again.commandCount();
+            full.addFirst(again);
+        }
+        inFlightMultiBytes = 0;
         namesOrigin = false;
+    }
+
+    /**
+     * Whether this member may become standby, and then recognize its batches by their bytes. A client's request is unique by its
+     * session and attach counter, so only batches that begin with a request of the server itself must name their origin.
+     */
+    void setMayStandBy(boolean value) {
+        mayStandBy = value;
+    }
+
+    /** Whether {@code slot}, which was ordered for a process outside the view, is the batch that has been in flight longest. */
+    boolean isNext(Slot slot) {
+        return !inFlight.isEmpty() && Arrays.equals(inFlight.peek().payload, slot.payload());
     }
 
     /** Ordered requests taken in and not yet applied. */
@@ -87,7 +110,7 @@ final class OwnBatches {
             building.openedNanos = clock.nanoTime();
             lastBatchMillis = Math.max(lastBatchMillis, clock.timeMillis());
             batch.begin(lastBatchMillis);
-            if (namesOrigin) {
+            if (namesOrigin || mayStandBy && (sessionId == 0 || opcode == OpCode.EXPIRE_SESSION)) {
                 byte[] name = ByteBuffer.allocate(2 * Long.BYTES).putLong(origin).putLong(++batches).array();
                 put(reply -> {}, OpCode.MARKER, 0, 0, 0, ids, name, 0, name.length);
             }

@@ -3,6 +3,7 @@ package org.lockstep.replica;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.LogSide;
@@ -23,12 +24,22 @@ final class Replay {
     private static final Logger LOG = LoggerFactory.getLogger(Replay.class);
     private static final int PART_BYTES = 1 << 20;
 
+    /** The clients that a standby keeps while it joins the view. */
+    interface Clients {
+        /** Who waits for {@code slot}, which is applied next; null for nobody. */
+        SlotInFlight awaiting(Slot slot);
+
+        /** Runs {@code applying}, then sends the replies and watch events that it has caused. */
+        void answerAfter(Runnable applying);
+    }
+
     private final MainLoop loop;
     private final LogSide log;
     private final StateMachine state;
     private final Applier applier;
     private final Medium medium;
     private final HeldRequest held;
+    private final Clients clients;
     private final Runnable stateForgotten;
     private final FatalHandler fatal;
     private LogRange waiting;
@@ -39,7 +50,8 @@ final class Replay {
 
     /** @param stateForgotten runs when the state holds what the base lacks, after a restart that lost a tail */
     Replay(MainLoop loop, LogSide log, StateMachine state, Applier applier, Medium medium, HeldRequest held,
-            Runnable stateForgotten, FatalHandler fatal) {
+            Clients clients, Runnable stateForgotten, FatalHandler fatal) {
+        this.clients = clients;
         this.loop = loop;
         this.stateForgotten = stateForgotten;
         this.log = log;
@@ -135,10 +147,10 @@ final class Replay {
     }
 
     private void apply(LogRange part) {
-        part.forEach(applier::view, slot -> {
-            applier.slot(slot);
+        clients.answerAfter(() -> part.forEach(applier::view, slot -> {
+            applier.slot(slot, clients.awaiting(slot));
             medium.applied(slot.payload().length);
-        });
+        }));
         readUpTo = part.last();
     }
 

@@ -80,6 +80,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private final CurrentView view;
     private final long outstandingBytesMax;
     private final Notes notes = new Notes();
+    private final Departure departure;
     private final ReplicaSettings settings;
     private final ArrayDeque<Runnable> awaitingWhole = new ArrayDeque<>();
     private Incarnation incarnation;
@@ -113,6 +114,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.outstandingBytesMax = Math.min(OUTSTANDING_BYTES_MAX, options.heapBytes() / OUTSTANDING_HEAP_PARTS);
         this.fatal = new FailStop(loop, end, this::abandon);
         this.metrics = new ReplicaMetrics(registry);
+        this.departure = new Departure(loop);
         this.digests = new DigestCheck(state, new DigestHost(this, resources, () -> incarnation.core().self().serverId()));
         this.own = new OwnBatches(loop, metrics);
         this.membership = state.membership();
@@ -122,7 +124,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         registry.gauge("state.disputed", () -> () -> digests.isUnsettled() ? 1L : 0L);
         this.flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
         this.log = new LogSide(loop, log, resources::openLog, options.policy().isLazy(), this, flushWatch, fatal);
-        this.freshReads = new FreshReads(loop::nanoTime, options.localReads(), now -> incarnation.core().mayRead(now),
+        this.freshReads = new FreshReads(loop::nanoTime, options.localReads(), now -> incarnation.core().mayRead(now) && !incarnation.isInTransition(),
                 own::readsComeBehind, this::orderMarker, state::hangsOnSessions);
         this.view = new CurrentView(state, applier, barriers, lostWrites, this.log, freshReads, options.zxidsPerView());
         this.medium = new Medium(loop, state, store, this.log, options, resources.isObserver(), () -> followed.isAhead(),
@@ -131,7 +133,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         copies.resume(log);
         this.held = new HeldRequest(loop, resources.deadlyRequests(), this.log, applier, medium, resources::otherServerIds,
                 this::goOn);
-        this.replay = new Replay(loop, this.log, state, applier, medium, held, this::startOver, fatal);
+        this.replay = new Replay(loop, this.log, state, applier, medium, held,
+                new JoiningClients(own, view, () -> beforeDelivery.run(), this::answerClients), this::startOver, fatal);
         this.log.holdBackWhile(() -> medium.isBehind() || replay.isUnderWay() || incarnation.isBehind());
     }
 
@@ -156,7 +159,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         incarnation = new Incarnation(loop, resources.begin(found.withApplied(applied)), this, fatal);
         settings.setCore(incarnation.core());
         settings.enter(found.decided());
-        usePolicyOf(found.installed());
+        useInstalled(found.installed());
         followed = new FollowedCopy(log, medium::durableState, applied, this::checkpoint);
         medium.setIncarnation(incarnation, null);
         replay.end();
@@ -164,8 +167,9 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         return incarnation;
     }
 
-    private void usePolicyOf(ViewRecord installed) {
+    private void useInstalled(ViewRecord installed) {
         log.setLazy(ViewRecord.policyOf(installed, options.policy()).isLazy());
+        medium.setInstalled(installed);
     }
 
     private void begin(Incarnation begun, Transport connections) {
@@ -389,8 +393,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     @Override
     public void offer() {
         freshReads.look();
-        if (incarnation.isLive() && view.record() == null) {
-            return; // the view begins in this turn: what waits belongs to clients that it drops
+        if (incarnation.isInTransition() || incarnation.isLive() && view.record() == null) {
+            return; // earlier batches may have to be sent again first, or their clients are about to be dropped
         }
         EnsembleMember core = incarnation.core();
         while (own.hasNext() && core.mayTakeMore() && !view.zxidsAreUsedUp(own.inFlightCount(), core)) {
@@ -406,18 +410,26 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         if (!(effect instanceof Effect.BeginView begin && begin.fromDisk())) {
             return true;
         }
-        own.beginMembership();
-        view.endServingOutside();
+        if (!begin.keepsClients() || !view.servesOutside()) {
+            own.drop();
+            view.endServingOutside();
+        }
         return replay.isDone(begin.view(), incarnation::scheduleTurn);
     }
 
     @Override
     public void perform(Effect effect) {
         if (effect instanceof Effect.BeginView begin) {
+            if (begin.fromDisk()) {
+                own.beginMembership();
+            }
+            own.setMayStandBy(begin.keepsClients() && begin.view().voters().size() > 1);
             settings.enter(begin.view());
             view.begin(begin.view(), incarnation.core().self());
             medium.setIncarnation(incarnation, begin.view());
             followed.drop();
+        } else if (effect instanceof Effect.Standby standby) {
+            standBy(standby.view());
         } else if (effect instanceof Effect.FollowView follow) {
             settings.enter(follow.view());
             follow(follow.view());
@@ -435,6 +447,21 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         }
     }
 
+    private void standBy(ViewRecord next) {
+        Position at = applier.applied();
+        own.nameOrigin(incarnation.core().self().incarnation());
+        medium.setIncarnation(incarnation, null);
+        log.execute(MemberLog::flushAll, () -> medium.flushed(at)); // a checkpoint may be waiting for that
+        followed.beginAt(at);
+        view.standBy(next, incarnation.core().self());
+        departure.left();
+    }
+
+    private void answerClients() {
+        freshReads.look();
+        afterDelivery.run();
+    }
+
     @Override
     public void rests() {
         freshReads.servedBehind();
@@ -448,8 +475,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             metrics.apply.update(applied - deliveryNanos, TimeUnit.NANOSECONDS);
         }
         serveAwaitingWhole();
-        freshReads.look();
-        afterDelivery.run();
+        answerClients();
         metrics.reply.update(loop.nanoTime() - applied, TimeUnit.NANOSECONDS);
         if (!stopping) {
             log.takeHeldBack();
@@ -618,7 +644,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             medium.flushed(Position.of(flush.viewId(), flush.upTo()));
         } else if (effect instanceof Effect.Install install) {
             medium.flushed(CurrentView.endOf(install.view().viewId() - 1));
-            usePolicyOf(install.view());
+            useInstalled(install.view());
             followed.installed();
         }
     }
@@ -693,6 +719,15 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
                 }
             });
         }
+    }
+
+    /**
+     * Leaves the view before a planned stop, if the view can do without this server. Requests in flight are then completed through
+     * another member. {@code done} runs once: when this server has left, cannot leave, or has waited for too long.
+     */
+    public void leave(Runnable done) {
+        departure.begin(!incarnation.isOver() && incarnation.core().leave(), done);
+        incarnation.scheduleTurn();
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
@@ -100,6 +101,7 @@ final class ServerMembership {
                         config.juteMaxBufferBytes(),
                         UUID.randomUUID())
                 .withObservers(servers.observerIds())
+                .withLag(alone ? LagOptions.OFF : config.lag())
                 .withMinViewOfOthers(configured.isMajorityView() ? 0 : configured.minView());
     }
 

@@ -78,7 +78,8 @@ public final class MessageCodec {
         } else if (message instanceof Message.Decided decided) {
             out.putByte(DECIDED);
             Fields.writeView(out, decided.view());
-        } else if (!encodeElection(message, out) && !encodeJoining(message, out) && !FollowingCodec.encode(message, out)) {
+        } else if (!encodeElection(message, out) && !encodeJoining(message, out) && !FollowingCodec.encode(message, out)
+                && !LagCodec.encode(message, out)) {
             throw new IllegalArgumentException("no encoding for " + message);
         }
     }
@@ -191,6 +192,8 @@ public final class MessageCodec {
             case TRANSFER -> new Message.Transfer(Fields.readBallot(in), readAttempt(in), Fields.readView(in), null);
             case JOIN_READY -> new Message.JoinReady(Fields.readBallot(in), readAttempt(in), Fields.readViewId(in));
             case LACKING -> new Message.Lacking(Fields.readViewId(in), Fields.readTrim(in), Fields.readTrim(in));
+            case LagCodec.PING -> LagCodec.readPing(in);
+            case LagCodec.LAG -> LagCodec.readLag(in);
             default -> FollowingCodec.decode(type, in);
         };
         if (message == null) {

@@ -8,7 +8,7 @@ import org.lockstep.ensemble.core.ViewRecord;
 
 /**
  * The versions of the peer protocol that this build speaks, and what may be sent in each. Version 3 adds servers'
- * settings, views with settings, and the duration of a lease.
+ * settings, views with settings, the duration of a lease, and the messages about standby voters.
  */
 @NullMarked
 public final class ProtocolVersions {
@@ -31,7 +31,10 @@ public final class ProtocolVersions {
             return new Message.Lease(lease.asked(), lease.granted(), lease.grantedTo());
         }
         ViewRecord view = newestView(message);
-        boolean tooNew = message instanceof Message.Settings || view != null && neededAt(view.featureLevel()) > version;
+        boolean tooNew = message instanceof Message.Settings
+                || message instanceof Message.Ping
+                || message instanceof Message.Lag
+                || view != null && neededAt(view.featureLevel()) > version;
         return tooNew ? null : message;
     }
 

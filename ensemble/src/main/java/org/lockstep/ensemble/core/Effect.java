@@ -47,7 +47,21 @@ public sealed interface Effect {
      * A view begins at this member; everything before it was delivered, or is in the log just installed when {@code
      * fromDisk}.
      */
-    record BeginView(ViewRecord view, boolean fromDisk) implements Effect {}
+    record BeginView(ViewRecord view, boolean fromDisk) implements Effect {
+        /**
+         * Whether a server that joins from standby keeps its clients. Whatever it has submitted is then either in the base, where
+         * the driver finds it by its bytes, or will never be ordered: the driver submits that again, in order, before anything else.
+         */
+        public boolean keepsClients() {
+            return view.featureLevel() >= SharedSettings.LEVEL_REPLICATED;
+        }
+    }
+
+    /**
+     * This member is not in {@code view}, and goes on serving its clients as a standby. What it has submitted is still delivered
+     * as its own, once and in order; the rest of its old view comes as to a follower.
+     */
+    record Standby(ViewRecord view) implements Effect {}
 
     /** Everything delivered up to this place is on the medium of every member of the view: barriers up to here are complete. */
     record FlushedEverywhere(long viewId, long upTo) implements Effect {}
@@ -112,7 +126,7 @@ public sealed interface Effect {
     /**
      * Cut off from a majority (true), or no more (false): a cut-off server refuses clients. Who is outside every view begins cut
      * off. An observer is so until it has caught up with a feeder. So is a voter that a broken link keeps out of the view: it
-     * serves as an observer does then, and these clients are dropped when a view begins here ({@link BeginView} from the disk).
+     * serves as an observer does then. See {@link BeginView#keepsClients} for what becomes of these clients when it joins.
      */
     record CutOff(boolean value) implements Effect {}
 

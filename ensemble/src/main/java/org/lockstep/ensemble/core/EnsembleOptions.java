@@ -25,11 +25,12 @@ import org.lockstep.fsync.FsyncPolicy;
  * @param ensembleId the ensemble's id should this process form the first view
  * @param minViewOfOthers what {@code minView} is with other voters than these: so many, or all when they are fewer; 0 for a majority
  * @param observerIds servers that follow for ever: they have no vote and are in no view, so they delay nothing
+ * @param lag when members move to standby
  */
 public record EnsembleOptions(List<Integer> voterIds, FsyncPolicy policy, long heartbeatNanos, long failureTimeoutNanos,
         long slowTimeoutNanos, long restartGraceNanos, long flushIntervalNanos, long patienceNanos, int minView,
         int bootstrapExpect, int windowSlots, long windowBytes, int slotBytesMax, UUID ensembleId, int minViewOfOthers,
-        List<Integer> observerIds) {
+        List<Integer> observerIds, LagOptions lag) {
     private static final long MILLI = 1_000_000;
 
     public EnsembleOptions {
@@ -54,21 +55,28 @@ public record EnsembleOptions(List<Integer> voterIds, FsyncPolicy policy, long h
             int bootstrapExpect, int windowSlots, long windowBytes, int slotBytesMax, UUID ensembleId) {
         this(voterIds, policy, heartbeatNanos, failureTimeoutNanos, slowTimeoutNanos, restartGraceNanos, flushIntervalNanos,
                 patienceNanos, minView, bootstrapExpect, windowSlots, windowBytes, slotBytesMax, ensembleId,
-                minView == voterIds.size() / 2 + 1 ? 0 : minView, List.of());
+                minView == voterIds.size() / 2 + 1 ? 0 : minView, List.of(), LagOptions.OFF);
     }
 
     /** The same with these observers. */
     public EnsembleOptions withObservers(List<Integer> ids) {
         return new EnsembleOptions(voterIds, policy, heartbeatNanos, failureTimeoutNanos, slowTimeoutNanos, restartGraceNanos,
                 flushIntervalNanos, patienceNanos, minView, bootstrapExpect, windowSlots, windowBytes, slotBytesMax, ensembleId,
-                minViewOfOthers, ids);
+                minViewOfOthers, ids, lag);
     }
 
     /** The same with this {@link #minViewOfOthers}. */
     public EnsembleOptions withMinViewOfOthers(int value) {
         return new EnsembleOptions(voterIds, policy, heartbeatNanos, failureTimeoutNanos, slowTimeoutNanos, restartGraceNanos,
                 flushIntervalNanos, patienceNanos, minView, bootstrapExpect, windowSlots, windowBytes, slotBytesMax, ensembleId,
-                value, observerIds);
+                value, observerIds, lag);
+    }
+
+    /** The same with this {@link #lag}. */
+    public EnsembleOptions withLag(LagOptions value) {
+        return new EnsembleOptions(voterIds, policy, heartbeatNanos, failureTimeoutNanos, slowTimeoutNanos, restartGraceNanos,
+                flushIntervalNanos, patienceNanos, minView, bootstrapExpect, windowSlots, windowBytes, slotBytesMax, ensembleId,
+                minViewOfOthers, observerIds, value);
     }
 
     /** The defaults for these voters. */

@@ -1,6 +1,9 @@
 package org.lockstep.ensemble.core;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What members say to each other. Between two processes messages arrive in the order in which they were sent, as long as the
@@ -74,6 +77,16 @@ public sealed interface Message {
         /** Without a duration, as in protocol version 2. */
         public Lease(long asked, long granted, long grantedTo) {
             this(asked, granted, grantedTo, 0);
+        }
+    }
+
+    /** Measures a round trip. The answer repeats {@code sentAt}, which is by the clock of who asked. */
+    record Ping(long sentAt, boolean isAnswer) implements Message {}
+
+    /** The voters that the sender wants outside the view, by server id: {@code LagReports}. */
+    record Lag(Map<Integer, StandbyReason> reasons) implements Message {
+        public Lag {
+            reasons = Collections.unmodifiableMap(new TreeMap<>(reasons));
         }
     }
 

@@ -44,7 +44,8 @@ public interface Transport extends AutoCloseable {
 
     /**
      * This process is a live member of {@code view} from here on: what it sends to the other members in it may take a quicker
-     * way, as long as it comes as {@link #send} promises, but that rows may overtake data. Told again with each view.
+     * way, as long as it comes as {@link #send} promises, but that rows may overtake data. Told again with each view, and with the
+     * first one that leaves this process out if it becomes standby.
      */
     default void beginView(ViewRecord view) {}
 

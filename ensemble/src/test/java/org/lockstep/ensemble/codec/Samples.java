@@ -19,6 +19,7 @@ import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
@@ -169,6 +170,8 @@ final class Samples {
         all.add(new Message.ForwardsClosed(viewId(), member(), upTo(Long.MAX_VALUE), index()));
         all.add(new Message.Fenced(upTo(Long.MAX_VALUE)));
         all.add(new Message.Settings(settings()));
+        all.add(new Message.Ping(-7, true));
+        all.add(new Message.Lag(Map.of(1, StandbyReason.STALLED, 3, StandbyReason.STOPPING)));
         return all;
     }
 

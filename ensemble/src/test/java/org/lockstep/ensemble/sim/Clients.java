@@ -18,6 +18,7 @@ final class Clients {
     private final List<Client> all = new ArrayList<>();
     private final boolean[] cutOff;
     private int sessions;
+    private long drops;
     private boolean silent;
     private boolean loyal;
     private long[] acknowledgedBy;
@@ -108,6 +109,7 @@ final class Clients {
 
     /** The server drops all its clients. */
     void dropped(int serverId) {
+        drops++;
         cutOff[serverId] = false;
         for (Client client : all) {
             if (client.server == serverId) {
@@ -121,6 +123,11 @@ final class Clients {
             dropped(serverId);
         }
         cutOff[serverId] = value;
+    }
+
+    /** How often a server has dropped its clients. */
+    long drops() {
+        return drops;
     }
 
     /** How many requests each server has answered, by server id. */

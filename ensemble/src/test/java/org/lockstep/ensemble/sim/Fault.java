@@ -17,5 +17,13 @@ enum Fault {
     /** A server is added as a voter while it is down. Before it is back, another voter's disk is replaced. */
     ABSENT_VOTER,
     /** A server is added as a voter with a copy of a member's disk, which an operator replaces some seconds later. */
-    CLONED_VOTER
+    CLONED_VOTER,
+    /** A server pauses again and again, each time for less than the failure timeout. */
+    STUTTER,
+    /** A server takes tens of milliseconds for everything. */
+    SLUGGISH,
+    /** All links of a server are slow. */
+    DISTANT,
+    /** A server asks to leave the view, and is restarted a moment later. */
+    PLANNED_STOP
 }

@@ -56,6 +56,10 @@ class PlantedBugTest {
             case LEASES_NOT_AWAITED -> new Expected(STALE_READ, 1);
             case DISCONNECT_ENDS_LEASE -> new Expected(STALE_READ, 1);
             case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 1);
+            case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 1);
+            case STANDBY_FORGETS_SENT_SLOTS -> new Expected("delivers .* as its own", 1);
+            case JOINERS_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 1);
+            case FENCE_AFTER_GAP -> new Expected(REQUEST_OUT_OF_ORDER, 1);
             case OWN_FSYNC_POLICY -> new Expected("forgets the tail under durable", 2);
             case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 7);
             case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 61);

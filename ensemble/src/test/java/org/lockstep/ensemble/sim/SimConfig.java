@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -25,6 +26,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     private static final int LYING_EVERY = 10;
     private static final int LYING_SEED = 4;
     private static final Set<Fault> VOTER_CHANGES = EnumSet.of(Fault.OTHER_VOTERS, Fault.ABSENT_VOTER, Fault.CLONED_VOTER);
+    private static final Set<Fault> SICKNESS = EnumSet.of(Fault.STUTTER, Fault.SLUGGISH, Fault.DISTANT, Fault.PLANNED_STOP);
     private static final long LONG_RUN_NANOS = 24 * SECOND;
 
     /**
@@ -70,6 +72,9 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         if (seed % 10 == 0 || seed % 10 == 9) {
             config.trouble.faults().addAll(OF_OPERATORS);
         }
+        if (seed % 20 == 7) {
+            config.trouble.faults().addAll(SICKNESS);
+        }
         boolean onlyFlushes = policy.isLazy() && config.trouble.lasting == Lasting.STUCK_DISK && seed % 5 == 3;
         return onlyFlushes ? config.withLasting(Lasting.HUNG_FLUSHES) : config;
     }
@@ -87,6 +92,33 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         return new SimConfig(seed, members, observers, policy, PlantedBug.NONE,
                 new Trouble(EnumSet.noneOf(Fault.class), SECOND, 0, 0, false, Lasting.NOTHING), new Load(10 * MILLI, 2, 10, 8),
                 new Machines(200_000, 500_000, 8, 200 * MILLI, members), 0);
+    }
+
+    /** The same with members that move to standby. */
+    SimConfig withStandby() {
+        return with(false, SICKNESS, trouble.crashPerStep(), trouble.unequalDisks());
+    }
+
+    /** Busy servers that are often sick; in every other seed, that is all that goes wrong. */
+    SimConfig sick() {
+        Set<Fault> faults = EnumSet.copyOf(SICKNESS);
+        boolean only = seed % 2 == 0;
+        faults.addAll(only ? Set.of(Fault.BREAK_LINK) : trouble.faults());
+        Trouble chosen = new Trouble(faults, only ? 2 * SECOND : trouble.gapNanos(), only ? 0 : trouble.crashPerStep(),
+                only ? 0 : trouble.unequalDisks(), trouble.overtakes(), trouble.lasting());
+        Load often = new Load(30 * MILLI, 1, load.barrierEvery(), load.pipeline());
+        return new SimConfig(seed, members, observers, policy, bug, chosen, often, machines, endNanos);
+    }
+
+    /** Whether members move to standby when they lag. */
+    boolean hasStandby() {
+        return trouble.faults().containsAll(SICKNESS);
+    }
+
+    /** Most random runs have a fixed lag timeout, which applies from the start and causes more demotions. */
+    private LagOptions lag() {
+        boolean fixed = endNanos > 0 && seed % 4 != 0;
+        return !hasStandby() ? LagOptions.OFF : fixed ? new LagOptions(50 * MILLI, false) : LagOptions.AUTO;
     }
 
     /** A run in which voters come and go, of {@code servers}; disks are lost in other runs. */
@@ -130,7 +162,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : Fault.values()) {
             if (fault != Fault.LYING_DISK && fault != Fault.LATE_MAJORITY && !VOTER_CHANGES.contains(fault)
-                    && !OF_OPERATORS.contains(fault) && random.nextInt(5) < 2) {
+                    && !OF_OPERATORS.contains(fault) && !SICKNESS.contains(fault) && random.nextInt(5) < 2) {
                 faults.add(fault);
             }
         }
@@ -170,6 +202,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
             case FORWARDS_BEFORE_CLOSED, CLOSED_FORWARDS_KEPT -> withObserver();
             case LEASES_NOT_AWAITED, DISCONNECT_ENDS_LEASE -> withReads(EnumSet.of(Fault.PROXY_CLOSES));
             case LEASE_BY_OWN_TIMEOUT -> withReads(EnumSet.of(Fault.OTHER_SETTINGS, Fault.PROXY_CLOSES));
+            case DEMOTION_ENDS_LEASE, STANDBY_FORGETS_SENT_SLOTS, JOINERS_FORWARDS_KEPT, FENCE_AFTER_GAP -> sick();
             case OWN_FSYNC_POLICY -> with(false, EnumSet.of(Fault.OTHER_SETTINGS, Fault.POWER_ALL), 0, 10);
             default -> this;
         };
@@ -247,7 +280,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         return new EnsembleOptions(ids, ownPolicy, 50 * MILLI, failureTimeoutNanos, 1500 * MILLI, 1000 * MILLI, 100 * MILLI,
                 machines.patienceNanos(), ids.size() / 2 + 1, comesLater ? ids.size() : machines.bootstrapExpect(),
                 machines.window(), 1 << 20, 1 << 20, new UUID(seed, 1)).withObservers(comesLater ? observerIds().stream().filter(id -> id != serverId).toList()
-                        : changesVoters() ? List.of() : observerIds());
+                        : changesVoters() ? List.of() : observerIds()).withLag(lag());
     }
 
     private List<Integer> observerIds() {

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.AcceptorRecord;
@@ -14,6 +15,7 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.ensemble.core.member.PlantedBug;
@@ -24,7 +26,6 @@ final class SimNode {
     private static final int BATCH_MAX = 4;
     /** An observer's batch takes longer on its way. */
     private static final int OBSERVER_BATCH_MAX = 16;
-    private static final long TICK_NANOS = 25 * SimConfig.MILLI;
     private static final long OWED_NANOS = SimConfig.MILLI;
 
     private final Simulation simulation;
@@ -39,6 +40,7 @@ final class SimNode {
     private long process;
     private int exclusions;
     private boolean dead;
+    private boolean servesOutside;
     private long clockOffset;
     private long startedAt;
     private long clock;
@@ -153,9 +155,10 @@ final class SimNode {
         }
         whenAwake(() -> {
             clock = Math.max(clock, simulation.now() + clockOffset);
+            long interval = core.tickMillis() * SimConfig.MILLI;
             core.tick(simulation.now() + clockOffset);
             perform();
-            simulation.after(TICK_NANOS, () -> tick(ofProcess));
+            simulation.after(interval, () -> tick(ofProcess));
         });
     }
 
@@ -206,6 +209,7 @@ final class SimNode {
             reads.drop();
         }
         pausedUntil = 0;
+        servesOutside = false;
         applied = History.EMPTY;
         dropClients();
         if (powerLoss) {
@@ -239,7 +243,12 @@ final class SimNode {
     void receive(MemberId from, Message message) {
         whenAwake(() -> {
             simulation.traceMessage(from.serverId(), serverId, message);
-            core.message(from, message);
+            if (message instanceof Message.Feed feed && config.hasStandby() && simulation.now() < config.calmNanos()
+                    && simulation.random().nextInt(20) == 0) {
+                core.skip(from, feed); // as a server does that is behind with applying
+            } else {
+                core.message(from, message, simulation.now() + clockOffset);
+            }
             perform();
         });
     }
@@ -445,7 +454,11 @@ final class SimNode {
             following.fetchToJoin(stage.transfer().value().source().serverId(), process);
         } else if (effect instanceof Effect.Excluded excluded) {
             leave(excluded);
+        } else if (effect instanceof Effect.Standby) {
+            servesOutside = true;
+            reads.drop(); // they go through the log now, which the replica's simulator checks
         } else if (effect instanceof Effect.CutOff cut) {
+            servesOutside = core.view() == null && !cut.value();
             reads.drop();
             simulation.clients().cutOff(serverId, cut.value());
         } else if (effect instanceof Effect.Peers) {
@@ -613,8 +626,13 @@ final class SimNode {
         simulation.trace(serverId, "begins view", begin.view().viewId());
         simulation.settings().checkMember(serverId, begin.view());
         if (begin.fromDisk()) {
-            dropClients();
             simulation.checker().onStateFollowed(self, applied, disk.base());
+            if (servesOutside && begin.keepsClients()) {
+                keepClients(begin.view().viewId());
+            } else {
+                dropClients();
+            }
+            servesOutside = false;
             applied = disk.base();
             adoptRoster();
             reads.viewBegan(begin.view().viewId(), applied);
@@ -628,6 +646,30 @@ final class SimNode {
                     + " slots applied, its log has " + disk.base().count);
         }
         completeBarriers(begin.view().viewId(), Order.NONE);
+    }
+
+    /** Answers what was submitted outside the view and is in its base, and submits the rest again. */
+    private void keepClients(long viewId) {
+        completeBarriers(viewId, Order.NONE);
+        ArrayDeque<History> unapplied = new ArrayDeque<>();
+        for (History at = disk.base(); at.count > applied.count; at = at.before) {
+            unapplied.addFirst(at);
+        }
+        for (History at : unapplied) {
+            if (at.slot != null && Arrays.equals(submitted.peek(), at.slot.payload())) {
+                for (long request : Payload.decode(submitted.poll())) {
+                    if (simulation.clients().acknowledge(serverId, request)) {
+                        simulation.freshness().tell(Freshness.pathOf(request), at.position());
+                        simulation.checker().onAcknowledged(at.position().viewId(), at);
+                    }
+                }
+            }
+        }
+        submitted.forEach(core::submit);
+    }
+
+    Map<Integer, StandbyReason> standbys() {
+        return core.standing().standbys();
     }
 
     private void sendTransfer(Effect.SendTransfer transfer) {

@@ -35,7 +35,7 @@ final class SimSettings {
         this.config = config;
         boolean changes = config.trouble().faults().contains(Fault.OTHER_SETTINGS);
         upgrades = changes && !config.changesVoters() && config.seed() % 20 == 0;
-        level = config.changesVoters() ? config.levelOfChanges() : changes ? 2 : 0;
+        level = config.changesVoters() ? config.levelOfChanges() : changes || config.hasStandby() ? 2 : 0;
         policies = new FsyncPolicy[config.servers() + 1];
         patient = new boolean[policies.length];
         old = new boolean[policies.length];

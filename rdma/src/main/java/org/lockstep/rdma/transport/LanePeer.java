@@ -249,7 +249,7 @@ final class LanePeer {
         }
         ViewRecord view = transport.view();
         if (view != null && hello != null && !transport.isClosed() && view.rankOf(process) >= 0
-                && overInView != view.viewId()) {
+                && view.memberOn(transport.selfId()) != null && overInView != view.viewId()) {
             if (dials() && now - retryAt >= 0) {
                 InetSocketAddress there = hello.port();
                 make(newLink(++dialed, view), () -> transport.end().dial(there));

@@ -79,6 +79,15 @@ public final class FollowedCopy {
         fed = false;
     }
 
+    /** A member has become standby at {@code applied}. The state may not get ahead of the log before a new copy has begun. */
+    public void beginAt(Position applied) {
+        drop();
+        installed();
+        after = applied;
+        fed = true;
+        beginAnew();
+    }
+
     /** A view begins here: its base has all that came. */
     public void drop() {
         waitingBytes -= bytesOf(slots);

@@ -87,6 +87,7 @@ final class EnsembleReader {
                 + ", so a late heartbeat would look like a failure, and servers would interrupt each other's elections;"
                 + " raise failureTimeout or lower heartbeatMillis"));
         }
+        LagConfig.read(source, failureTimeout);
         boolean listenOnAllIps = standalone ? !servers.isEmpty() && isOn(Setting.LISTEN_ON_ALL_IPS)
             : source.flag(Setting.LISTEN_ON_ALL_IPS);
         return new EnsembleConfig(own.id(), all, standalone, version(), listenOnAllIps, ticks(Setting.INIT_LIMIT),

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.config.ThrottleConfig;
 import org.lockstep.fsync.FsyncPolicy;
@@ -421,6 +422,11 @@ public final class ServerConfig {
     /** When the ensemble may move to a higher feature level. */
     public FeatureLevelConfig featureLevel() {
         return FeatureLevelConfig.of(values);
+    }
+
+    /** When members move to standby. */
+    public LagOptions lag() {
+        return LagConfig.of(values);
     }
 
     /** The values that this server asks the ensemble to use; those in force may be stricter. */

@@ -339,7 +339,12 @@ public enum Setting {
         "Shown by `conf`, otherwise unused. See `slowTimeout`"),
     FAILURE_TIMEOUT(ENSEMBLE, "failureTimeout", number(100, 600_000), "1000", RESTART,
         "A server that shows no progress for this long (ms) is removed from the view. Must be at least 8 times"
-            + " `heartbeatMillis`, or elections would interrupt each other. A quarter of it is the read lease, which a fail-over waits for"),
+            + " `heartbeatMillis`, or elections would interrupt each other.  The read lease, which a fail-over waits for, is a quarter of it at most"),
+    LAG_TIMEOUT(ENSEMBLE, "lagTimeout", text("auto, off, or 50 to `failureTimeout`"), "auto", RESTART,
+        "A member that holds back commits for this long (ms) becomes [standby](operations.md#standby-voters). `auto` is four times"
+            + " the usual delay of the other members, and at least 50. Unless `off`, it also shortens the read lease, to no less than 80 ms"),
+    STANDBY(ENSEMBLE, "standby", either("true", "false"), "false", RESTART,
+        "Keeps this voter out of the view unless there would be no view without it. It still votes and serves clients"),
     HEARTBEAT_MILLIS(ENSEMBLE, "heartbeatMillis", number(25, 60_000), "50", RESTART, "Interval (ms) between heartbeats"),
     SLOW_TIMEOUT(ENSEMBLE, "slowTimeout", number(100, 3_600_000), "5000", RESTART,
         "A server whose log delays the others this long (ms) is removed from the view. Under `write-barrier`, so is one"

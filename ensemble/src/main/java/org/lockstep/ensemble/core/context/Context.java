@@ -18,6 +18,8 @@ public final class Context {
     public final Clones clones;
     public final Leases leases;
     public final SettingsExchange settings;
+    public final LagMeter lagMeter;
+    public final LagReports lagReports;
     public long now;
 
     public Context(MemberId self, EnsembleOptions options, Rules rules) {
@@ -29,6 +31,8 @@ public final class Context {
         this.peers = new Peers(self, options, electorate, clones);
         this.leases = new Leases(this);
         this.settings = new SettingsExchange(this);
+        this.lagMeter = new LagMeter(this);
+        this.lagReports = new LagReports(this);
     }
 
     /** The voters may have changed, or who else there is. */

@@ -166,6 +166,11 @@ public final class Electorate {
         return serverIds.stream().map(addresses::get).filter(Objects::nonNull).toList();
     }
 
+    /** How many members a view with the current voters has at least. */
+    public int minView() {
+        return minView(countedIds.size());
+    }
+
     /** How many members a view with so many counted voters has at least. */
     public int minView(int voters) {
         return options.minViewOfOthers() == 0 ? voters / 2 + 1 : Math.min(options.minViewOfOthers(), voters);

@@ -28,6 +28,8 @@ public final class Leases {
     /** No setting may raise this: a restarted voter relies on it, whatever the settings were before. */
     private static final long HOLD_NANOS_MAX = 800_000_000;
     private static final int REQUESTS_PER_LEASE = 4;
+    /** The shortest lease where members move to standby: a paused member cannot return its lease, so its demotion waits for it. */
+    private static final long SHORT_HOLD_NANOS = 80_000_000;
 
     private final Context context;
     private List<Integer> voterIds;
@@ -107,8 +109,15 @@ public final class Leases {
         return nanos + nanos / 8;
     }
 
+    private long shortestNanos() {
+        long nanos = holdNanosMin(context.options);
+        return context.lagMeter.isEnabledIn(decided)
+                ? Math.min(nanos, Math.max(SHORT_HOLD_NANOS, context.options.lag().timeoutNanos())) : nanos;
+    }
+
     private long intervalNanos() {
-        return Math.min(context.options.heartbeatNanos(), HOLD_NANOS_MAX / (2 * REQUESTS_PER_LEASE));
+        long nanos = Math.min(context.options.heartbeatNanos(), HOLD_NANOS_MAX / (2 * REQUESTS_PER_LEASE));
+        return context.lagMeter.isEnabledIn(decided) ? Math.min(nanos, SHORT_HOLD_NANOS / (REQUESTS_PER_LEASE + 1)) : nanos;
     }
 
     private Other of(int serverId) {
@@ -203,7 +212,7 @@ public final class Leases {
             readsUntil = startedAt + asked;
             boolean late = readsUntil - context.now < 2 * intervalNanos();
             holdNanos = late ? Math.min(holdNanos + holdNanos / 4, holdNanosMax(context.options))
-                : Math.max(holdNanos - holdNanos / 128, holdNanosMin(context.options));
+                : Math.max(holdNanos - holdNanos / 128, shortestNanos());
         }
     }
 

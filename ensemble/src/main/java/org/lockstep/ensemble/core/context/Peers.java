@@ -104,6 +104,9 @@ public final class Peers {
         long joinNotBefore = Long.MIN_VALUE / 2;
         int joinFailures;
         boolean joinsIfNeeded;
+        long messages;
+        Message.Lag lag;
+        long lagAt;
         public long answeredAt = Long.MIN_VALUE / 2;
         public long answeredMeAt = Long.MIN_VALUE / 2;
 
@@ -137,12 +140,14 @@ public final class Peers {
             peer.member = from;
             peer.status = null;
             peer.settings = null;
+            peer.lag = null;
             peer.answeredMeAt = Long.MIN_VALUE / 2;
             peer.joinAt = Long.MIN_VALUE / 2;
             peer.joinFailures = 0;
             peer.joinNotBefore = Long.MIN_VALUE / 2;
         }
         peer.heardAt = now;
+        peer.messages++;
     }
 
     /** A row has come: the server is a live member of that view, and no learner. */
@@ -278,6 +283,14 @@ public final class Peers {
         peer.joinAt = now;
         peer.joinViewId = request.decidedViewId();
         peer.joinsIfNeeded = request.ifNeeded();
+    }
+
+    /** The connection to this server is lost, so it could not be admitted now. */
+    public void disconnected(int serverId) {
+        Peer peer = of(serverId);
+        if (peer != null) {
+            peer.joinAt = Long.MIN_VALUE / 2;
+        }
     }
 
     /** Whether the process on this server and this one hear each other: it has answered of late. */

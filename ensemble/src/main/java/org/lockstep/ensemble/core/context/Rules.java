@@ -211,6 +211,11 @@ public class Rules {
         return false;
     }
 
+    /** Nor does a demotion: a slow or distant member goes on reading until it hears of it. */
+    public boolean demotionEndsLease() {
+        return false;
+    }
+
     /** Who may have been voted out without knowing it must not read: {@link Leases}. */
     public boolean mayRead(Leases leases, long nowNanos) {
         return leases.mayRead(nowNanos);
@@ -231,6 +236,21 @@ public class Rules {
 
     /** What a closed stream left waiting is forgotten, in the next view too: its sender has been told that it never comes. */
     public boolean keepsClosed() {
+        return false;
+    }
+
+    /** A member that becomes standby forwards what it has sent and not delivered, too: the trim may have cut it. */
+    public boolean forwardsSentSlots() {
+        return true;
+    }
+
+    /** What a joiner has forwarded and the base lacks is dropped by the members, because the joiner submits it again. */
+    public boolean dropsForwardsOfMembers() {
+        return true;
+    }
+
+    /** A fence says that everything was fed. A follower that has skipped a feed would forward what was in it again. */
+    public boolean trustsFenceAfterGap() {
         return false;
     }
 

@@ -72,6 +72,11 @@ public final class Acceptor {
     void tick() {
         boolean unpromised = mayVote() && record.promised().equals(Ballot.NONE) && awaitsFlush == null;
         context.leases.tick(record.previous(), unpromised);
+        retryAccept();
+    }
+
+    /** A lease may have ended that an acceptance waits for. */
+    void retryAccept() {
         Message.Accept held = awaitsLeases;
         awaitsLeases = null;
         if (held != null && held.ballot().equals(record.promised())) {

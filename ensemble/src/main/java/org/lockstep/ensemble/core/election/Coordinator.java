@@ -110,7 +110,7 @@ final class Coordinator {
         }
         if (phase == Phase.GATHER) {
             choose();
-        } else if (phase == Phase.STAGE && joinersAreLate()) {
+        } else if (phase == Phase.STAGE && (joinersAreLate() || joinersHaveStalled())) {
             dropUnready();
         }
     }
@@ -124,6 +124,14 @@ final class Coordinator {
         long timeoutNanos = context.options.failureTimeoutNanos();
         return context.now - stageSince > timeoutNanos && (context.now - since > 2 * timeoutNanos
                 || joiners.stream().noneMatch(joiner -> !ready.contains(joiner.serverId()) && context.peers.hasFailedToJoin(joiner)));
+    }
+
+    /** Whether only joiners that have fallen silent are missing, and the view can go on without them. A second try gets more time. */
+    private boolean joinersHaveStalled() {
+        List<MemberId> missing = joiners.stream().filter(joiner -> !ready.contains(joiner.serverId())).toList();
+        return value.origin() == ViewRecord.Origin.SURVIVORS && value.members().size() - missing.size() >= context.electorate.minView()
+                && missing.stream().allMatch(joiner -> context.lagMeter.isStalled(joiner.serverId(), previous)
+                        && !context.peers.hasFailedToJoin(joiner));
     }
 
     void onPromise(MemberId from, Message.Promise promise) {

@@ -22,6 +22,7 @@ public final class DiskState {
     private Trim last;
     private Kept kept;
     private boolean damaged;
+    private boolean superseded;
     private long flushedMark;
     private final List<ViewRecord> staged;
 
@@ -55,9 +56,14 @@ public final class DiskState {
         staged.add(view);
     }
 
+    /** A later view is decided without this member, so nobody needs its log of the installed one. */
+    public void supersede() {
+        superseded = true;
+    }
+
     /** What this disk tells of the view {@code viewId}. */
     Report report(long viewId) {
-        if (installed == null || damaged) {
+        if (installed == null || damaged || superseded) {
             return Report.withoutBase(viewId);
         }
         return new Report(installed.viewId(), installedAs, last, kept, flushedMark);
@@ -120,6 +126,7 @@ public final class DiskState {
         last = Trim.nothing(view.members().size());
         kept = keptOfIt;
         damaged = false;
+        superseded = false;
         flushedMark = Order.NONE;
         staged.clear();
     }

@@ -72,6 +72,9 @@ public final class Election {
     public void onAnswer(MemberId from, Message message) {
         if (message instanceof Message.Lease lease) {
             context.leases.onLease(from, lease);
+            if (lease.asked() == 0 && lease.granted() == 0) {
+                acceptor.retryAccept();
+            }
         }
         if (coordinator == null) {
             return;

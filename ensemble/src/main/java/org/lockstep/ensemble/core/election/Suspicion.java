@@ -20,6 +20,7 @@ public final class Suspicion {
     private final Context context;
     private final ActiveView view;
     private final int ranks;
+    private final LagWatch lagWatch;
     private final long[] beats;
     private final long[] beatAt;
     private final long[] unheardSince;
@@ -39,6 +40,7 @@ public final class Suspicion {
         this.context = context;
         this.view = view;
         ranks = view.record().members().size();
+        lagWatch = new LagWatch(context, view);
         beats = new long[ranks];
         beatAt = filled();
         unheardSince = filled();
@@ -106,6 +108,9 @@ public final class Suspicion {
         if ((found & ~suspected) != 0 && canDoWithout(suspected | found)) {
             suspected |= found;
         }
+        if (context.peers.hearsMajority(context.now)) {
+            suspected |= lagWatch.check(suspected);
+        }
         view.publishSuspects(suspected);
     }
 
@@ -114,8 +119,7 @@ public final class Suspicion {
         // Who is to begin this view is among the ranks already.
         long outsiders = context.peers.outsiders(context.now).stream().filter(member -> view.record().rankOf(member) < 0).count();
         long remaining = ranks - Long.bitCount(mask) + outsiders;
-        int minView = context.electorate.minView(context.electorate.countedIds().size());
-        return context.peers.hearsMajority(context.now) && remaining >= minView;
+        return context.peers.hearsMajority(context.now) && remaining >= context.electorate.minView();
     }
 
     private long spread() {

@@ -30,15 +30,18 @@ final class Follower {
     private long stream;
     private long fetchStream;
     private long heardAt;
+    private long fedAt = Long.MIN_VALUE / 2;
     private long abreastAt;
     private long ackedAt;
     private int changes;
     private boolean near;
+    private boolean skipped;
     private Position flushed = Position.START;
     private ViewRecord newestView;
 
-    /** {@code applied}: where the state machine stands. */
-    Follower(Context context, Position applied) {
+    /** {@code applied}: where the state machine stands; {@code stream}: the last that this process has used. */
+    Follower(Context context, Position applied, long stream) {
+        this.stream = stream;
         this.context = context;
         this.applied = applied;
     }
@@ -50,6 +53,22 @@ final class Follower {
     /** Whether all that is not here is under way, or in the feeder's memory. */
     boolean isNear() {
         return phase == Phase.FOLLOWING && near;
+    }
+
+    /** Whether a feeder has sent something recently. */
+    boolean isFed() {
+        return phase == Phase.FOLLOWING && context.now - fedAt < context.options.failureTimeoutNanos();
+    }
+
+    /** This feed could not be used. The next one shows the gap, and starts another stream. */
+    void skip(Message.Feed feed) {
+        skipped |= !feed.slots().isEmpty() || !feed.views().isEmpty();
+        fedAt = context.now;
+    }
+
+    /** Whether everything that came in this stream was applied. */
+    boolean hasNoGap() {
+        return !skipped || context.rules.trustsFenceAfterGap();
     }
 
     /** Who is followed, or {@link Peers#NOBODY}. */
@@ -116,6 +135,7 @@ final class Follower {
         phase = Phase.FOLLOWING;
         feederId = serverId;
         near = false;
+        skipped = false;
         heardAt = context.now;
         ackedAt = context.now;
         context.out.send(serverId, new Message.Follow(++stream, applied));
@@ -131,6 +151,7 @@ final class Follower {
     /** Who slept himself was not left alone. */
     void forgive(long gapNanos) {
         heardAt += gapNanos;
+        fedAt += gapNanos;
         abreastAt += gapNanos;
     }
 
@@ -148,6 +169,7 @@ final class Follower {
     /** More of the order; {@code deliver} takes its slots. */
     void onFeed(Message.Feed feed, Consumer<Slot> deliver) {
         heardAt = context.now;
+        fedAt = context.now;
         LogRange range = new LogRange(feed.after(), feed.views(), feed.slots());
         if (phase != Phase.FOLLOWING || !feed.after().equals(applied) || !range.isUnbroken()) {
             // Something was passed over here while it could not be used: ask for it again.

@@ -52,6 +52,11 @@ public final class Links {
         waitsSince = areWhole() ? NEVER : Math.min(waitsSince, now);
     }
 
+    /** Whether some member has not answered for a failure timeout. */
+    boolean isBroken() {
+        return broke && brokenSince != NEVER;
+    }
+
     /** Whether this process can be a member that everybody hears. */
     boolean areWhole() {
         return wholeSince != NEVER && context.now - wholeSince >= neededNanos();

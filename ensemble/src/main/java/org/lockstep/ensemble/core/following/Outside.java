@@ -1,14 +1,17 @@
 package org.lockstep.ensemble.core.following;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.LagMeter;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.BackOff;
 
@@ -24,6 +27,7 @@ public final class Outside {
     private final Context context;
     private final boolean observer;
     private final Links links;
+    private final Probation probation;
     private final Follower follower;
     private final Forwards forwards;
     private final DiskProbe probe;
@@ -38,12 +42,13 @@ public final class Outside {
     private long nearAt = Long.MIN_VALUE / 2;
     private boolean serves;
 
-    /** {@code applied}: where the state machine stands. */
-    public Outside(Context context, Position applied, Links links) {
+    /** {@code applied}: where the state machine stands; {@code stream}: the last that this process has used. */
+    public Outside(Context context, Position applied, long stream, Links links, Probation probation) {
+        this.probation = probation;
         this.context = context;
         this.links = links;
         observer = context.options.isObserver(context.self.serverId());
-        follower = new Follower(context, applied);
+        follower = new Follower(context, applied, stream);
         forwards = new Forwards(context);
         probe = new DiskProbe(context);
         afterFailures = new BackOff(context.options, null);
@@ -51,6 +56,18 @@ public final class Outside {
         firstView = new FirstViewWait(context);
         aloneSince = context.now;
         attemptAt = context.now;
+    }
+
+    /** This process has just left the view, and keeps its clients. {@code undelivered}: what it has submitted, in order. */
+    public void standBy(List<byte[]> undelivered) {
+        serves = true;
+        nearAt = context.now;
+        undelivered.forEach(forwards::submit);
+    }
+
+    /** The number of the last subscription. */
+    public long stream() {
+        return follower.stream();
     }
 
     /** Since when no live member has been heard. */
@@ -86,6 +103,8 @@ public final class Outside {
     public void forgive(long gapNanos) {
         aloneSince += gapNanos;
         attemptAt += gapNanos;
+        nearAt += probation.reason() == null ? 0 : gapNanos;
+        probation.check(false);
         follower.forgive(gapNanos);
         if (serves && gapNanos > context.options.failureTimeoutNanos()) {
             long before = follower.stream();
@@ -110,6 +129,7 @@ public final class Outside {
     /** {@code status}: what this process says of itself; {@code decided}: the newest view it knows to be decided, or null. */
     public Wish tick(Message.Status status, ViewRecord decided) {
         long decidedViewId = status.decidedViewId();
+        probation.check(follower.isNear());
         if (greet(status)) {
             context.clones.report(context.self);
             askToJoin(decided);
@@ -117,9 +137,10 @@ public final class Outside {
         long before = follower.stream();
         follower.tick(decidedViewId);
         pauseIfChanged(before);
-        if (onlyFollows() || serves || links.keepOut() && probe.answers()) {
+        if (onlyFollows() || serves || (links.keepOut() || isOnProbation(decided)) && probe.answers()) {
             serveIfNear(decided);
         }
+        reportStandby(decided);
         if (serves) {
             wait.end();
         } else {
@@ -136,6 +157,16 @@ public final class Outside {
             firstView.tick();
         }
         return mayCoordinate(decidedViewId, status.blank()) ? Wish.COORDINATE : Wish.NOTHING;
+    }
+
+    private boolean isOnProbation(ViewRecord decided) {
+        return LagMeter.allowsStandby(decided) && probation.keepsOut();
+    }
+
+    private void reportStandby(ViewRecord decided) {
+        StandbyReason reason = probation.reason() == null || links.isBroken() ? StandbyReason.UNREACHABLE : probation.reason();
+        boolean isStandby = serves && !onlyFollows() && LagMeter.allowsStandby(decided);
+        context.lagReports.publish(isStandby ? Map.of(context.self.serverId(), reason) : Map.of());
     }
 
     private boolean awaitsFirstView(Message.Status status) {
@@ -173,13 +204,14 @@ public final class Outside {
 
     /** A learner that has nearly caught up, and whose disk answers, asks to be admitted; at once, if the members hear it. */
     private void askToJoin(ViewRecord decided) {
-        if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !follower.isNear()) {
+        if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !follower.isNear()
+                || context.lagReports.ownWish() == StandbyReason.STOPPING) {
             return;
         }
         probe.tick();
         links.look(decided);
         if (probe.answers()) {
-            context.broadcast(new Message.JoinRequest(decided.viewId(), !links.areWhole()));
+            context.broadcast(new Message.JoinRequest(decided.viewId(), !links.areWhole() || isOnProbation(decided)));
         }
     }
 
@@ -190,12 +222,17 @@ public final class Outside {
         }
     }
 
-    /** Who only follows serves while it is as good as up to date; a feeder that is lost is missed only after a while. */
+    /**
+     * Who only follows serves while it is as good as up to date; a feeder that is lost is missed only after a while. A standby has
+     * more time to catch up, because falling behind is why it left the view.
+     */
     private void serveIfNear(ViewRecord decided) {
         if (follower.isNear() && follower.knowsItsView(decided)) {
             nearAt = context.now;
         }
-        serve(context.now - nearAt < context.options.failureTimeoutNanos());
+        boolean catchesUp = serves && probation.reason() != null && follower.isFed();
+        serve(context.now - nearAt < context.options.failureTimeoutNanos()
+                || catchesUp && context.now - nearAt < context.options.slowTimeoutNanos());
     }
 
     private void serve(boolean value) {
@@ -218,13 +255,20 @@ public final class Outside {
                 onBehind();
             }
         } else if (message instanceof Message.Fenced fenced) {
-            if (follower.isFromFeeder(from, fenced.stream())) {
+            if (follower.isFromFeeder(from, fenced.stream()) && follower.hasNoGap()) {
                 forwards.onFenced(from.serverId(), fenced.stream());
             }
         } else {
             return false;
         }
         return true;
+    }
+
+    /** A feed has come that cannot be applied now. */
+    public void skip(MemberId from, Message.Feed feed) {
+        if (follower.isFromFeeder(from, feed.stream())) {
+            follower.skip(feed);
+        }
     }
 
     private void deliver(Slot slot) {

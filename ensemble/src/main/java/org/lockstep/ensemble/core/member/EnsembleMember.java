@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
@@ -30,9 +31,12 @@ import org.lockstep.ensemble.core.steady.OwnSlots;
  * and clears them ({@link #effects}). One thread at a time.
  *
  * <p>Life: outside, until a decided view names this incarnation and its disk holds the view's base; then live in that view;
- * at its end live in the next, or excluded for good. A process restart is another incarnation.
+ * at its end live in the next, outside again as a standby, or excluded for good. A process restart is another incarnation.
  */
 public final class EnsembleMember {
+    private static final int TICK_MILLIS = 25;
+    private static final int LAG_TICK_MILLIS = 10;
+
     private final Context context;
     private final Election election;
     private final Joining joining;
@@ -150,8 +154,8 @@ public final class EnsembleMember {
 
     /**
      * Sends {@code payload} in the next own slot; it is carried over into later views until it is delivered or this process is
-     * excluded. An observer has its feeder do so, and another feeder when that one fails; there the payload must name its
-     * origin, so that no other process ever submits the same bytes, nor this one twice. The array is the core's from here on.
+     * excluded. An observer or a standby has its feeder do so, and another feeder when that one fails. Any member may become
+     * standby, so no other process may ever submit the same bytes. The array is the core's from here on.
      *
      * @throws IllegalArgumentException when it is larger than a slot may be
      * @throws IllegalStateException when this process is neither a live member nor an observer that {@link #serves}
@@ -189,6 +193,7 @@ public final class EnsembleMember {
         }
         context.peers.expireGuests(context.now);
         context.settings.tick(lifecycle.active() != null);
+        context.lagMeter.tick(gap, view());
         election.tick();
         afterElection();
         if (lifecycle.active() != null && diskWatch.isStuck()) {
@@ -233,8 +238,13 @@ public final class EnsembleMember {
         }
     }
 
-    /** A message came from the process {@code from}. */
+    /** A message came from the process {@code from}, at about the time of the last tick. */
     public void message(MemberId from, Message message) {
+        message(from, message, context.now);
+    }
+
+    /** {@code arrivalNanos}, by the clock of {@link #tick}, is used only to measure round trips. */
+    public void message(MemberId from, Message message, long arrivalNanos) {
         if (lifecycle.isExcluded() || !started) {
             return;
         }
@@ -246,9 +256,43 @@ public final class EnsembleMember {
         }
         if (message instanceof Message.Data || message instanceof Message.RowUpdate || message instanceof Message.Resume) {
             onViewMessage(from, message);
+        } else if (message instanceof Message.Ping ping) {
+            context.lagMeter.onPing(from, ping, arrivalNanos);
+        } else if (message instanceof Message.Lag report) {
+            context.lagReports.onReport(from.serverId(), report);
+            checkLag();
         } else {
             onControl(from, message);
         }
+    }
+
+    /** A demotion does not wait for the next tick. */
+    private void checkLag() {
+        if (lifecycle.active() != null && !lifecycle.isExcluded()) {
+            tickLive();
+        }
+    }
+
+    /** The driver cannot take this feed now. It is sent again later. */
+    public void skip(MemberId from, Message.Feed feed) {
+        if (lifecycle.outside() != null && !lifecycle.isExcluded()) {
+            lifecycle.outside().skip(from, feed);
+        }
+    }
+
+    /**
+     * This server is shutting down: it asks to become standby, and never to join again. Returns whether it is a member of a view
+     * that can do without it.
+     */
+    public boolean leave() {
+        context.lagReports.stop();
+        checkLag();
+        return lifecycle.active() != null && context.lagReports.of(context.self.serverId(), context.self.serverId()) == StandbyReason.STOPPING;
+    }
+
+    /** How often {@link #tick} is to be called. */
+    public int tickMillis() {
+        return context.options.lag().isEnabled() ? LAG_TICK_MILLIS : TICK_MILLIS;
     }
 
     private void onViewMessage(MemberId from, Message message) {
@@ -313,6 +357,9 @@ public final class EnsembleMember {
     /** What comes while a view is being installed is not used: if no view begins here it is asked for again. */
     private boolean onFeederMessage(MemberId from, Message message) {
         if (lifecycle.isInstalling()) {
+            if (message instanceof Message.Feed feed) {
+                skip(from, feed);
+            }
             return false;
         }
         boolean taken = lifecycle.outside().onMessage(from, message);
@@ -502,6 +549,7 @@ public final class EnsembleMember {
             return;
         }
         if (!up) {
+            context.peers.disconnected(serverId);
             context.peers.forgetIfGuest(serverId);
         } else {
             context.settings.sendTo(serverId, 0);

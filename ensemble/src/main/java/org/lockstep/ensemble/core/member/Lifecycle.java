@@ -10,21 +10,24 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Report;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.LagMeter;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.DiskState;
 import org.lockstep.ensemble.core.election.Election;
 import org.lockstep.ensemble.core.following.Links;
 import org.lockstep.ensemble.core.following.Outside;
+import org.lockstep.ensemble.core.following.Probation;
 import org.lockstep.ensemble.core.steady.ActiveView;
 import org.lockstep.ensemble.core.steady.Feeder;
 import org.lockstep.ensemble.core.steady.OwnSlots;
 
 /**
- * Where this process stands in the chain of views: outside, live in a view, or excluded for good. It is never told what to do by
+ * Where this process stands in the chain of views: outside, live in a view, outside again as a standby, or excluded for good. It is never told what to do by
  * anyone; it only ever learns what was decided.
  */
 final class Lifecycle {
@@ -33,6 +36,7 @@ final class Lifecycle {
     private final Election election;
     private final OwnSlots own;
     private final Position applied;
+    private final Probation probation;
     private ViewRecord decided;
     private ActiveView active;
     private MemberDuties duties;
@@ -41,6 +45,7 @@ final class Lifecycle {
     private boolean excluded;
     private int exclusions;
     private long liveSince;
+    private long stream;
 
     Lifecycle(Context context, DiskState disk, Election election, OwnSlots own, Recovered found) {
         this.context = context;
@@ -48,6 +53,7 @@ final class Lifecycle {
         this.election = election;
         this.own = own;
         applied = found.applied();
+        probation = new Probation(context);
         decided = found.decided();
         context.electorate.decided(decided, context.now);
         context.followElectorate();
@@ -122,14 +128,15 @@ final class Lifecycle {
     Standing standing() {
         if (active == null) {
             return outside == null ? new Standing(null, List.of(), List.of(), List.of(), Peers.NOBODY)
-                    : new Standing(outside.newestView(), List.of(), List.of(), List.of(), outside.feederId());
+                    : new Standing(outside.newestView(), List.of(), List.of(), List.of(), outside.feederId(),
+                            context.lagReports.standbys(true));
         }
         List<MemberId> members = active.record().members();
         return new Standing(active.record(),
                 IntStream.range(0, members.size()).filter(duties.suspicion()::isSuspected)
                         .map(rank -> members.get(rank).serverId()).boxed().sorted().toList(),
                 context.peers.learners(context.now).stream().map(MemberId::serverId).toList(),
-                context.peers.servingObservers(context.now), Peers.NOBODY);
+                context.peers.servingObservers(context.now), Peers.NOBODY, context.lagReports.standbys(false));
     }
 
     /** Whether the decided view is being installed: until it is, nothing of an election counts. */
@@ -147,7 +154,7 @@ final class Lifecycle {
     }
 
     void start() {
-        outside = new Outside(context, applied, new Links(context, exclusions));
+        outside = new Outside(context, applied, stream, new Links(context, exclusions), probation);
         if (decided != null && !disk.hasInstalled(decided)) {
             installOnDisk(decided);
         }
@@ -168,6 +175,8 @@ final class Lifecycle {
         if (active != null) {
             if (follows && named) {
                 installing = context.out.install(view, context.self, Effect.Base.LOG, context.rules.installCut(view));
+            } else if (mayStandBy(view)) {
+                standBy(view);
             } else {
                 exclude("is not in view " + view.viewId());
             }
@@ -177,6 +186,27 @@ final class Lifecycle {
                 exclude("lacks the catch-up data for view " + view.viewId());
             }
         }
+    }
+
+    /** A member that is cut off has no clients to keep, and one that has lost its vote may have to change its role. */
+    private boolean mayStandBy(ViewRecord view) {
+        return LagMeter.allowsStandby(view) && view.memberOn(context.self.serverId()) == null && !duties.isCutOff()
+                && view.listsDisk(context.self.serverId(), context.self.diskId());
+    }
+
+    /** Leaves the view as the same incarnation, and follows the log from where it has delivered. */
+    private void standBy(ViewRecord view) {
+        StandbyReason reason = probation.demoted();
+        context.out.note("is standby from view " + view.viewId() + " on, and keeps its clients: " + reason.description());
+        context.out.add(new Effect.Standby(view));
+        context.leases.giveBack();
+        disk.supersede();
+        outside = new Outside(context, active.delivered(), stream, new Links(context, exclusions), probation);
+        outside.standBy(active.leave());
+        active = null;
+        duties = null;
+        context.electorate.lives(false);
+        context.followElectorate();
     }
 
     /** A process outside: installs what its disk can, as the member that the view lists, be it this incarnation or a past one. */
@@ -237,6 +267,8 @@ final class Lifecycle {
         boolean fromDisk = active == null;
         if (fromDisk) {
             outside.end();
+            stream = outside.stream();
+            probation.admitted();
             outside = null;
             liveSince = context.now;
         } else {
@@ -250,5 +282,8 @@ final class Lifecycle {
         duties = new MemberDuties(context, active, feeder, duties);
         feeder.viewBegan(active, !fromDisk);
         active.begin();
+        if (LagMeter.allowsStandby(decided)) {
+            duties.greetOthers(status()); // a new standby needs a feeder
+        }
     }
 }

@@ -71,7 +71,7 @@ final class MemberDuties {
     /**
      * Rows go to the members of the view only; the other servers must know of it too, or two views could live on side by side.
      */
-    private void greetOthers(Message.Status status) {
+    void greetOthers(Message.Status status) {
         for (int serverId : context.peers.serverIds()) {
             if (view.record().memberOn(serverId) == null) {
                 context.out.send(serverId, status);

@@ -383,6 +383,16 @@ public final class ActiveView {
         own.endView(context.rules.resend(mine, trim));
     }
 
+    /** This member is not in the next view. Returns what it has submitted and not delivered, in order. */
+    public List<byte[]> leave() {
+        return own.leave(context.rules.forwardsSentSlots() ? sequencer.pending(me) : List.of());
+    }
+
+    /** The position of the last slot delivered here, or the beginning of the view. */
+    public Position delivered() {
+        return Position.of(record.viewId(), sequencer.delivered());
+    }
+
     /** Ends a step: what changed in the own row goes out, once, to those who need it now. */
     public void publish() {
         sendRow(row.take(underWay(), awaitsLog()));

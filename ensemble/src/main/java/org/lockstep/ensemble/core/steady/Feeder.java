@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
 
 /**
@@ -27,6 +28,7 @@ public final class Feeder {
     private final Handover handover;
     private final RecentOrder recent;
     private final Map<Integer, Follow> followers = new TreeMap<>();
+    private ViewRecord record;
     private long flushedViewId;
     private long flushedOrder = Order.NONE;
 
@@ -62,6 +64,11 @@ public final class Feeder {
 
     /** A view has begun at this member; {@code follows} the one it lived in before. */
     public void viewBegan(ActiveView view, boolean follows) {
+        record = view.record();
+        if (context.rules.dropsForwardsOfMembers()) {
+            followers.values().removeIf(follow -> record.rankOf(follow.follower) >= 0);
+            record.members().forEach(handover::drop);
+        }
         if (follows && !followers.isEmpty()) {
             recent.add(view.record());
         } else {
@@ -107,7 +114,7 @@ public final class Feeder {
 
     private void onFollow(MemberId from, Message.Follow request) {
         Follow before = followers.get(from.serverId());
-        if (before != null && before.follower.equals(from) && before.stream >= request.stream()) {
+        if (record.rankOf(from) >= 0 || before != null && before.follower.equals(from) && before.stream >= request.stream()) {
             return;
         }
         Follow follow = new Follow(from, request, context.now);

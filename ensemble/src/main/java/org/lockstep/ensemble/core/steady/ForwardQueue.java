@@ -72,6 +72,23 @@ final class ForwardQueue {
         return !rules.keepsClosed() && stream < closedBelow.getOrDefault(observer, 0L);
     }
 
+    /** Whether the own slot {@code index}, which is not delivered yet, carries a forward. */
+    boolean carries(long index) {
+        return sent.stream().anyMatch(forward -> forward.index() == index);
+    }
+
+    /** Forgets what waits of this process. */
+    void drop(MemberId observer) {
+        waiting.removeIf(item -> item.observer().equals(observer));
+    }
+
+    /** Forgets everything: the observers find another feeder. */
+    void clear() {
+        waiting.clear();
+        sent.clear();
+        lastIndexes.clear();
+    }
+
     /** Streams below {@code stream} get no more slots here; returns the last own slot of this view that carries any, or -1. */
     long close(MemberId observer, long stream) {
         closedBelow.merge(observer, stream, Math::max);

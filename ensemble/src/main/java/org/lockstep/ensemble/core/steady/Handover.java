@@ -83,6 +83,12 @@ final class Handover {
         claims.values().removeIf(claim -> claim.observer.equals(observer));
     }
 
+    /** The process is a member now: nothing more that it has forwarded gets a slot here. */
+    void drop(MemberId member) {
+        forget(member);
+        own.forwards().drop(member);
+    }
+
     void onHeartbeat() {
         for (Claim claim : claims.values()) {
             if (!claim.fenced) {

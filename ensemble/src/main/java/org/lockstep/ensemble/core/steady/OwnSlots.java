@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.steady;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Order;
@@ -43,6 +44,22 @@ public final class OwnSlots {
         }
         sent.clear();
         sentBytes = 0;
+    }
+
+    /** This process leaves the view. Returns what it has submitted and not delivered, in order. */
+    List<byte[]> leave(List<Slot> undelivered) {
+        List<byte[]> payloads = new ArrayList<>();
+        for (Slot slot : undelivered) {
+            if (!forwards.carries(slot.position().index())) {
+                payloads.add(slot.payload());
+            }
+        }
+        payloads.addAll(waiting);
+        waiting.clear();
+        forwards.clear();
+        sent.clear();
+        sentBytes = 0;
+        return payloads;
     }
 
     /** Forwards that fill the window do not keep the own clients out: one batch of theirs may always wait for its turn. */

@@ -46,6 +46,14 @@ public enum PlantedBug {
     LEASE_BY_OWN_TIMEOUT,
     /** A member uses the fsync policy of its configuration instead of the view's. */
     OWN_FSYNC_POLICY,
+    /** A demoted member's lease is not waited for. */
+    DEMOTION_ENDS_LEASE,
+    /** A member that becomes standby forwards only what it has not sent yet. */
+    STANDBY_FORGETS_SENT_SLOTS,
+    /** The members go on ordering what a joiner has forwarded. */
+    JOINERS_FORWARDS_KEPT,
+    /** A follower that has skipped a feed forwards its writes again. */
+    FENCE_AFTER_GAP,
     /** In the simulated server: a read does not wait for what is secured and not applied. */
     READS_DO_NOT_WAIT,
     /** In the simulated disk. */

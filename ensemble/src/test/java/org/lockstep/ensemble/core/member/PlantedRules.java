@@ -216,4 +216,24 @@ public final class PlantedRules extends Rules {
         Arrays.sort(sorted);
         return sorted[(sorted.length - 1) / 2];
     }
+
+    @Override
+    public boolean demotionEndsLease() {
+        return bug == PlantedBug.DEMOTION_ENDS_LEASE;
+    }
+
+    @Override
+    public boolean forwardsSentSlots() {
+        return bug != PlantedBug.STANDBY_FORGETS_SENT_SLOTS;
+    }
+
+    @Override
+    public boolean dropsForwardsOfMembers() {
+        return bug != PlantedBug.JOINERS_FORWARDS_KEPT;
+    }
+
+    @Override
+    public boolean trustsFenceAfterGap() {
+        return bug == PlantedBug.FENCE_AFTER_GAP;
+    }
 }

@@ -1,0 +1,36 @@
+package org.lockstep.ensemble.core;
+
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/** Why a voter is outside the view, or should leave it. */
+@NullMarked
+public enum StandbyReason {
+    STALLED("it stopped responding for a while"),
+    BUSY("it could not append writes as fast as the others"),
+    DISTANT("its round trip is much longer than that of the others"),
+    UNREACHABLE("it cannot reach every member, or lost a link recently"),
+    PINNED("its configuration has standby=true"),
+    STOPPING("it is shutting down");
+
+    private final String description;
+
+    StandbyReason(String description) {
+        this.description = description;
+    }
+
+    /** One word, for metrics. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** A clause about the server, for logs and status output. */
+    public String description() {
+        return description;
+    }
+
+    /** Whether the server asked for it. */
+    public boolean isVoluntary() {
+        return this == PINNED || this == STOPPING;
+    }
+}

@@ -1,0 +1,196 @@
+package org.lockstep.ensemble.core.context;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.LagOptions;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+
+/**
+ * Measures how long each voter has been silent, how far away it is, and what delays are usual. From these it derives
+ * the lag timeout. It affects only speed: a wrong measurement costs a view change.
+ *
+ * <p>Its clock leaves out the time in which this process did not run, because nobody could be heard then.
+ */
+@NullMarked
+public final class LagMeter {
+    private static final long MILLI = 1_000_000;
+    private static final long TIMEOUT_NANOS_MIN = 50 * MILLI;
+
+    /** No tick advances the clock by more. */
+    private static final long STEP_NANOS_MAX = 25 * MILLI;
+
+    /** A healthy voter sends something at least this often: a lease request, or the answer to a ping. */
+    private static final long USUAL_SILENCE_NANOS = 30 * MILLI;
+
+    private static final long OUTSIDER_PING_NANOS = 15 * MILLI;
+    private static final long MEMBER_PING_NANOS = 100 * MILLI;
+
+    /** The usual delay is the third longest among the longest delays of each of the last eight seconds. */
+    private static final int DELAY_PERIODS = 8;
+
+    private static final int DELAY_OUTLIERS = 2;
+    private static final int TIMEOUT_PER_USUAL_DELAY = 4;
+
+    /** The round trip is the shortest of the last second, so that queues do not count as distance. */
+    private static final int ROUND_TRIP_PERIODS = 4;
+
+    private static final int DISTANT_FACTOR = 3;
+    private static final long DISTANT_MARGIN_NANOS = 5 * MILLI;
+    private static final long UNKNOWN = Long.MAX_VALUE;
+
+    private final Context context;
+    private final Map<Integer, Server> servers = new TreeMap<>();
+    private final Server own;
+    private long clock;
+
+    private static final class Server {
+        final RecentValues delays;
+        final RecentValues roundTrips =
+                new RecentValues(ROUND_TRIP_PERIODS, 250 * MILLI, UNKNOWN, UNKNOWN, Math::min);
+        long messages;
+        long silence;
+        long pingedAt;
+
+        Server(long initialDelay) {
+            delays = new RecentValues(DELAY_PERIODS, 1000 * MILLI, initialDelay, 0, Math::max);
+        }
+    }
+
+    LagMeter(Context context) {
+        this.context = context;
+        // A new process is slow and knows nothing, so it begins with the failure timeout.
+        own = new Server(context.options.failureTimeoutNanos() / TIMEOUT_PER_USUAL_DELAY);
+    }
+
+    /** Whether members of this view can become standby without losing their clients. */
+    public static boolean allowsStandby(@Nullable ViewRecord view) {
+        return view != null && view.featureLevel() >= SharedSettings.LEVEL_REPLICATED;
+    }
+
+    /** Whether this server looks for lagging members in this view. */
+    public boolean isEnabledIn(@Nullable ViewRecord view) {
+        return context.options.lag().isEnabled() && allowsStandby(view);
+    }
+
+    /** The time for which this process has certainly been running. */
+    public long clock() {
+        return clock;
+    }
+
+    /** {@code view}: the one that this process is a member of, if any. */
+    public void tick(long gapNanos, @Nullable ViewRecord view) {
+        long step = Math.max(0, Math.min(gapNanos, STEP_NANOS_MAX));
+        clock += step;
+        if (!context.options.lag().isEnabled()) {
+            return;
+        }
+        own.delays.add(gapNanos - step);
+        own.delays.advance(clock);
+        servers.keySet().removeIf(serverId -> context.peers.of(serverId) == null);
+        for (int serverId : context.peers.serverIds()) {
+            if (context.electorate.isToVote(serverId)) {
+                measure(serverId, step, view);
+            }
+        }
+    }
+
+    private void measure(int serverId, long step, @Nullable ViewRecord view) {
+        Server server = server(serverId);
+        long messages = context.peers.of(serverId).messages;
+        server.silence = messages == server.messages && isEnabledIn(view) ? server.silence + step : 0;
+        server.messages = messages;
+        server.delays.advance(clock);
+        server.roundTrips.advance(clock);
+        if (view == null || !isEnabledIn(view) || !context.peers.hears(serverId, context.now)) {
+            return;
+        }
+        boolean isMember = view.memberOn(serverId) != null;
+        if (clock - server.pingedAt >= (isMember ? MEMBER_PING_NANOS : OUTSIDER_PING_NANOS)) {
+            server.pingedAt = clock;
+            context.out.send(serverId, new Message.Ping(context.now, false));
+        }
+        if (isMember) {
+            server.delays.add(server.silence - USUAL_SILENCE_NANOS);
+        }
+    }
+
+    private Server server(int serverId) {
+        return serverId == context.self.serverId() ? own : servers.computeIfAbsent(serverId, id -> new Server(0));
+    }
+
+    /** Answers a ping, or measures the round trip of an answer. */
+    public void onPing(MemberId from, Message.Ping ping, long arrivalNanos) {
+        if (!ping.isAnswer()) {
+            context.out.send(from.serverId(), new Message.Ping(ping.sentAt(), true));
+        } else if (arrivalNanos >= ping.sentAt()) {
+            server(from.serverId()).roundTrips.add(arrivalNanos - ping.sentAt());
+        }
+    }
+
+    /** This member has held back the next commit for {@code nanos} so far. */
+    public void noteDelay(int serverId, long nanos) {
+        server(serverId).delays.add(nanos);
+    }
+
+    /** How long this server may hold back commits: much longer than a view without it usually would. */
+    public long timeoutOf(int serverId, ViewRecord view) {
+        long configured = context.options.lag().timeoutNanos();
+        if (configured != LagOptions.MEASURED) {
+            return configured == LagOptions.DISABLED ? context.options.failureTimeoutNanos() : configured;
+        }
+        long usual = Math.max(0, ofReplacements(serverId, view, false));
+        if (serverId != context.self.serverId()) {
+            usual = Math.max(usual, own.delays.largest(DELAY_OUTLIERS));
+        }
+        long timeout = Math.max(TIMEOUT_NANOS_MIN, TIMEOUT_PER_USUAL_DELAY * usual);
+        return Math.min(timeout, context.options.failureTimeoutNanos());
+    }
+
+    /** How long nothing has come from this server. */
+    public long silenceOf(int serverId) {
+        return server(serverId).silence;
+    }
+
+    /** Whether this server, which need not be a member, has been silent for longer than its lag timeout allows. */
+    public boolean isStalled(int serverId, ViewRecord view) {
+        return isEnabledIn(view) && silenceOf(serverId) > timeoutOf(serverId, view) + USUAL_SILENCE_NANOS;
+    }
+
+    /** Whether this server's round trip alone would make commits much slower. */
+    public boolean isDistant(int serverId, ViewRecord view) {
+        long roundTrip = roundTripOf(server(serverId));
+        if (roundTrip == UNKNOWN || roundTrip <= DISTANT_MARGIN_NANOS) {
+            return false;
+        }
+        long without = ofReplacements(serverId, view, true);
+        return without >= 0 && without != UNKNOWN && roundTrip > DISTANT_FACTOR * without + DISTANT_MARGIN_NANOS;
+    }
+
+    private static long roundTripOf(Server server) {
+        return server.roundTrips.largest(0) == UNKNOWN ? UNKNOWN : server.roundTrips.smallest();
+    }
+
+    /**
+     * The worst round trip or usual delay among the best members that this one needs for a view without {@code
+     * serverId}; -1 if there is no other member.
+     */
+    private long ofReplacements(int serverId, ViewRecord view, boolean roundTrip) {
+        long[] values = new long[view.members().size()];
+        int count = 0;
+        for (MemberId member : view.members()) {
+            if (member.serverId() != serverId && member.serverId() != context.self.serverId()) {
+                Server other = server(member.serverId());
+                values[count++] = roundTrip ? roundTripOf(other) : other.delays.largest(DELAY_OUTLIERS);
+            }
+        }
+        Arrays.sort(values, 0, count);
+        int needed = Math.max(1, context.electorate.minView() - 1);
+        return count == 0 ? -1 : values[Math.min(needed, count) - 1];
+    }
+}

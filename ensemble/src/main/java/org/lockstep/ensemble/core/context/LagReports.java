@@ -1,0 +1,100 @@
+package org.lockstep.ensemble.core.context;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.StandbyReason;
+
+/**
+ * Who should be standby, according to each server. A member reports the voters that lag; any voter may report itself.
+ * A report is repeated with each heartbeat, and holds until it is replaced or its sender falls silent.
+ */
+@NullMarked
+public final class LagReports {
+    private static final Message.Lag NOBODY = new Message.Lag(Map.of());
+
+    private final Context context;
+    private Message.Lag own = NOBODY;
+    private long sentAt;
+    private boolean stopping;
+    private @Nullable StandbyReason complaint;
+    private long complainedAt;
+
+    LagReports(Context context) {
+        this.context = context;
+    }
+
+    /** This server is shutting down. */
+    public void stop() {
+        stopping = true;
+    }
+
+    /** Why this server wants to be outside the view; null if it does not. */
+    public @Nullable StandbyReason ownWish() {
+        if (stopping) {
+            return StandbyReason.STOPPING;
+        }
+        return context.options.lag().pinned() ? StandbyReason.PINNED : null;
+    }
+
+    /** Replaces this server's report. To be called with every tick. */
+    public void publish(Map<Integer, StandbyReason> reasons) {
+        boolean changed = !reasons.equals(own.reasons());
+        if (changed || !reasons.isEmpty() && context.now - sentAt >= context.options.heartbeatNanos()) {
+            own = changed ? new Message.Lag(reasons) : own;
+            sentAt = context.now;
+            context.broadcast(own);
+        }
+    }
+
+    public void onReport(int serverId, Message.Lag report) {
+        Peers.Peer peer = context.peers.of(serverId);
+        peer.lag = report;
+        peer.lagAt = context.now;
+        StandbyReason reason = report.reasons().get(context.self.serverId());
+        if (reason != null) {
+            complaint = reason;
+            complainedAt = context.now;
+        }
+    }
+
+    /** What {@code reporterId} says about {@code serverId}; null for nothing. */
+    public @Nullable StandbyReason of(int reporterId, int serverId) {
+        if (reporterId == context.self.serverId()) {
+            return own.reasons().get(serverId);
+        }
+        Peers.Peer peer = context.peers.of(reporterId);
+        return peer != null && peer.lag != null && isFresh(peer.lagAt)
+                ? peer.lag.reasons().get(serverId)
+                : null;
+    }
+
+    private boolean isFresh(long at) {
+        return context.now - at < context.options.failureTimeoutNanos();
+    }
+
+    /** The latest complaint about this server, if it is recent; each is returned once. */
+    public @Nullable StandbyReason takeComplaint() {
+        StandbyReason taken = isFresh(complainedAt) ? complaint : null;
+        complaint = null;
+        return taken;
+    }
+
+    /** The voters that report themselves as standby, including this one. */
+    public SortedMap<Integer, StandbyReason> standbys(boolean selfIsOutside) {
+        SortedMap<Integer, StandbyReason> found = new TreeMap<>();
+        for (int serverId : context.electorate.voterIds()) {
+            StandbyReason reason = of(serverId, serverId);
+            boolean isOutside = serverId == context.self.serverId()
+                    ? selfIsOutside
+                    : context.peers.liveViewOf(serverId, context.now) == 0;
+            if (reason != null && isOutside) {
+                found.put(serverId, reason);
+            }
+        }
+        return found;
+    }
+}

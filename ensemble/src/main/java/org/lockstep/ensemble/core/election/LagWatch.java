@@ -1,0 +1,175 @@
+package org.lockstep.ensemble.core.election;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.LagMeter;
+import org.lockstep.ensemble.core.steady.ActiveView;
+
+/**
+ * Decides which members of one view move to standby. Each member reports the voters that lag, and a member is demoted
+ * only if all the remaining ones report it. So nothing happens when all are slow, and a broken link, which only its two
+ * ends notice, is left to {@link Suspicion}.
+ */
+@NullMarked
+final class LagWatch {
+    /** A member gets this many lag timeouts if it still responds, or if a standby would have to replace it. */
+    private static final int PATIENT_TIMEOUTS = 4;
+
+    private final Context context;
+    private final ActiveView view;
+    private final LagMeter meter;
+    private final int ranks;
+    private final Map<Integer, StandbyReason> report = new TreeMap<>();
+    private long head = Order.NONE;
+    private long headSince;
+
+    LagWatch(Context context, ActiveView view) {
+        this.context = context;
+        this.view = view;
+        meter = context.lagMeter;
+        ranks = view.record().members().size();
+    }
+
+    /** Updates this member's report, and returns the ranks to demote besides those in {@code suspected}. */
+    long check(long suspected) {
+        if (!LagMeter.allowsStandby(view.record())) {
+            return 0;
+        }
+        report.clear();
+        long lagging = meter.isEnabledIn(view.record()) ? findLagging() : 0;
+        StandbyReason wish = context.lagReports.ownWish();
+        boolean leaves = wish != null && isEnough(suspected | 1L << view.me(), 0);
+        if (leaves) {
+            report.put(context.self.serverId(), wish);
+        }
+        context.lagReports.publish(report);
+        if (leaves || (lagging >> view.me() & 1) != 0) {
+            return 0;
+        }
+        long demoted = volunteers(suspected);
+        lagging &= ~(suspected | demoted);
+        return lagging != 0 && isAgreed(lagging, suspected | demoted) ? demoted | demote(lagging) : demoted;
+    }
+
+    /** Fills the report, and returns the ranks of the members in it. */
+    private long findLagging() {
+        long order = view.sequencer().firstPendingOrder();
+        if (order != head || order == Order.NONE) {
+            head = order;
+            headSince = meter.clock();
+        }
+        long lagging = 0;
+        for (int rank = 0; rank < ranks; rank++) {
+            StandbyReason reason = judgeMember(rank, meter.clock() - headSince);
+            if (reason != null) {
+                report.put(view.serverId(rank), reason);
+                lagging |= 1L << rank;
+            }
+        }
+        for (int serverId : context.electorate.voterIds()) {
+            if (view.record().memberOn(serverId) == null && context.peers.hears(serverId, context.now)) {
+                judgeOutsider(serverId);
+            }
+        }
+        return lagging;
+    }
+
+    /** {@code waited}: for how long the next slot has not become stable. */
+    private @Nullable StandbyReason judgeMember(int rank, long waited) {
+        int serverId = view.serverId(rank);
+        boolean blocks = waited > 0 && !view.isWedged() && blocksHead(rank);
+        if (blocks) {
+            meter.noteDelay(serverId, waited);
+        }
+        if (waited > 0 || view.isWedged()) {
+            long timeout = meter.timeoutOf(serverId, view.record());
+            if (meter.silenceOf(serverId) >= timeout && (view.isWedged() || waited >= timeout / 2)) {
+                return StandbyReason.STALLED;
+            }
+            if (blocks && waited > PATIENT_TIMEOUTS * timeout && isOwnFault(rank)) {
+                return StandbyReason.BUSY;
+            }
+        }
+        return meter.isDistant(serverId, view.record()) ? StandbyReason.DISTANT : null;
+    }
+
+    private boolean blocksHead(int rank) {
+        return view.table().secured(rank, Order.rank(head)) < Order.index(head)
+                || Order.of(view.sequencer().claim(rank) + 1, rank) <= head;
+    }
+
+    /** Otherwise the slot may not have reached that member. */
+    private boolean isOwnFault(int rank) {
+        int serverId = view.serverId(rank);
+        return rank == view.me()
+                || !view.table().hasStarted(rank)
+                || context.lagReports.of(serverId, serverId) == StandbyReason.BUSY;
+    }
+
+    /** A voter outside the view learns from these reports whether it keeps up. */
+    private void judgeOutsider(int serverId) {
+        if (meter.isStalled(serverId, view.record())) {
+            report.put(serverId, StandbyReason.STALLED);
+        } else if (meter.isDistant(serverId, view.record())) {
+            report.put(serverId, StandbyReason.DISTANT);
+        }
+    }
+
+    /** The members that ask to leave, as far as the view can do without them. */
+    private long volunteers(long suspected) {
+        long found = 0;
+        for (int rank = 0; rank < ranks; rank++) {
+            StandbyReason reason = context.lagReports.of(view.serverId(rank), view.serverId(rank));
+            if (rank != view.me()
+                    && reason != null
+                    && reason.isVoluntary()
+                    && isEnough(suspected | found | 1L << rank, 0)) {
+                found |= 1L << rank;
+            }
+        }
+        return found & ~suspected;
+    }
+
+    /** Whether all remaining members report all of {@code lagging}, and can form a view. */
+    private boolean isAgreed(long lagging, long leaving) {
+        long out = lagging | leaving;
+        boolean allLongSilent = true;
+        for (long left = lagging; left != 0; left &= left - 1) {
+            int serverId = view.serverId(Long.numberOfTrailingZeros(left));
+            allLongSilent &= meter.silenceOf(serverId) > PATIENT_TIMEOUTS * meter.timeoutOf(serverId, view.record());
+            for (int rank = 0; rank < ranks; rank++) {
+                if ((out >> rank & 1) == 0 && context.lagReports.of(view.serverId(rank), serverId) == null) {
+                    return false;
+                }
+            }
+        }
+        return isEnough(out, allLongSilent ? replacements() : 0);
+    }
+
+    private int replacements() {
+        return context.peers
+                .joinCandidates(view.record().viewId(), true, context.now)
+                .size();
+    }
+
+    private boolean isEnough(long out, int replacements) {
+        return ranks - Long.bitCount(out) + replacements >= context.electorate.minView();
+    }
+
+    private long demote(long lagging) {
+        for (long left = lagging; left != 0; left &= left - 1) {
+            int rank = Long.numberOfTrailingZeros(left);
+            StandbyReason reason = report.getOrDefault(view.serverId(rank), StandbyReason.STALLED);
+            context.out.note("is moving server " + view.serverId(rank) + " to standby: " + reason.description());
+            if (context.rules.demotionEndsLease()) {
+                context.leases.revoke(view.record().members().get(rank));
+            }
+        }
+        return lagging;
+    }
+}

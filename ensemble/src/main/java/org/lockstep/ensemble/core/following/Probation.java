@@ -1,0 +1,75 @@
+package org.lockstep.ensemble.core.following;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.context.Context;
+
+/**
+ * When a standby voter may return to the view: once it has kept up for a while, without a complaint from any member.
+ * That period doubles with each demotion, so a server that is often slow causes few view changes.
+ */
+@NullMarked
+public final class Probation {
+    private static final int DOUBLINGS_MAX = 7;
+
+    private final Context context;
+    private int demotions;
+    private long memberSince;
+    private long keptUpSince;
+    private @Nullable StandbyReason reason;
+
+    public Probation(Context context) {
+        this.context = context;
+    }
+
+    /** This process has joined the view. */
+    public void admitted() {
+        memberSince = context.now;
+        reason = null;
+    }
+
+    /** This process has left the view; returns why. */
+    public StandbyReason demoted() {
+        StandbyReason complaint = context.lagReports.takeComplaint();
+        StandbyReason wish = context.lagReports.ownWish();
+        if (wish != null) {
+            return wish;
+        }
+        // Every 64 failure timeouts as a member forgive one demotion.
+        long forgiven = (context.now - memberSince) / period(DOUBLINGS_MAX - 1);
+        demotions = (int) Math.min(DOUBLINGS_MAX, Math.max(0, demotions - forgiven) + 1);
+        keptUpSince = context.now;
+        reason = complaint == null ? StandbyReason.STALLED : complaint;
+        return reason;
+    }
+
+    private long period(int doublings) {
+        return context.options.failureTimeoutNanos() << Math.max(1, doublings);
+    }
+
+    /** {@code keepsUp}: this process has nearly all of the log, and has not been paused. */
+    void check(boolean keepsUp) {
+        StandbyReason complaint = context.lagReports.takeComplaint();
+        // A server that has just started is busy catching up, so only its distance is held against it.
+        boolean counts = complaint == StandbyReason.DISTANT || complaint != null && reason != null;
+        if (counts) {
+            reason = complaint;
+        }
+        if (counts || !keepsUp) {
+            keptUpSince = context.now;
+        }
+    }
+
+    /** Whether this process joins only if there would be no view without it. */
+    boolean keepsOut() {
+        return context.lagReports.ownWish() != null || reason != null && context.now - keptUpSince < period(demotions);
+    }
+
+    /** Why this process is standby; null if it has been neither demoted nor kept out. */
+    @Nullable
+    StandbyReason reason() {
+        StandbyReason wish = context.lagReports.ownWish();
+        return wish == null ? reason : wish;
+    }
+}

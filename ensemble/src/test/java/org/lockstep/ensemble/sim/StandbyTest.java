@@ -1,0 +1,202 @@
+package org.lockstep.ensemble.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.ensemble.sim.SimConfig.MILLI;
+import static org.lockstep.ensemble.sim.SimConfig.SECOND;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.fsync.FsyncPolicy;
+
+/** One sick server among healthy ones, in simulated time. The simulator checks order and freshness throughout. */
+class StandbyTest {
+    private static final long SEEDS = Long.getLong("sim.standbySeeds", 100);
+
+    private Simulation simulation;
+    private Sickness sickness;
+    private long drops;
+
+    private void start(long seed, int members) {
+        SimConfig config = SimConfig.sound(seed, members, 0, FsyncPolicy.DURABLE).withStandby();
+        simulation = new Simulation(config, null);
+        sickness = new Sickness(simulation, config);
+        simulation.begin();
+        runFor(SECOND);
+        simulation.clients().stay();
+        simulation.clients().spread(simulation.working());
+        runFor(7 * SECOND); // the lag timeout starts long
+        drops = simulation.clients().drops();
+    }
+
+    private void runFor(long nanos) {
+        simulation.runUntil(simulation.now() + nanos);
+    }
+
+    /** Runs on, and returns the longest time in which this server answered no write. */
+    private long longestGap(int serverId, long nanos) {
+        long longest = 0;
+        long answeredAt = simulation.now();
+        for (long end = simulation.now() + nanos; simulation.now() < end; ) {
+            long before = simulation.clients().acknowledgedBy()[serverId];
+            runFor(MILLI);
+            answeredAt = simulation.clients().acknowledgedBy()[serverId] > before ? simulation.now() : answeredAt;
+            longest = Math.max(longest, simulation.now() - answeredAt);
+        }
+        return longest;
+    }
+
+    private List<Integer> members() {
+        return simulation.checker().lastDecided().members().stream()
+                .map(MemberId::serverId)
+                .sorted()
+                .toList();
+    }
+
+    private void assertEverybodyReports(Map<Integer, StandbyReason> standbys, int... serverIds) {
+        for (int serverId : serverIds) {
+            assertEquals(standbys, simulation.node(serverId).standbys(), "at server " + serverId);
+        }
+    }
+
+    private void assertReturnsWithItsClients() {
+        runFor(5 * SECOND);
+        assertTrue(simulation.hasOneView(), simulation.states());
+        assertEverybodyReports(Map.of(), 1, 2, 3);
+        assertEquals(drops, simulation.clients().drops());
+        assertNull(simulation.clients().forgotten());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aServerThatKeepsPausingDelaysTheOthersOnce(int sick) {
+        start(sick, 3);
+        int healthy = 1 + sick % 3;
+        long views = simulation.checker().views();
+
+        sickness.stutter(sick, 200 * MILLI, 400 * MILLI, simulation.now() + 6 * SECOND);
+
+        assertTrue(longestGap(healthy, 500 * MILLI) <= 150 * MILLI);
+        assertTrue(longestGap(healthy, 4800 * MILLI) < 50 * MILLI);
+        assertEquals(views + 1, simulation.checker().views());
+        assertEverybodyReports(Map.of(sick, StandbyReason.STALLED), 1, 2, 3);
+        assertReturnsWithItsClients();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aDistantServerStaysStandbyAndServes(int far) {
+        start(far, 3);
+        long views = simulation.checker().views();
+
+        sickness.moveAway(far, 20 * MILLI, simulation.now() + 8 * SECOND);
+        runFor(2 * SECOND);
+
+        assertTrue(longestGap(far, 6 * SECOND) < 200 * MILLI);
+        assertEquals(views + 1, simulation.checker().views());
+        assertEverybodyReports(Map.of(far, StandbyReason.DISTANT), 1, 2, 3);
+        assertReturnsWithItsClients();
+    }
+
+    @Test
+    void serversThatAreAllFarApartStayInTheView() {
+        start(1, 3);
+        long views = simulation.checker().views();
+        for (int serverId = 1; serverId <= 3; serverId++) {
+            sickness.moveAway(serverId, 30 * MILLI, Long.MAX_VALUE);
+        }
+
+        runFor(5 * SECOND);
+
+        assertEquals(views, simulation.checker().views());
+    }
+
+    @Test
+    void serversThatAreAllSlowHardlyChangeTheView() {
+        start(1, 3);
+        long views = simulation.checker().views();
+        for (int serverId = 1; serverId <= 3; serverId++) {
+            sickness.stutter(serverId, 70 * MILLI, (200 + 37 * serverId) * MILLI, Long.MAX_VALUE);
+        }
+
+        runFor(30 * SECOND);
+
+        assertTrue(simulation.checker().views() - views <= 2, simulation.checker().views() - views + " view changes");
+        assertEquals(drops, simulation.clients().drops());
+    }
+
+    @Test
+    void aStandbyReplacesAMemberThatFreezes() {
+        start(1, 3);
+        sickness.moveAway(3, 20 * MILLI, Long.MAX_VALUE);
+        runFor(2 * SECOND);
+        long views = simulation.checker().views();
+
+        simulation.node(1).pause(60 * SECOND);
+        runFor(SECOND);
+
+        assertEquals(List.of(2, 3), members());
+        assertEquals(views + 1, simulation.checker().views());
+        assertEquals(drops, simulation.clients().drops());
+    }
+
+    @Test
+    void twoDistantServersOfFiveBothBecomeStandby() {
+        start(1, 5);
+        sickness.moveAway(1, 20 * MILLI, Long.MAX_VALUE);
+        sickness.moveAway(4, 20 * MILLI, Long.MAX_VALUE);
+
+        runFor(3 * SECOND);
+
+        assertEquals(List.of(2, 3, 5), members());
+    }
+
+    @Test
+    void aServerThatStopsLeavesAtOnceUnlessItIsNeeded() {
+        start(1, 3);
+
+        simulation.node(1).input(simulation.node(1).process(), core -> assertTrue(core.leave()));
+        runFor(20 * MILLI);
+        assertEquals(List.of(2, 3), members());
+
+        simulation.node(2).input(simulation.node(2).process(), core -> assertEquals(false, core.leave()));
+        assertTrue(longestGap(1, 3 * SECOND) < 100 * MILLI);
+        assertEquals(List.of(2, 3), members());
+        assertEverybodyReports(Map.of(1, StandbyReason.STOPPING), 1, 2, 3);
+    }
+
+    @Test
+    void theViewGoesOnWithoutAJoinerThatFreezes() {
+        start(1, 3);
+        simulation.node(3).pause(200 * MILLI);
+        runFor(300 * MILLI);
+        assertEquals(List.of(1, 2), members());
+        while (!simulation.node(1).disk().hasPromised()) {
+            runFor(MILLI / 10);
+        }
+
+        simulation.node(3).pause(60 * SECOND);
+
+        assertTrue(longestGap(1, 2 * SECOND) <= 150 * MILLI);
+        assertEquals(List.of(1, 2), members());
+    }
+
+    @Test
+    @Tag("slow")
+    void randomSicknessKeepsThePromises() {
+        LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
+            SimConfig config = SimConfig.of(seed, PlantedBug.NONE, 30 * SECOND).sick();
+            assertDoesNotThrow(() -> new Simulation(config, null).run(), "seed " + seed);
+        });
+    }
+}
