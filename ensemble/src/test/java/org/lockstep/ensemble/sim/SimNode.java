@@ -592,6 +592,9 @@ final class SimNode {
         if (simulation.now() < config.calmNanos() && simulation.random().nextInt(3) == 0) {
             return at.count;
         }
+        if (config.hasStandby() && core.view().members().size() < core.view().voters().size()) {
+            return 0; // for the voters that are away
+        }
         Position needed = core.neededByFollowers();
         while (needed != null && at.position().compareTo(needed) > 0) {
             at = at.before;

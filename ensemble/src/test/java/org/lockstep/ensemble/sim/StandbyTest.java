@@ -2,6 +2,7 @@ package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
@@ -43,8 +44,8 @@ class StandbyTest {
         simulation.runUntil(simulation.now() + nanos);
     }
 
-    /** Runs on, and returns the longest time in which this server answered no write. */
-    private long longestGap(int serverId, long nanos) {
+    /** Runs on for {@code nanos}, and checks the longest time in which this server answered no write. */
+    private void assertAnswersWithin(long millis, int serverId, long nanos) {
         long longest = 0;
         long answeredAt = simulation.now();
         for (long end = simulation.now() + nanos; simulation.now() < end; ) {
@@ -53,7 +54,7 @@ class StandbyTest {
             answeredAt = simulation.clients().acknowledgedBy()[serverId] > before ? simulation.now() : answeredAt;
             longest = Math.max(longest, simulation.now() - answeredAt);
         }
-        return longest;
+        assertTrue(longest <= millis * MILLI, "server " + serverId + " answered nobody for " + longest / MILLI + " ms");
     }
 
     private List<Integer> members() {
@@ -86,8 +87,8 @@ class StandbyTest {
 
         sickness.stutter(sick, 200 * MILLI, 400 * MILLI, simulation.now() + 6 * SECOND);
 
-        assertTrue(longestGap(healthy, 500 * MILLI) <= 150 * MILLI);
-        assertTrue(longestGap(healthy, 4800 * MILLI) < 50 * MILLI);
+        assertAnswersWithin(150, healthy, 500 * MILLI);
+        assertAnswersWithin(50, healthy, 4800 * MILLI);
         assertEquals(views + 1, simulation.checker().views());
         assertEverybodyReports(Map.of(sick, StandbyReason.STALLED), 1, 2, 3);
         assertReturnsWithItsClients();
@@ -102,7 +103,7 @@ class StandbyTest {
         sickness.moveAway(far, 20 * MILLI, simulation.now() + 8 * SECOND);
         runFor(2 * SECOND);
 
-        assertTrue(longestGap(far, 6 * SECOND) < 200 * MILLI);
+        assertAnswersWithin(200, far, 6 * SECOND);
         assertEquals(views + 1, simulation.checker().views());
         assertEverybodyReports(Map.of(far, StandbyReason.DISTANT), 1, 2, 3);
         assertReturnsWithItsClients();
@@ -169,8 +170,8 @@ class StandbyTest {
         runFor(20 * MILLI);
         assertEquals(List.of(2, 3), members());
 
-        simulation.node(2).input(simulation.node(2).process(), core -> assertEquals(false, core.leave()));
-        assertTrue(longestGap(1, 3 * SECOND) < 100 * MILLI);
+        simulation.node(2).input(simulation.node(2).process(), core -> assertFalse(core.leave()));
+        assertAnswersWithin(100, 1, 3 * SECOND);
         assertEquals(List.of(2, 3), members());
         assertEverybodyReports(Map.of(1, StandbyReason.STOPPING), 1, 2, 3);
     }
@@ -187,7 +188,7 @@ class StandbyTest {
 
         simulation.node(3).pause(60 * SECOND);
 
-        assertTrue(longestGap(1, 2 * SECOND) <= 150 * MILLI);
+        assertAnswersWithin(150, 1, 2 * SECOND);
         assertEquals(List.of(1, 2), members());
     }
 
