@@ -31,6 +31,7 @@ import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ServerSettings.Activation;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
@@ -78,6 +79,10 @@ class PeerFormatsTest {
     private static List<Message> messagesOfLevel2() {
         List<Message> messages = new ArrayList<>();
         messages.add(new Message.Lease(1000, 900, 0x2222, 250_000_000));
+        messages.add(new Message.Ping(1000, true));
+        for (StandbyReason reason : StandbyReason.values()) {
+            messages.add(new Message.Lag(Map.of(3, reason)));
+        }
         messages.add(new Message.Decided(Samples.VIEW_OF_LEVEL_2));
         for (int flag = 0; flag < 5; flag++) {
             FsyncPolicy policy = List.of(FsyncPolicy.DURABLE, FsyncPolicy.NO_SYNC, FsyncPolicy.WRITE_BARRIER)

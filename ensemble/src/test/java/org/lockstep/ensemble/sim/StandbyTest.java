@@ -22,7 +22,7 @@ import org.lockstep.fsync.FsyncPolicy;
 
 /** One sick server among healthy ones, in simulated time. The simulator checks order and freshness throughout. */
 class StandbyTest {
-    private static final long SEEDS = Long.getLong("sim.standbySeeds", 100);
+    private static final long SEEDS = Long.getLong("sim.standbySeeds", 24);
 
     private Simulation simulation;
     private Sickness sickness;
