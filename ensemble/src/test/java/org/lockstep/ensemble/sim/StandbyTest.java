@@ -123,16 +123,18 @@ class StandbyTest {
     }
 
     @Test
-    void serversThatAreAllSlowHardlyChangeTheView() {
+    void serversThatAreAllSlowStopChangingTheView() {
         start(1, 3);
-        long views = simulation.checker().views();
         for (int serverId = 1; serverId <= 3; serverId++) {
             sickness.stutter(serverId, 70 * MILLI, (200 + 37 * serverId) * MILLI, Long.MAX_VALUE);
         }
+        runFor(4 * SECOND); // until the delays count as usual
+        long views = simulation.checker().views();
 
-        runFor(30 * SECOND);
+        runFor(20 * SECOND);
 
-        assertTrue(simulation.checker().views() - views <= 2, simulation.checker().views() - views + " view changes");
+        assertEquals(views, simulation.checker().views());
+        assertEquals(List.of(1, 2, 3), members());
         assertEquals(drops, simulation.clients().drops());
     }
 
