@@ -14,6 +14,8 @@ import org.apache.zookeeper.ZooKeeper;
 final class AcknowledgedWrites implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final int RETRY_MILLIS = 20;
+    /** At full speed the writer would take the processor from the servers that are starting. */
+    private static final int PACE_MILLIS = 15;
     private static final String PARENT = "/acknowledged";
 
     private final ZooKeeper client;
@@ -34,6 +36,7 @@ final class AcknowledgedWrites implements AutoCloseable {
             try {
                 client.create(PARENT + "/" + i, null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
                 add(Integer.toString(i));
+                Thread.sleep(PACE_MILLIS);
             } catch (KeeperException.ConnectionLossException e) {
                 pause(); // whether it is there, nobody knows
             } catch (KeeperException | InterruptedException e) {

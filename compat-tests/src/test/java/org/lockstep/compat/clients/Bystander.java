@@ -18,6 +18,7 @@ final class Bystander implements AutoCloseable {
     private static final long LATENCY_MILLIS_MAX = 20_000;
     /** The client gives its server up after two thirds of it, which must not come first. */
     private static final int SESSION_TIMEOUT_MILLIS = 40_000;
+    private static final int PACE_MILLIS = 20;
 
     private final ZooKeeper zk;
     private final String path;
@@ -62,6 +63,7 @@ final class Bystander implements AutoCloseable {
                 timed(() -> assertEquals(20, zk.getData(path, false, new Stat()).length));
                 timed(() -> zk.delete(path, 1));
                 rounds++;
+                Thread.sleep(PACE_MILLIS);
             }
         } catch (Exception | AssertionError e) {
             failure.set(e);

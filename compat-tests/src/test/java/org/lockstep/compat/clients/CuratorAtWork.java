@@ -30,6 +30,7 @@ import org.apache.zookeeper.KeeperException;
  */
 public final class CuratorAtWork implements AutoCloseable {
     private static final int RETRY_PAUSE_MILLIS = 100;
+    private static final int HOLD_MILLIS = 20;
 
     private final List<CuratorFramework> curators = new ArrayList<>();
     private final Map<String, Future<Void>> recipes = new HashMap<>();
@@ -121,6 +122,7 @@ public final class CuratorAtWork implements AutoCloseable {
                     try {
                         assertEquals(1, inside.incrementAndGet(), "holders at once");
                         int number = Integer.parseInt(new String(client.getData().forPath("/locked"), UTF_8));
+                        Thread.sleep(HOLD_MILLIS);
                         client.setData().forPath("/locked", Integer.toString(number + 1).getBytes(UTF_8));
                         added.incrementAndGet();
                         inside.decrementAndGet();

@@ -14,6 +14,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
@@ -29,7 +30,7 @@ class DeadlyRequestEnsembleTest {
     private static final int LARGE_MEGABYTES = 1000;
     private static final Duration PATIENCE = Duration.ofSeconds(240);
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
     private EnsembleProcesses prepare(int largeCount) throws IOException {

@@ -13,6 +13,7 @@ import org.apache.zookeeper.ZooKeeper;
 /** A client that knows one server only and writes there without a pause, on a thread of its own; it counts when it succeeds. */
 final class PinnedWriter implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MILLIS = 10_000;
+    private static final int PACE_MILLIS = 10;
     private static final int RETRY_MILLIS = 10;
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -47,6 +48,7 @@ final class PinnedWriter implements AutoCloseable {
             try {
                 client.setData(path, new byte[8], -1);
                 succeeded();
+                Thread.sleep(PACE_MILLIS);
             } catch (KeeperException.SessionExpiredException | KeeperException.NoNodeException e) {
                 lostSessions.incrementAndGet();
                 return;

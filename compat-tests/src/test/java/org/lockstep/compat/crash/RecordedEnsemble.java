@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -39,6 +40,7 @@ final class RecordedEnsemble {
     /** With an {@link Operator}, one more client for each server creates nodes below this path. */
     static final String LOCKS = WorkloadClient.ROOT + "/locks";
     private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final long RECONNECT_NANOS = 20_000_000;
     private static final int SESSION_MILLIS = 20_000;
     private static final int DEPTH = 8;
     private static final int KNOWN_AT_FIRST = 50;
@@ -215,7 +217,7 @@ final class RecordedEnsemble {
             try (RawClient client = new RawClient(port, SESSION_MILLIS)) {
                 work.goOn(client);
             } catch (IOException | InterruptedException e) {
-                Thread.onSpinWait(); // killed, or out of the view: it comes back, or all is over
+                LockSupport.parkNanos(RECONNECT_NANOS); // killed, or out of the view: it comes back, or all is over
             }
         }
     }
