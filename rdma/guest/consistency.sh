@@ -10,6 +10,7 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 
 prepare_tests compat-tests
 readonly COUNTER=/sys/class/infiniband/rxe0/ports/1/hw_counters/sent_pkts
+readonly TRANSPORT=transport=rdma,rdma.device=rxe0,rdma.ringBytes=1m,rdma.polling=event
 readonly ARCHIVE=$OUT/classes
 CLASSPATH=$CLASSPATH:$PWD/rdma/target/test-classes:$(<rdma/target/guest.classpath)
 # Servers that start from an archive of their classes start in half the time; here it is made in a moment.
@@ -25,7 +26,7 @@ faults=${SECONDS_OF_FAULTS:-60}
     printf '%q ' "${JAVA_COMMAND[@]}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dconsistency.seconds=$faults" \
         "-Dconsistency.seed=${SEED:-18}" "-Dconsistency.policy=${POLICY:-durable}" -Dconsistency.place=loopback \
         -Dconsistency.writes=2 -Dconsistency.pauseMillis=500 -Dconsistency.backSeconds=300 "-Dservers.fastStart=$ARCHIVE" \
-        -Dconsistency.zooCfg=transport=rdma,rdma.device=rxe0,rdma.ringBytes=1m,tickTime=1000,rdma.polling=event,failureTimeout=2500 \
+        "-Dconsistency.zooCfg=$TRANSPORT,tickTime=1000,failureTimeout=2500,lagTimeout=off" \
         "-Dconsistency.jvmFlags=-Dlockstep.rdma.bridge=$BRIDGE" "$TESTS.GuestTests" \
         org.lockstep.compat.consistency.ConsistencyTest
     echo

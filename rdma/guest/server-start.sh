@@ -2,7 +2,8 @@
 # shellcheck shell=bash disable=SC2034
 
 # One processor or two, emulated, for three JVMs: so servers do not poll, and nobody is suspected for a second of silence.
-readonly SERVER_SETTINGS=(transport=rdma rdma.ringBytes=1m rdma.polling=event failureTimeout=4000 admin.enableServer=false)
+readonly SERVER_SETTINGS=(transport=rdma rdma.ringBytes=1m rdma.polling=event failureTimeout=4000 lagTimeout=off
+    admin.enableServer=false)
 SERVER_ENVIRONMENT=(${JAVA_HOME:+"JAVA_HOME=$JAVA_HOME"} ZK_SERVER_HEAP=256
     "SERVER_JVMFLAGS=-Dlockstep.rdma.bridge=$PWD/rdma/native/build/linux-$(uname -m)/liblockstep-rdma.so -XX:+UseSerialGC \
 -XX:TieredStopAtLevel=1")

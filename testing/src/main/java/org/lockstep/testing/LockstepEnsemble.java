@@ -55,6 +55,7 @@ public final class LockstepEnsemble implements AutoCloseable {
         for (int from = 0; from < size; from++) {
             Properties own = new Properties();
             own.setProperty("bootstrap.wait", "0"); // the ports are new, so no older ensemble can connect
+            own.setProperty("lagTimeout", "off"); // a busy machine must not change the view under a test
             own.putAll(settings);
             for (int to = 0; to < size; to++) {
                 if (to != from) {

@@ -93,7 +93,7 @@ class ZkEnsembleScriptTest {
     @Test
     void theLifeOfAnEnsembleOfThree() throws Exception {
         int port = FreePorts.next();
-        Run start = script("start", "-p", Integer.toString(port), "-s", "fsyncPolicy=no-sync");
+        Run start = script("start", "-p", Integer.toString(port), "-s", "fsyncPolicy=no-sync", "-s", "lagTimeout=off");
         assertEquals(0, start.code(), start.toString());
         String clients = "127.0.0.1:" + port + ",127.0.0.1:" + (port + 1) + ",127.0.0.1:" + (port + 2);
         assertTrue(start.out().endsWith("connect with: bin/zkCli.sh -server " + clients + "\n"), start.toString());

@@ -40,7 +40,9 @@ class DeadlyRequestEnsembleTest {
     private static void set(ServerOptions options, int largeCount) {
         options.heapMegabytes(options.serverId() <= largeCount ? LARGE_MEGABYTES : SMALL_MEGABYTES)
                 .jvmFlag("-XX:+ExitOnOutOfMemoryError").jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
-                .set("failureTimeout", "10000").set("jute.maxbuffer", Integer.toString(REQUEST_BYTES + 1024));
+                .jvmFlag("-XX:MaxDirectMemorySize=256m") // it must be applying that fails, and not sending
+                .set("failureTimeout", "10000").set("lagTimeout", "off")
+                .set("jute.maxbuffer", Integer.toString(REQUEST_BYTES + 1024));
     }
 
     @Test

@@ -60,6 +60,7 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
         options.tickTimeMillis(TICK_MILLIS).set("initLimit", "20").set("syncLimit", "6").heapMegabytes(128);
         options.jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
         options.set("maxSessionTimeout", Integer.toString(SESSION_TIMEOUT_MILLIS));
+        options.set("lagTimeout", "off"); // the tests count members and views, which a busy machine must not change
         settings.accept(options);
     }
 

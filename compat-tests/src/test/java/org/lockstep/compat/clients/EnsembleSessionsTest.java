@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
@@ -83,7 +84,7 @@ class EnsembleSessionsTest {
         }
     }
 
-    /** Killed or stopped, rank 0 or not: nobody else's clients lose their connection, and theirs go elsewhere or come back. */
+    /** Killed or stopped, rank 0 or not: nobody else's clients lose their connection, and theirs keep their sessions. */
     @ParameterizedTest
     @ValueSource(strings = {"killed", "stopped"})
     void theClientsOfTheOthersSeeNoMoreThanAPause(String failure) throws Exception {
@@ -103,16 +104,27 @@ class EnsembleSessionsTest {
             first.create(path + "-first", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             second.create(path + "-second", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             if (failure.equals("stopped")) {
+                // It becomes standby and keeps its clients, unless it first concludes that it is cut off.
                 ENSEMBLE.server(victim).thaw();
+                Await.until("a write in the same session", () -> isCreated(moving, path + "-moving"));
+            } else {
+                Await.until("a move", () -> ofVictim.contains(KeeperState.Disconnected) && moving.getState().isConnected());
+                moving.create(path + "-moving", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
-            Await.until("a move", () -> ofVictim.contains(KeeperState.Disconnected) && moving.getState().isConnected());
-            moving.create(path + "-moving", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             Events.fence(first);
             assertNotNull(first.exists(path + "-moving", false));
             assertNotNull(first.exists(path, false));
             assertEquals(List.of(KeeperState.SyncConnected, KeeperState.SyncConnected), states);
             ENSEMBLE.restartAll();
             ENSEMBLE.awaitViewOfAll();
+        }
+    }
+
+    private static boolean isCreated(ZooKeeper client, String path) throws Exception {
+        try {
+            return client.exists(path, false) != null || client.create(path, null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT) != null;
+        } catch (KeeperException.ConnectionLossException e) {
+            return false;
         }
     }
 

@@ -64,7 +64,8 @@ class ReconfigTest {
     private ServerProcess start(int id, int... listed) throws Exception {
         Path place = Files.createDirectories(directory.resolve(home + "-" + id + "/data")).getParent();
         Files.writeString(place.resolve("data/myid"), id + "\n");
-        List<String> config = new ArrayList<>(List.of("tickTime=500", "maxSessionTimeout=30000", "initLimit=20", "syncLimit=6", "dataDir=" + place.resolve("data"),
+        List<String> config = new ArrayList<>(List.of("tickTime=500", "maxSessionTimeout=30000", "initLimit=20", "syncLimit=6",
+                "lagTimeout=off", "dataDir=" + place.resolve("data"),
                 "admin.enableServer=false", "4lw.commands.whitelist=*", "standaloneEnabled=false", "reconfigEnabled=true", "skipACL=yes"));
         IntStream.of(listed).mapToObj(this::line).forEach(config::add);
         ServerOptions options = new ServerOptions(place).zooCfg(Files.write(place.resolve("zoo.cfg"), config)).port(ports.get(id))

@@ -56,7 +56,7 @@ class RejoinTest {
         options.jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
         if (KIND == Kind.LOCKSTEP) {
             // On a busy machine a server may say nothing for seconds; the one that dies is known to be dead at once.
-            options.set("fsyncPolicy", "no-sync").set("failureTimeout", "10000").set("slowTimeout", "30000");
+            options.set("fsyncPolicy", "no-sync").set("failureTimeout", "10000").set("slowTimeout", "30000").set("lagTimeout", "off");
         } else {
             options.set("forceSync", "no");
         }

@@ -121,7 +121,7 @@ class DiskFullTest {
         run("mount", "-o", "remount,size=400m", mount.toString());
         try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, mount,
                 options -> options.heapMegabytes(128).set("checkpointBytes", "1m").set("failureTimeout", "10000")
-                        .set("slowTimeout", "30000")).start()) {
+                        .set("slowTimeout", "30000").set("lagTimeout", "off")).start()) {
             ServerProcess first = ensemble.server(0);
             ensemble.server(2).kill();
             ZooKeeper client = new ZooKeeper(first.connectString(), TIMEOUT_MILLIS, event -> { });

@@ -144,6 +144,7 @@ final class RestartedEnsemble {
         config.setProperty("tickTime", "500");
         config.setProperty("initLimit", "10");
         config.setProperty("syncLimit", "5");
+        config.setProperty("lagTimeout", "off");
         config.setProperty("fsyncPolicy", policy.key());
         config.putAll(settings.getOrDefault(id, Map.of()));
         for (int peer = 1; peer <= size && size > 1; peer++) {

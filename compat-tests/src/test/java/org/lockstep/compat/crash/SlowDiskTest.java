@@ -55,7 +55,7 @@ class SlowDiskTest {
     private EnsembleProcesses ensemble(String policy, int heapMegabytes, int delayMicros, IntPredicate isSlow) throws IOException {
         return new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, scratch, options -> {
             Recording.shortLived(options);
-            options.set("fsyncPolicy", policy).set("slowTimeout", "2000").heapMegabytes(heapMegabytes);
+            options.set("fsyncPolicy", policy).set("slowTimeout", "2000").set("lagTimeout", "off").heapMegabytes(heapMegabytes);
             if (isSlow.test(options.serverId() - 1)) {
                 slowDown(options, delayMicros);
             }

@@ -31,7 +31,8 @@ class TwoOfThreePowerLossTest {
 
     private static void set(ServerOptions options) {
         options.heapMegabytes(400).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1").set("fsyncPolicy", "no-sync")
-                .set("failureTimeout", "10000").set("slowTimeout", "30000").set("logKeptBytes", "1m").set("checkpointMillis", "100");
+                .set("failureTimeout", "10000").set("slowTimeout", "30000").set("lagTimeout", "off")
+                .set("logKeptBytes", "1m").set("checkpointMillis", "100");
         if (options.serverId() == OLD_STATE) {
             options.set("checkpointMillis", "3600000").set("checkpointBytes", "1g").set("maxUnsyncedMillis", "3000");
         }

@@ -233,7 +233,7 @@ class BackupTest {
     /** A server that is left of an earlier restore of the same backup must not be taken for one of these. */
     private UUID idOfEnsembleFrom(Path restored, String name) throws IOException {
         try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, TwoEnsembles.SERVERS, Place.LOOPBACK,
-                Files.createDirectory(directory.resolve(name)), options -> options.heapMegabytes(128))) {
+                Files.createDirectory(directory.resolve(name)), options -> options.heapMegabytes(128).set("lagTimeout", "off"))) {
             TwoEnsembles.layOut(restored.resolve("version-2"), ensemble);
             ensemble.start().killAll();
             return ensembleId(ensemble.server(TwoEnsembles.SERVERS - 1).dataDir());

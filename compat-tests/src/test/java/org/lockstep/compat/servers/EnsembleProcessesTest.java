@@ -30,6 +30,7 @@ class EnsembleProcessesTest {
 
     private static void small(ServerOptions options) {
         options.tickTimeMillis(200).heapMegabytes(64).set("initLimit", "50").set("syncLimit", "5").set("forceSync", "no")
+                .set("lagTimeout", "off")
                 .jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
     }
 
