@@ -322,7 +322,7 @@ public final class ActiveView {
         if (resume.ask()) {
             context.out.send(serverId(rank), new Message.Resume(record.viewId(), sequencer.received(rank), false));
         }
-        if (wedged) {
+        if (wedged || linked[rank]) { // a slow peer sends several of these, and the first has put everything on its way
             return;
         }
         long previous = resume.received();
