@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
-# The simulator of whole servers: simulate.sh FROM COUNT [trace] [real-log] [real-desk]. Exit code 1 when a seed fails.
+# The simulator of whole servers: simulate.sh FROM COUNT [trace] [real-log]. Exit code 1 when a seed fails.
 # MAVEN_FLAGS is passed on; LOG_LEVEL=INFO shows what the servers log between the steps of a trace.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 
 (($# >= 2)) || { sed -n 2p "$0" >&2; exit 2; }
 module=simulation main=SimulatorMain
-[[ " $* " != *" real-desk "* ]] || main=RealDeskMain
 paths=$module/target/simulate.classpath
 # shellcheck disable=SC2086
 mvn -q -B --no-transfer-progress ${MAVEN_FLAGS:-} -pl "$module" -am test-compile dependency:build-classpath \

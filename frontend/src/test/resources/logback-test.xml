@@ -1,7 +1,6 @@
 <configuration>
   <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder><pattern>      %level %logger{0} %msg%n</pattern></encoder>
+    <encoder><pattern>%level %logger{0} %msg%n</pattern></encoder>
   </appender>
-  <!-- Thousands of simulated servers would say the same. -->
-  <root level="${lockstep.simulator.level:-OFF}"><appender-ref ref="OUT"/></root>
+  <root level="WARN"><appender-ref ref="OUT"/></root>
 </configuration>

@@ -1,10 +1,10 @@
 package org.lockstep.frontend;
 
+import static java.util.Objects.requireNonNull;
+
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import io.netty.channel.EventLoop;
-import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,10 +13,30 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.frontend.admission.Admission;
+import org.lockstep.frontend.admission.ConnectionLimits;
+import org.lockstep.frontend.admission.FullDisks;
 import org.lockstep.frontend.audit.AuditLog;
 import org.lockstep.frontend.auth.AuthProviders;
+import org.lockstep.frontend.auth.Authenticator;
+import org.lockstep.frontend.auth.ProviderAuth;
+import org.lockstep.frontend.auth.ProviderWrites;
 import org.lockstep.frontend.auth.SaslServers;
 import org.lockstep.frontend.config.FrontendOptions;
+import org.lockstep.frontend.connection.BackgroundTasks;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.Flushes;
+import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.connection.ReadBudget;
+import org.lockstep.frontend.connection.Request;
+import org.lockstep.frontend.connection.UnreadOutput;
+import org.lockstep.frontend.session.HandshakeQueue;
+import org.lockstep.frontend.session.Handshakes;
+import org.lockstep.frontend.session.ReadOnlySessions;
+import org.lockstep.frontend.session.SessionIds;
+import org.lockstep.frontend.session.Sessions;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.SlowRequests;
@@ -27,8 +47,11 @@ import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.replica.ViewListener;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.state.AclQuestion;
+import org.lockstep.state.Reply;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.TimedTurns;
+import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ConnectRequest;
@@ -39,111 +62,137 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives clients: counts connections, passes handshakes to {@link Handshakes} and requests to {@link Requests}, and flushes
- * what they answered once per burst. Serves nobody before its first view, when cut off, and when excluded; then only {@link
- * ReadOnlySessions} are had, if at all.
+ * Serves clients. It accepts connections, passes handshakes to {@link Handshakes} and requests to the {@link Pipeline},
+ * and flushes the replies once per burst of input. Before its first view, and while it is cut off or excluded, it grants
+ * at most {@link ReadOnlySessions}. All methods run on the main event loop.
  */
+@NullMarked
 public final class Frontend implements Reception, ViewListener {
     private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
-    /** A connection with this many requests waiting is not read until half of them are answered. */
-    private static final int WAITING_PER_CONNECTION_MAX = 1024;
-    /** The same in bytes; the request that reaches it was still taken in. */
-    private static final long WAITING_BYTES_PER_CONNECTION_MAX = 4 << 20;
-    /**
-     * Of reads that may take long: all that wait behind a write are answered as of one moment, and nobody is served meanwhile.
-     */
-    private static final int WAITING_BROAD_PER_CONNECTION_MAX = 4;
-    /** Of reads that wait only for the writes of others: their answers come at once, however slowly their client takes them. */
-    private static final int WAITING_WITHOUT_WRITE_MAX = 16;
-    /** ZooKeeper's patience, or a tick if that is longer: an ensemble that is only starting hands out no read-only sessions. */
+    /** As in ZooKeeper, or a tick if that is longer: an ensemble that is only starting grants no read-only sessions. */
     private static final int READ_ONLY_AFTER_MILLIS_MIN = 2_000;
 
-    /** Answers four-letter words; null for a word it does not know. */
+    /** Answers four-letter words. */
     public interface AdminWords {
-        String answer(String word);
+        /** Returns null for an unknown word. */
+        @Nullable String answer(String word);
     }
 
-    private FrontendOptions options;
+    private final EventLoop loop;
     private final RequestOrder order;
     private final StateMachine state;
-    private final ServerStats stats = new ServerStats();
-    private final Refusals refusals = new Refusals();
-    private final Traffic traffic;
-    private final SlowRequests slow;
+    private final FrontendClock clock;
+    private final BackgroundTasks tasks;
+    private final BackgroundTasks.Task dropEndedWatches;
+    private final List<Future<?>> timers;
+
+    private final Set<Connection> connections = new LinkedHashSet<>();
+    private final Connection.Host host = new ConnectionHost();
+    private final ConnectionLimits limits;
+    private final ReadBudget readBudget;
+    private final Backpressure backpressure;
+    private final UnreadOutput unreadOutput;
+    private final Flushes flushes;
+
     private final Sessions sessions;
     private final Handshakes handshakes;
-    private final HandshakeLine handshakeLine;
+    private final HandshakeQueue handshakeQueue;
     private final ReadOnlySessions readOnlySessions;
-    private final Requests requests;
-    private final Set<DeskConnection> connections = new LinkedHashSet<>();
-    private final ConnectionLimits limits;
-    private final Chores chores;
-    private final Chores.Chore endedWatches;
-    private final Flushes flushes;
-    private final List<DeskConnection> paused = new ArrayList<>();
-    private final UnreadOutput unread;
-    private final WaitingReads waitingReads;
+
+    private final Authenticator authenticator;
+    private final FullDisks fullDisks;
+    private final Admission admission;
+    private final Replies replies;
+    private final Pipeline pipeline;
+
+    private final Audit audit = new Audit();
+    private final ServerStats stats = new ServerStats();
+    private final Refusals refusals = new Refusals();
+    private final ClientActivity activity;
+    private final Traffic traffic;
+    private final SlowRequests slow;
+    private final Timer decodeTime;
+
+    private FrontendOptions options;
     private AdminWords adminWords = word -> null;
     private BooleanSupplier diskLow = () -> false;
-    private final FullDisks fullDisks;
-    private final DeskClock clock;
-    private final Attention attention;
-    private final List<Future<?>> timers;
-    private final EventLoop loop;
-    private final Timer decodeTime;
-    private boolean inBurst;
-    private boolean burstWrites;
-    private EnsembleView view;
+    private @Nullable ProviderAuth providers;
+    private @Nullable Reconfigurations reconfigurations;
+    private @Nullable Drain drain;
+    private @Nullable EnsembleView view;
     private boolean cutOff;
     private long unservedSinceMillis;
+    private boolean inBurst;
+    private boolean burstHasWrites;
 
     public Frontend(EventLoop loop, RequestOrder order, FrontendOptions options, LostWrites lostWrites, MetricRegistry metrics) {
-        this(loop, order, options, lostWrites, metrics, new DeskClock(System::nanoTime),
-                UnreadOutput.bytesMaxOfThisJvm(), WaitingReads.bytesMaxOfThisJvm());
+        this(loop, order, options, lostWrites, metrics, new FrontendClock(System::nanoTime), UnreadOutput.bytesMaxOfThisJvm(), ReadBudget.bytesMaxOfThisJvm());
     }
 
     /**
-     * @param unreadBytesMax how much may wait for all clients together
-     * @param waitingReadBytesMax how much they may have waiting here
+     * @param unreadBytesMax the limit on the unsent output of all connections together
+     * @param waitingReadBytesMax the limit on the waiting reads of all connections together
      */
-    Frontend(EventLoop loop, RequestOrder order, FrontendOptions options, LostWrites lostWrites, MetricRegistry metrics,
-            DeskClock clock, long unreadBytesMax, long waitingReadBytesMax) {
+    Frontend(EventLoop loop, RequestOrder order, FrontendOptions options, LostWrites lostWrites, MetricRegistry metrics, FrontendClock clock, long unreadBytesMax, long waitingReadBytesMax) {
         this.loop = loop;
-        this.waitingReads = new WaitingReads(waitingReadBytesMax);
-        this.unread = new UnreadOutput(connections, unreadBytesMax);
-        this.options = options;
-        this.limits = new ConnectionLimits(this::options, refusals, clock);
-        this.clock = clock;
-        this.traffic = new Traffic(options.topSamplesPerSecond(), clock.nanos());
-        this.slow = new SlowRequests(options.slowRequestMillis(), clock::exactNanos, metrics);
-        this.unservedSinceMillis = clock.nowMillis();
-        this.decodeTime = Meters.timer(metrics, "write.decode");
         this.order = order;
-        this.state = order.state();
-        this.chores = new Chores(this::afterOthers, new TimedTurns(clock::exactNanos));
-        this.endedWatches = state::dropEndedWatches;
-        this.flushes = new Flushes(unread, chores);
+        this.options = options;
+        this.clock = clock;
+        state = order.state();
+        tasks = new BackgroundTasks(host::runLater, new TimedTurns(clock::exactNanos));
+        dropEndedWatches = state::dropEndedWatches;
+        unservedSinceMillis = clock.nowMillis();
+
+        activity = new ClientActivity(clock.nanos());
+        traffic = new Traffic(options.topSamplesPerSecond(), clock.nanos());
+        slow = new SlowRequests(options.slowRequestMillis(), clock::exactNanos, metrics);
+        decodeTime = Meters.timer(metrics, "write.decode");
+
+        limits = new ConnectionLimits(this::options, refusals, clock);
+        readBudget = new ReadBudget(waitingReadBytesMax);
+        backpressure = new Backpressure(order, readBudget);
+        unreadOutput = new UnreadOutput(connections, unreadBytesMax);
+        flushes = new Flushes(unreadOutput, tasks);
+        fullDisks = new FullDisks(order, options.serverId(), clock);
+
         SessionIds ids = new SessionIds(options.serverId(), clock.wallMillis());
-        this.fullDisks = new FullDisks(order, options.serverId(), clock);
-        this.sessions = new Sessions(order, this::options, clock, fullDisks);
-        this.handshakeLine = new HandshakeLine(chores);
-        this.handshakes = new Handshakes(order, this::options, clock, ids, sessions, lostWrites, handshakeLine);
-        this.readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
-        this.requests = new Requests(this, order, sessions, waitingReads, chores, this::options);
-        attention = new Attention(clock.nanos());
-        order.setQuiet(() -> attention.isQuiet(clock.exactNanos()));
-        order.setRoomMade(this::resumePaused);
-        order.setAroundDelivery(clock::refresh, this::afterDelivery);
+        sessions = new Sessions(order, this::options, clock, fullDisks::reported);
+        handshakeQueue = new HandshakeQueue(tasks);
+        handshakes = new Handshakes(order, this::options, clock, ids, sessions, lostWrites, handshakeQueue);
+        readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
+
+        authenticator = new Authenticator(this::options, stats);
+        admission = new Admission(state, options, clock, tasks, this::isDiskLow, audit::refused);
+        replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
+        pipeline = new Pipeline(order, authenticator, admission, replies, audit, tasks, clock);
+
+        state.limitWatches(options.limits().watches());
         state.setSessionListener(sessions);
-        timers = List.of(every(options.handshakeTimeoutMillis(), loop, this::closeSilent),
-                every(sessions.lookMillis(), loop, this::look));
+        order.setQuiet(() -> activity.isQuiet(clock.exactNanos()));
+        order.setRoomMade(backpressure::resumeAll);
+        order.setAroundDelivery(clock::refresh, this::afterDelivery);
+        timers = List.of(every(options.handshakeTimeoutMillis(), this::closeSilentConnections), every(sessions.tickMillis(), this::tick));
     }
+
+    private Future<?> every(long millis, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                // The event loop would cancel the timer silently.
+                LOG.error("A timer task of the request handler failed; continuing", e);
+            }
+        };
+        return loop.scheduleAtFixedRate(guarded, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    // ---- setup
 
     private FrontendOptions options() {
         return options;
     }
 
-    /** From here on {@code newOptions} hold, as far as they can change while clients are there: see {@code Setting.live}. */
+    /** Applies the options that can change while the server runs. */
     public void setOptions(FrontendOptions newOptions) {
         options = newOptions;
         traffic.setSamplesPerSecond(newOptions.topSamplesPerSecond());
@@ -151,82 +200,101 @@ public final class Frontend implements Reception, ViewListener {
     }
 
     /**
-     * Lets clients prove by SASL who they are.
+     * Enables SASL authentication.
      *
-     * @param helpers threads that may wait
-     * @param loop the main event loop
+     * @param helpers threads that may block
      */
-    public void offerSasl(SaslServers servers, Executor helpers, Executor loop) {
-        requests.offerSasl(servers, helpers, loop);
+    public void offerSasl(SaslServers servers, Executor helpers, Executor mainLoop) {
+        authenticator.enableSasl(servers, helpers, mainLoop);
     }
 
-    /**
-     * Lets clients prove to a user's own providers who they are, and ACLs have their schemes.
-     *
-     * @param loop the main event loop
-     */
-    public void offerProviders(AuthProviders providers, Executor loop) {
-        requests.offerProviders(new ProviderTalks(this, order, providers, loop));
+    /** Enables users' own authentication providers. To be called before the first client connects. */
+    public void offerProviders(AuthProviders loaded, Executor mainLoop) {
+        providers = new ProviderAuth(state, clock, loaded, mainLoop);
+        pipeline.enableProviders(providers, new ProviderWrites(providers, order, mainLoop, this::isServing, replies::abandoned));
     }
 
-    /** Lets clients change who belongs to the ensemble. */
+    /** Enables the reconfig request. */
     public void offerReconfig(ServerLists servers) {
-        requests.offerReconfig(servers);
+        reconfigurations = new Reconfigurations(order, servers, replies);
+        pipeline.enableReconfig(reconfigurations);
     }
 
-    ProviderTalks providerTalks() {
-        return requests.providerTalks();
-    }
-
-    /** From here on {@code log} is told what clients change. On the event loop. */
     public void setAudit(AuditLog log) {
-        requests.setAudit(log);
+        audit.setLog(log);
         sessions.setAudit(log);
     }
 
-    private static Future<?> every(long millis, EventLoop loop, Runnable task) {
-        return loop.scheduleAtFixedRate(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                LOG.error("A timer task of the request handler failed; continuing", e); // the loop would end the timer without a word
-            }
-        }, millis, millis, TimeUnit.MILLISECONDS);
+    public void setAdminWords(AdminWords words) {
+        adminWords = words;
     }
 
-    /** Has {@code task} done when everybody whose socket is ready has been served. */
-    void afterOthers(Runnable task) {
-        loop.schedule(task, 0, TimeUnit.NANOSECONDS); // a plain task could run before the loop looks at its sockets
+    /** @param value whether this server's disk is nearly full; asked before each write */
+    public void setDiskLow(BooleanSupplier value) {
+        diskLow = value;
     }
 
-    void look() {
-        sessions.look();
-        readOnlySessions.look();
-        requests.look();
-        fullDisks.look(diskLow.getAsBoolean(), isServing());
+    // ---- stopping
+
+    /**
+     * Begins a planned stop. No more connections are accepted and no more requests are read. The requests that were
+     * submitted to the replica are answered, with the reads before them, and the others are dropped with their connection.
+     *
+     * @param done runs once, on the event loop, when all connections are closed, and after {@code timeoutMillis} at the
+     *     latest. The replica must keep running until then.
+     */
+    public void drain(long timeoutMillis, Runnable done) {
+        if (drain != null) {
+            throw new IllegalStateException("the front end is already draining");
+        }
+        drain = new Drain(connections, done);
+        loop.schedule(drain::timeOut, timeoutMillis, TimeUnit.MILLISECONDS);
+        drain.begin(pipeline);
     }
 
-    /** Ends the desk: closes every connection, and stops the timers. Sessions stay in the state. */
+    /** Closes every connection at once, and stops the timers. Sessions stay in the state. */
     public void close() {
         timers.forEach(timer -> timer.cancel(false));
         closeConnections();
+        if (drain != null) {
+            drain.timeOut();
+        }
+    }
+
+    /** Closes every connection. Sessions stay in the state. */
+    public void closeConnections() {
+        admission.reset();
+        handshakeQueue.reset();
+        if (reconfigurations != null) {
+            reconfigurations.reset();
+        }
+        if (providers != null) {
+            providers.reset();
+        }
+        if (drain != null) {
+            drain.abort();
+        } else {
+            List.copyOf(connections).forEach(connection -> connection.channel.close());
+        }
     }
 
     // ---- the ensemble
 
-    /** To be called before the first view: as an observer, this server serves nobody until it hears that it is not cut off. */
+    /** To be called before an observer's first view: it serves nobody until it hears that it is not cut off. */
     public void beginCutOff() {
         cutOff = true;
     }
 
     @Override
     public void viewBegan(EnsembleView newView) {
-        boolean served = isServing();
+        boolean wasServing = isServing();
         view = newView;
         sessions.viewBegan(newView);
-        requests.viewBegan();
-        if (!served && isServing()) {
-            closeConnections(); // those that could only read
+        if (reconfigurations != null) {
+            reconfigurations.tick();
+        }
+        if (!wasServing && isServing()) {
+            closeConnections(); // those of read-only sessions
         }
     }
 
@@ -237,8 +305,7 @@ public final class Frontend implements Reception, ViewListener {
         }
         cutOff = value;
         if (value) {
-            LOG.warn("Lost contact with a majority of the servers: closed {} connections, clients must reconnect to another server",
-                    connections.size());
+            LOG.warn("Lost contact with a majority of the servers: closed {} connections, clients must reconnect to another server", connections.size());
             unservedSinceMillis = clock.nowMillis();
             sessions.suspend();
         } else {
@@ -262,102 +329,91 @@ public final class Frontend implements Reception, ViewListener {
         return view != null && !cutOff;
     }
 
-    /** Whether clients that ask for no more can read, and none can write. */
+    /** Whether only read-only clients are served. */
     public boolean isReadOnly() {
         return options.readOnlyMode() && !isServing()
                 && clock.nowMillis() - unservedSinceMillis >= Math.max(READ_ONLY_AFTER_MILLIS_MIN, options.tickTimeMillis());
     }
 
-    /** Whether this server is the one that does what must be done once in the ensemble. */
+    /** Whether this server runs the tasks that must be done once in the ensemble. */
     public boolean isInCharge() {
-        return isServing() && view.rank() == 0;
+        return view != null && !cutOff && view.rank() == 0;
     }
 
-    /** Whether requests came of late, all of them from one client. */
-    public boolean hasSoleClient() {
-        return attention.isSole(clock.exactNanos());
-    }
-
-    public void setAdminWords(AdminWords words) {
-        adminWords = words;
-    }
-
-    /** @param value whether there is no room for more data; asked before each write */
-    public void setDiskLow(BooleanSupplier value) {
-        diskLow = value;
-    }
-
-    /** Whether what adds to the data is refused, as the disk of this server or of another is nearly full. */
+    /** Whether requests that add data are refused, because this server's disk or another's is nearly full. */
     public boolean isDiskLow() {
         return diskLow.getAsBoolean() || fullDisks.isAnyOtherLow();
+    }
+
+    // ---- for the admin interfaces
+
+    /** Whether requests have arrived recently, all from one client. */
+    public boolean hasSoleClient() {
+        return activity.isSole(clock.exactNanos());
     }
 
     public ServerStats stats() {
         return stats;
     }
 
-    /** Who has asked for what of late. */
+    /** The recent requests, by client, type and path. */
     public TrafficCounts traffic() {
         clock.refresh();
         return traffic.counts(clock.nanos());
-    }
-
-    /** Hands out the open connections, in the order in which they came; on the event loop. */
-    public void forEachConnection(Consumer<ConnectionFacts> consumer) {
-        connections.forEach(connection -> consumer.accept(shown(connection)));
-    }
-
-    /** The connection that a session has here; null for none. */
-    public ConnectionFacts connectionOf(long sessionId) {
-        DeskConnection connection = sessions.connectionOf(sessionId);
-        return connection == null ? null : shown(connection);
-    }
-
-    private ConnectionFacts shown(DeskConnection connection) {
-        LocalSession session = connection.session;
-        connection.channel.stats().queuedCount = connection.waitingCount;
-        return new ConnectionFacts(connection.channel.remoteAddress(), connection.sessionId(),
-                session == null ? 0 : session.timeoutMillis,
-                clock.wallOf(session == null ? connection.acceptedMillis + options.handshakeTimeoutMillis()
-                        : sessions.dueMillis(session)),
-                connection.channel.isReading(), connection.channel.isSecure(), connection.channel.stats());
-    }
-
-    /** Closes the connection that a session has here, if any; its client may come back. */
-    public void endConnection(long sessionId) {
-        sessions.dismiss(sessionId);
-    }
-
-    /** Has a session expire now, whatever its client says. */
-    public void endSession(long sessionId) {
-        if (isServing() && state.hasSession(sessionId)) {
-            sessions.expire(sessionId, state.attach(sessionId));
-        }
-    }
-
-    public int connectionCount() {
-        return connections.size();
-    }
-
-    @Override
-    public Refusals refusals() {
-        return refusals;
     }
 
     public Sessions sessions() {
         return sessions;
     }
 
-    // ---- Reception
+    public int connectionCount() {
+        return connections.size();
+    }
+
+    /** Describes the open connections, oldest first. */
+    public void forEachConnection(Consumer<ConnectionFacts> consumer) {
+        connections.forEach(connection -> consumer.accept(describe(connection)));
+    }
+
+    /** Describes the connection that a session has to this server, if any. */
+    public @Nullable ConnectionFacts connectionOf(long sessionId) {
+        Connection connection = sessions.connectionOf(sessionId);
+        return connection == null ? null : describe(connection);
+    }
+
+    private ConnectionFacts describe(Connection connection) {
+        ClientConnection channel = connection.channel;
+        boolean hasSession = connection.hasSession();
+        long dueMillis = hasSession ? connection.session().dueMillis(options.tickTimeMillis()) : connection.acceptedMillis + options.handshakeTimeoutMillis();
+        channel.stats().queuedCount = connection.queue.size();
+        return new ConnectionFacts(channel.remoteAddress(), connection.sessionId(), hasSession ? connection.session().timeoutMillis() : 0, clock.wallOf(dueMillis), channel.isReading(), channel.isSecure(), channel.stats());
+    }
+
+    /** Closes the connection that a session has to this server, if any. Its client may reconnect. */
+    public void endConnection(long sessionId) {
+        sessions.dismiss(sessionId);
+    }
+
+    /** Expires a session now, even if its client is alive. */
+    public void endSession(long sessionId) {
+        if (isServing() && state.hasSession(sessionId)) {
+            sessions.expire(sessionId, state.attach(sessionId));
+        }
+    }
+
+    // ---- the listener
+
+    @Override
+    public Refusals refusals() {
+        return refusals;
+    }
 
     @Override
     public boolean onAccept(ClientConnection channel) {
-        InetAddress address = channel.remoteAddress().getAddress();
-        if (!limits.admit(channel.remoteAddress(), connections.size())) {
+        if (drain != null || !limits.admit(channel.remoteAddress(), connections.size())) {
             return false;
         }
-        DeskConnection connection = new DeskConnection(this, channel, address, clock.nowMillis());
-        connection.hasSparePlace = limits.isFull(connections.size());
+        Connection connection = new Connection(host, channel, readBudget, clock.nowMillis(), limits.isFull(connections.size()));
         channel.attach(connection);
         connections.add(connection);
         return true;
@@ -366,75 +422,59 @@ public final class Frontend implements Reception, ViewListener {
     @Override
     public void onConnect(ClientConnection channel, ConnectRequest request) {
         stats.received();
-        requests.afterCertificate(of(channel), () -> connect(channel, request));
+        Connection connection = connectionOf(channel);
+        authenticator.checkCertificate(connection, () -> connect(connection, request));
     }
 
-    private void connect(ClientConnection channel, ConnectRequest request) {
-        boolean returns = handshakes.returns(request);
+    private void connect(Connection connection, ConnectRequest request) {
+        boolean resumes = handshakes.returns(request);
         if (!isServing() && !isReadOnly()) {
-            of(channel).cutOff(Refusal.NOT_SERVING, "this server is not currently serving");
-        } else if (!limits.admitSession(of(channel), returns)) {
-            channel.close();
+            connection.close(Refusal.NOT_SERVING, "this server is not currently serving");
+        } else if (!limits.admitSession(connection, resumes)) {
+            connection.channel.close();
         } else if (isServing()) {
-            handshakeLine.enter(of(channel), returns, () -> handshakes.connect(of(channel), request));
+            handshakeQueue.enter(connection, resumes, () -> handshakes.connect(connection, request));
         } else {
-            readOnlySessions.connect(of(channel), request);
+            readOnlySessions.connect(connection, request);
         }
     }
 
     @Override
     public void onRequest(ClientConnection channel, int xid, int opcode, byte[] frame, int offset, int length) {
         stats.received();
-        DeskConnection connection = of(channel);
+        Connection connection = connectionOf(channel);
         if (!inBurst) {
-            beginBurst(connection);
+            inBurst = true;
+            clock.refresh();
+            activity.heard(connection, clock.nanos());
         }
+        connection.session().heard(clock.burstMillis());
         traffic.heard(connection.address, connection.sessionId(), opcode, frame, offset, length, clock.nanos());
         slow.begins(opcode, frame, offset, length);
-        requests.receive(connection, xid, opcode, frame, offset, length);
-        if (isOverLimit(connection)) {
-            channel.pauseReading(Pause.OUTSTANDING_LIMIT);
-            paused.add(connection);
-        }
-    }
-
-    private void beginBurst(DeskConnection connection) {
-        inBurst = true;
-        clock.refresh();
-        attention.heard(connection, clock.nanos());
-    }
-
-    private static boolean hasManyReadsWaiting(DeskConnection connection) {
-        return connection.waitingBroadCount >= WAITING_BROAD_PER_CONNECTION_MAX
-                || connection.waitingCount >= WAITING_WITHOUT_WRITE_MAX && connection.waitingCount == connection.waitingReads.size();
-    }
-
-    private boolean isOverLimit(DeskConnection connection) {
-        return connection.waitingCount >= WAITING_PER_CONNECTION_MAX
-                || connection.waitingBytes >= WAITING_BYTES_PER_CONNECTION_MAX
-                || hasManyReadsWaiting(connection)
-                || (connection.waitingCount > 0 && (order.isFull() || waitingReads.isFull()));
+        burstHasWrites |= RequestType.of(opcode).isOrdered();
+        pipeline.receive(connection, xid, opcode, frame, offset, length, clock.nanos());
+        backpressure.pauseIfOverLimit(connection);
     }
 
     @Override
     public void onReadComplete(ClientConnection channel) {
-        if (burstWrites) {
+        Connection connection = connectionOf(channel);
+        if (burstHasWrites) {
             decodeTime.update(clock.exactNanos() - clock.nanos(), TimeUnit.NANOSECONDS);
         }
-        DeskConnection connection = of(channel);
         if (inBurst) {
             slow.burstEnds(channel.remoteAddress(), connection.sessionId(), clock.nanos());
         }
         inBurst = false;
-        burstWrites = false;
+        burstHasWrites = false;
         channel.flush();
-        if (connections.contains(connection)) { // maybe about to be closed, but not before its last answers have left
-            unread.look(connection);
+        if (connections.contains(connection)) { // it may be closing, but still have replies to send
+            unreadOutput.check(connection);
         }
     }
 
     @Override
-    public String onFourLetterWord(ClientConnection channel, String word) {
+    public @Nullable String onFourLetterWord(ClientConnection channel, String word) {
         String answer = adminWords.answer(word);
         if (answer != null) {
             stats.received();
@@ -446,6 +486,9 @@ public final class Frontend implements Reception, ViewListener {
     @Override
     public void onWritabilityChanged(ClientConnection channel) {
         if (channel.isWritable()) {
+            if (channel.attachment() instanceof Connection connection) {
+                connection.resumeLater();
+            }
             channel.resumeReading(Pause.SLOW_READER);
             channel.flush();
         } else {
@@ -455,97 +498,110 @@ public final class Frontend implements Reception, ViewListener {
 
     @Override
     public void onClosed(ClientConnection channel) {
-        DeskConnection connection = of(channel);
+        Connection connection = connectionOf(channel);
         connections.remove(connection);
-        handshakeLine.gone(connection);
-        unread.gone(connection);
-        waitingReads.gone(connection);
-        attention.gone(connection);
         limits.closed(channel.remoteAddress().getAddress());
-        requests.gone(connection);
+        handshakeQueue.closed(connection);
+        unreadOutput.closed(connection);
+        backpressure.closed(connection);
+        activity.closed(connection);
+        pipeline.closed(connection);
         if (!state.removeWatcher(connection)) {
-            chores.add(endedWatches);
+            tasks.add(dropEndedWatches);
         }
-        if (connection.session != null && connection.session.connection == connection) {
-            connection.session.connection = null;
+        if (connection.hasSession()) {
+            connection.session().disconnected(connection);
+        }
+        if (drain != null) {
+            drain.closed(connection);
         }
     }
 
-    private static DeskConnection of(ClientConnection channel) {
-        return (DeskConnection) channel.attachment();
+    private static Connection connectionOf(ClientConnection channel) {
+        return (Connection) channel.attachment();
     }
 
-    // ---- bursts
+    // ---- timers and deliveries
 
-    /** The current burst holds a request that will be ordered. */
-    void burstWrites() {
-        burstWrites = true;
-    }
-
-    SlowRequests slow() {
-        return slow;
-    }
-
-    DeskClock clock() {
+    FrontendClock clock() {
         return clock;
     }
 
-    /** A reply was written to {@code connection}, perhaps outside of its own read burst; it is flushed after the delivery. */
-    void wrote(DeskConnection connection) {
-        flushes.replied(connection);
+    void tick() {
+        sessions.tick();
+        readOnlySessions.tick();
+        admission.tick();
+        if (reconfigurations != null) {
+            reconfigurations.tick();
+        }
+        if (providers != null) {
+            providers.tick();
+        }
+        fullDisks.tick(diskLow.getAsBoolean(), isServing());
+        backpressure.resumeAll();
     }
 
-    /** The same for an event. */
-    void notified(DeskConnection connection) {
-        flushes.notified(connection);
+    private void closeSilentConnections() {
+        long deadline = clock.nowMillis() - options.handshakeTimeoutMillis();
+        for (Connection connection : List.copyOf(connections)) {
+            if (!connection.hasSession() && connection.acceptedMillis < deadline) {
+                connection.close(Refusal.SILENT, "no session within nio.sessionlessCnxnTimeout");
+            }
+        }
     }
 
-    /** Ends connections, this or others, when too much waits for clients that do not read. */
-    void lookAtOutput(DeskConnection connection) {
-        unread.look(connection);
-    }
-
-    /** Events may have gone to any connection: flush those, then let paused ones read on. */
     private void afterDelivery() {
         flushes.afterDelivery();
-        resumePaused();
+        backpressure.resumeAll();
+        if (drain != null) {
+            drain.closeAnswered();
+        }
     }
 
-    private void resumePaused() {
-        if (paused.isEmpty() || order.isFull()) {
-            return;
+    private final class ConnectionHost implements Connection.Host {
+        @Override
+        public ServerStats stats() {
+            return stats;
         }
-        List<DeskConnection> waiting = List.copyOf(paused);
-        paused.clear();
-        for (DeskConnection connection : waiting) {
-            if (connection.channel.isOpen() && (connection.waitingCount > WAITING_PER_CONNECTION_MAX / 2
-                    || connection.waitingBytes > WAITING_BYTES_PER_CONNECTION_MAX / 2
-                    || hasManyReadsWaiting(connection)
-                    || (connection.waitingCount > 0 && waitingReads.isFull()))) {
-                paused.add(connection);
-            } else {
-                connection.channel.resumeReading(Pause.OUTSTANDING_LIMIT);
-                connection.channel.flush();
+
+        @Override
+        public Flushes flushes() {
+            return flushes;
+        }
+
+        @Override
+        public UnreadOutput unreadOutput() {
+            return unreadOutput;
+        }
+
+        @Override
+        public void runLater(Runnable task) {
+            loop.schedule(task, 0, TimeUnit.NANOSECONDS); // a plain task could run before the loop polls its sockets
+        }
+
+        @Override
+        public void resume(Connection connection) {
+            if (!connection.isOpen()) {
+                return;
             }
-        }
-    }
-
-    /** Closes connections that have not shaken hands in time. */
-    private void closeSilent() {
-        long deadline = clock.nowMillis() - options.handshakeTimeoutMillis();
-        for (DeskConnection connection : List.copyOf(connections)) {
-            if (connection.session == null && connection.acceptedMillis < deadline) {
-                connection.cutOff(Refusal.SILENT, "no session within nio.sessionlessCnxnTimeout");
+            clock.refresh();
+            try {
+                pipeline.advance(connection);
+            } catch (RuntimeException e) {
+                connection.channel.closeAfterError(e); // as for a request that did not have to wait
             }
+            backpressure.resumeIfUnderLimit(connection);
+            onReadComplete(connection.channel);
         }
-    }
 
-    /** Closes every connection; sessions stay. */
-    public void closeConnections() {
-        requests.drop();
-        handshakeLine.drop();
-        for (DeskConnection connection : List.copyOf(connections)) {
-            connection.channel.close();
+        @Override
+        public void applied(Request request, Reply reply) {
+            pipeline.applied(request, reply);
+        }
+
+        @Override
+        public void checkEvent(Connection connection, List<AclQuestion> questions, Consumer<Boolean> allowed) {
+            requireNonNull(providers).decideEvent(connection, questions, allowed);
         }
     }
 }

@@ -2,49 +2,67 @@ package org.lockstep.frontend;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.frontend.connection.BackgroundTasks;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.Request;
+import org.lockstep.frontend.connection.Stage;
 import org.lockstep.state.Preparation;
+import org.lockstep.state.StateMachine;
 import org.lockstep.state.Turn;
 
 /**
- * Reads that are being {@linkplain Preparation prepared}. Each has a few turns at first, which is enough for most. The rest are
- * finished one after the other, as each may take much of the heap until then.
+ * The stage that {@linkplain Preparation prepares} reads which would otherwise block the event loop, such as a listing of
+ * very many children. Each gets a few time slices at first, which is enough for most. The rest are finished one after
+ * the other, because each may take much of the heap until then.
  */
-final class LongReads {
-    private static final int FIRST_TURNS = 8;
+@NullMarked
+final class LongReads implements Stage {
+    private static final int FIRST_SLICES = 8;
 
-    private record Read(DeskConnection connection, Preparation preparation, Runnable answer) {}
+    private record Read(Request request, Preparation preparation) {}
 
-    private final Chores chores;
-    private final Line newcomers = new Line();
-    private final Line longest = new Line();
+    private final StateMachine state;
+    private final BackgroundTasks tasks;
+    private final Lane newcomers = new Lane();
+    private final Lane longest = new Lane();
 
-    LongReads(Chores chores) {
-        this.chores = chores;
+    LongReads(StateMachine state, BackgroundTasks tasks) {
+        this.state = state;
+        this.tasks = tasks;
     }
 
-    /** {@code answer} runs when {@code preparation} is done; what else {@code connection} has sent waits until then. */
-    void add(DeskConnection connection, Preparation preparation, Runnable answer) {
-        (preparation.mayBeginAtOnce() ? newcomers : longest).add(new Read(connection, preparation, connection.putOff(answer)));
+    @Override
+    public Outcome process(Request request) {
+        if (!state.needsPreparation(request.opcode(), request.identities, request.buffer(), request.offset(), request.length())) {
+            return Outcome.NEXT;
+        }
+        if (request.connection.queue.waitingCostlyReads() >= Pipeline.COSTLY_READS_MAX) {
+            return Outcome.NOT_YET; // it could push their prepared results out of the cache
+        }
+        Preparation preparation = state.prepare(request.opcode(), request.identities, request.body());
+        (preparation.mayBeginAtOnce() ? newcomers : longest).add(new Read(request, preparation));
+        return request.suspend();
     }
 
-    /** Lets go of the read of a connection that is closed. */
-    void gone(DeskConnection connection) {
-        newcomers.abandon(connection);
-        longest.abandon(connection);
+    /** Abandons the read that is being prepared for the connection, if any. */
+    void cancel(Connection connection) {
+        newcomers.cancel(connection);
+        longest.cancel(connection);
     }
 
-    private final class Line implements Chores.Chore {
-        private final Map<DeskConnection, Read> reads = new LinkedHashMap<>();
-        private int turnsOfFirst;
+    private final class Lane implements BackgroundTasks.Task {
+        private final Map<Connection, Read> reads = new LinkedHashMap<>();
+        private int slicesOfFirst;
 
         void add(Read read) {
-            reads.put(read.connection, read);
-            chores.add(this);
+            reads.put(read.request.connection, read);
+            tasks.add(this);
         }
 
-        void abandon(DeskConnection connection) {
+        void cancel(Connection connection) {
             if (!reads.isEmpty() && reads.keySet().iterator().next() == connection) {
-                turnsOfFirst = 0;
+                slicesOfFirst = 0;
             }
             Read read = reads.remove(connection);
             if (read != null) {
@@ -53,30 +71,32 @@ final class LongReads {
         }
 
         @Override
-        public boolean goOn(Turn turn) {
+        public boolean runFor(Turn turn) {
             if (!reads.isEmpty()) {
                 Read first = reads.values().iterator().next();
                 try {
-                    giveTurn(first, turn);
+                    prepare(first, turn);
                 } catch (RuntimeException e) {
-                    abandon(first.connection);
-                    first.connection.channel.closeAfterError(e);
+                    cancel(first.request.connection);
+                    first.request.connection.channel.closeAfterError(e);
                 }
             }
             return reads.isEmpty();
         }
 
-        private void giveTurn(Read first, Turn turn) {
+        private void prepare(Read first, Turn turn) {
             if (first.preparation.goOn(turn)) {
-                leave(first).answer.run();
-            } else if (this == newcomers && ++turnsOfFirst >= FIRST_TURNS) {
-                longest.add(leave(first));
+                remove(first);
+                first.request.proceed();
+            } else if (this == newcomers && ++slicesOfFirst >= FIRST_SLICES) {
+                remove(first);
+                longest.add(first);
             }
         }
 
-        private Read leave(Read first) {
-            turnsOfFirst = 0;
-            return reads.remove(first.connection);
+        private void remove(Read first) {
+            slicesOfFirst = 0;
+            reads.remove(first.request.connection);
         }
     }
 }

@@ -43,10 +43,10 @@ public final class Reaper {
 
     /** Returns what is to be cancelled before the state is closed. */
     public Future<?> start() {
-        return loop.scheduleWithFixedDelay(this::look, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+        return loop.scheduleWithFixedDelay(this::tick, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void tick() {
         if (!isInCharge.getAsBoolean()) {
             return;
         }

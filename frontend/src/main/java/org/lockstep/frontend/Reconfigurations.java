@@ -1,79 +1,69 @@
 package org.lockstep.frontend;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.frontend.connection.ClientSession;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.Request;
+import org.lockstep.frontend.connection.Stage.Outcome;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.Membership;
 import org.lockstep.state.Reply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
-import org.lockstep.wire.door.ClientConnection.Pause;
 
 /**
- * Requests that change who belongs to the ensemble. One is answered when it is in force and published, or rolled back; its client gets no
- * other answer before that, but to its signs of life. Belongs to the event loop.
+ * Requests that change the ensemble's membership. One is answered when the change is in force and published, or has been
+ * rolled back. Until then, only the pings of its client are answered.
  */
+@NullMarked
 final class Reconfigurations {
-    /** Requests of one client: more are not read. */
-    private static final int HELD_MAX = 100;
+    /** A change that has been applied to the state, but may not be in force yet. */
+    private record Change(Request request, long version, byte[] membersBefore, JuteWriter reply) {}
 
-    /** Sends an answer, and counts it. */
-    interface Answer {
-        void send(long zxid, int err, JuteWriter record);
-    }
-
-    private final Frontend desk;
     private final RequestOrder order;
     private final ServerLists servers;
-    private final List<Waiting> waiting = new ArrayList<>();
+    private final Replies replies;
+    private final List<Change> changes = new ArrayList<>();
 
-    /** A change that was ordered. */
-    private static final class Waiting {
-        final DeskConnection connection;
-        final Answer answer;
-        final long version;
-        final byte[] before;
-        final JuteWriter record;
-
-        Waiting(DeskConnection connection, Answer answer, Reply reply, Membership ordered) {
-            this.connection = connection;
-            this.answer = answer;
-            version = ordered.version();
-            before = ordered.inForce();
-            record = new JuteWriter().writeRaw(reply.body.array(), 0, reply.body.length());
-        }
-    }
-
-    Reconfigurations(Frontend desk, RequestOrder order, ServerLists servers) {
-        this.desk = desk;
+    Reconfigurations(RequestOrder order, ServerLists servers, Replies replies) {
         this.order = order;
         this.servers = servers;
+        this.replies = replies;
     }
 
-    void submit(DeskConnection connection, int xid, byte[] frame, int offset, int length, Answer answer) {
-        connection.behindReconfig = new ArrayDeque<>();
-        connection.channel.pauseReading(Pause.RECONFIG); // requests are held only for who turns out to have the right
-        connection.waitingCount++;
-        byte[] change = servers.plan(frame, offset, length, order.state().membership()).encode();
-        order.submit(reply -> {
-            connection.waitingCount--;
-            if (reply.err == ErrorCode.OK) {
-                waiting.add(new Waiting(connection, answer, reply, order.state().membership()));
-                connection.channel.resumeReading(Pause.RECONFIG);
-            } else {
-                answer(connection, answer, reply.zxid, reply.err, null);
-            }
-        }, OpCode.CHANGE_MEMBERSHIP, connection.session.id, connection.session.attach, xid, connection.identities.encoded(), change, 0,
-                change.length);
+    /** The stage that holds a request back while the one before it is an unanswered reconfig. */
+    static Outcome holdBack(Request request) {
+        Request previous = request.previous();
+        return previous != null && previous.opcode() == OpCode.RECONFIG ? Outcome.NOT_YET : Outcome.NEXT;
     }
 
-    /** To be called now and then, and when a view has begun. */
-    void look() {
-        if (!waiting.isEmpty() && order.state().membership().isToPublish()) {
+    void submit(Request request) {
+        ClientSession session = request.connection.session();
+        byte[] change = servers.plan(request.buffer(), request.offset(), request.length(), order.state().membership()).encode();
+        request.discardBody();
+        order.submit(reply -> applied(request, reply), OpCode.CHANGE_MEMBERSHIP, session.id(), session.attach(), request.xid(), request.identities.encoded(), change, 0, change.length);
+    }
+
+    private void applied(Request request, Reply reply) {
+        if (reply.err != ErrorCode.OK) {
+            answer(request, reply.zxid, reply.err, null);
+            return;
+        }
+        Membership ordered = order.state().membership();
+        JuteWriter body = new JuteWriter().writeRaw(reply.body.array(), 0, reply.body.length());
+        changes.add(new Change(request, ordered.version(), ordered.inForce(), body));
+        request.letsPingsPass = true; // only now, so that a client without the permission cannot have requests kept
+        request.connection.resumeLater();
+    }
+
+    /** To be called periodically, and when a view has begun. */
+    void tick() {
+        if (!changes.isEmpty() && order.state().membership().isToPublish()) {
             order.afterOwnWrites(reply -> answerSettled()); // this server has just asked for the change to be published
         } else {
             answerSettled();
@@ -82,58 +72,32 @@ final class Reconfigurations {
 
     private void answerSettled() {
         Membership now = order.state().membership();
-        for (Waiting change : List.copyOf(waiting)) {
-            boolean takenBack = now.version() > change.version && Arrays.equals(now.text(), change.before);
-            if (now.isSettled() || now.version() > change.version && !takenBack) {
-                end(change, takenBack ? ErrorCode.NEW_CONFIG_NO_QUORUM : ErrorCode.OK);
+        for (Change change : List.copyOf(changes)) {
+            boolean superseded = now.version() > change.version;
+            boolean rolledBack = superseded && Arrays.equals(now.text(), change.membersBefore);
+            if (now.isSettled() || superseded && !rolledBack) {
+                changes.remove(change);
+                answer(change.request, change.version, rolledBack ? ErrorCode.NEW_CONFIG_NO_QUORUM : ErrorCode.OK, rolledBack ? null : change.reply);
             }
         }
     }
 
-    private void end(Waiting change, int err) {
-        waiting.remove(change);
-        answer(change.connection, change.answer, change.version, err, err == ErrorCode.OK ? change.record : null);
-    }
-
-    private void answer(DeskConnection connection, Answer answer, long zxid, int err, JuteWriter record) {
-        if (connection.channel.isOpen()) {
-            answer.send(zxid, err, record);
-            Deque<Runnable> behind = connection.behindReconfig;
-            connection.behindReconfig = null;
-            behind.forEach(Runnable::run);
-            if (connection.behindReconfig == null) { // else the last of them is a reconfig, too
-                connection.channel.resumeReading(Pause.RECONFIG);
-            }
-            desk.onReadComplete(connection.channel);
+    private void answer(Request request, long zxid, int error, @Nullable JuteWriter body) {
+        Connection connection = request.connection;
+        if (connection.isOpen()) {
+            replies.send(request, zxid, error, body);
+            connection.channel.flush();
+            connection.resumeLater();
         }
     }
 
-    /**
-     * {@code request} is what the client has sent next: it runs when the answer has left. Signs of life are read meanwhile, but
-     * not behind one that may itself stop the reading: what is held cannot be stopped.
-     */
-    static void hold(DeskConnection connection, int opcode, Runnable request) {
-        connection.behindReconfig.add(request);
-        if (connection.behindReconfig.size() >= HELD_MAX || !isPlain(opcode) || connection.identities.holdsPlugged()) {
-            connection.channel.pauseReading(Pause.RECONFIG);
-        }
-    }
-
-    private static boolean isPlain(int opcode) {
-        return switch (opcode) {
-            case OpCode.EXISTS, OpCode.GET_DATA, OpCode.GET_ACL, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2, OpCode.SYNC,
-                    OpCode.SET_DATA, OpCode.DELETE -> true;
-            default -> false;
-        };
-    }
-
-    /** All clients are dropped. One that has this server taken out of the ensemble, or given another role, is told first that this is done. */
-    void drop() {
-        for (Waiting change : List.copyOf(waiting)) {
+    /** All clients are about to be dropped. One whose change removed this server, or changed its role, is answered first. */
+    void reset() {
+        for (Change change : changes) {
             if (servers.isInForce(change.version)) {
-                end(change, ErrorCode.OK);
+                answer(change.request, change.version, ErrorCode.OK, change.reply);
             }
         }
-        waiting.clear();
+        changes.clear();
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Where clients are received: handshakes, sessions and their timeouts, the order of each client's requests, replies and watch
- * events. Everything runs on the main event loop.
+ * The request pipeline. {@link org.lockstep.frontend.Frontend} is the entry point, and {@code Pipeline} lists the stages.
+ * Everything runs on the main event loop unless it says otherwise.
  */
 package org.lockstep.frontend;

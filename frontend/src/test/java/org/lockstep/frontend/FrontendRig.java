@@ -24,27 +24,31 @@ import org.lockstep.frontend.config.ClientLimits;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.frontend.config.ThrottleConfig;
+import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.AppliedRequest;
 import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.FreshReads;
 import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.ScriptedReads;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Command;
+import org.lockstep.state.Identities;
 import org.lockstep.state.Node;
 import org.lockstep.state.Reply;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.StateOptions;
 import org.lockstep.wire.MalformedRecordException;
+import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientDoor;
 import org.lockstep.wire.door.DoorOptions;
 import org.lockstep.wire.door.SpinBeforeSleep;
 
 /**
- * Several desks, each with its own state and its own door, over one order kept in memory. Everything runs on one event loop;
+ * Several front ends, each with its own state and its own door, over one order kept in memory. Everything runs on one event loop;
  * deadlines go by a clock that stands still unless it is told to go on.
  */
 final class FrontendRig implements AutoCloseable {
@@ -58,7 +62,7 @@ final class FrontendRig implements AutoCloseable {
     final List<Server> servers = new ArrayList<>();
     /** What was thrown and nobody caught. */
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-    private final EventLoopGroup group = ClientDoor.newEventLoop("desks", new SpinBeforeSleep(0), (thread, e) -> failures.add(e));
+    private final EventLoopGroup group = ClientDoor.newEventLoop("front ends", new SpinBeforeSleep(0), (thread, e) -> failures.add(e));
     private final EventLoop loop = group.next();
     private final List<Entry> log = new ArrayList<>();
     private long nowNanos = TimeUnit.MILLISECONDS.toNanos(START_MILLIS);
@@ -87,13 +91,15 @@ final class FrontendRig implements AutoCloseable {
         return servers.get(id - 1);
     }
 
-    /** One of the servers: its place in the order, its state, its desk. */
+    /** One of the servers: its place in the order, its state, its frontend. */
     final class Server implements RequestOrder, AppliedRequest {
         final int id;
         final StateMachine state = new StateMachine(new EmptyBase(), StateOptions.DEFAULTS);
         final LostWrites lostWrites = LostWrites.decode(null);
         final MetricRegistry metrics = new MetricRegistry();
-        final Frontend desk;
+        final ScriptedReads fresh = new ScriptedReads(() -> nowNanos,
+                then -> submit(reply -> then.run(), OpCode.MARKER, 0, 0, 0, Identities.NONE.encoded(), new byte[0], 0, 0));
+        final Frontend frontend;
         final ClientDoor door;
         /** The opcodes of all that it has put into the order. */
         final List<Integer> submitted = new ArrayList<>();
@@ -107,7 +113,6 @@ final class FrontendRig implements AutoCloseable {
         private Runnable before = () -> {};
         private Runnable after = () -> {};
         private Runnable roomMade = () -> {};
-        private final FreshReads freshReads = FreshReads.none();
         private boolean holding;
         private boolean lagging;
         private boolean full;
@@ -118,10 +123,10 @@ final class FrontendRig implements AutoCloseable {
             this.id = id;
             FrontendOptions options = new FrontendOptions(id, TICK_MILLIS, 2 * TICK_MILLIS, 20 * TICK_MILLIS, 0, 0, 60_000, true, "SHA1",
                     null, readOnlyMode, ClientLimits.DEFAULTS, AuthRules.NONE, 0, 1000, SessionPasswords.ZOOKEEPERS, throttles);
-            desk = on(() -> new Frontend(loop, this, options, lostWrites, metrics,
-                    new DeskClock(() -> nowNanos), UNREAD_BYTES_MAX, WAITING_READ_BYTES_MAX));
+            frontend = on(() -> new Frontend(loop, this, options, lostWrites, metrics,
+                    new FrontendClock(() -> nowNanos), UNREAD_BYTES_MAX, WAITING_READ_BYTES_MAX));
             door = ClientDoor.open(loop, new DoorOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50, 1 << 20,
-                    false), desk);
+                    false), frontend);
         }
 
         MemberId self() {
@@ -142,12 +147,25 @@ final class FrontendRig implements AutoCloseable {
             return client().as(other).hello(false);
         }
 
+        /** How many requests of this client are unanswered. */
+        int queued(RawClient client) {
+            return on(() -> frontend.connectionOf(client.sessionId).stats().queuedCount);
+        }
+
+        void awaitQueued(RawClient client, int count) throws InterruptedException {
+            await(() -> queued(client) == count);
+        }
+
+        void awaitPaused(RawClient client) throws InterruptedException {
+            await(() -> on(() -> !frontend.connectionOf(client.sessionId).reading()));
+        }
+
         int guardedCount() {
-            return on(() -> desk.sessions().count());
+            return on(() -> frontend.sessions().count());
         }
 
         long expiredCount() {
-            return on(() -> desk.sessions().expiredCount());
+            return on(() -> frontend.sessions().expiredCount());
         }
 
         boolean hasSession(long sessionId) {
@@ -184,16 +202,16 @@ final class FrontendRig implements AutoCloseable {
         }
 
         void beginCutOff() {
-            run(desk::beginCutOff);
+            run(frontend::beginCutOff);
         }
 
         void cutOff(boolean value) {
-            run(() -> desk.cutOff(value));
+            run(() -> frontend.cutOff(value));
         }
 
         /** It served from outside the view, and does so no more: what it had submitted is still ordered, and comes back. */
         void endServing() {
-            run(desk::excluded);
+            run(frontend::excluded);
         }
 
         /** Its process is out of the view: what it had submitted is forgotten, and it will come back as another one. */
@@ -203,7 +221,7 @@ final class FrontendRig implements AutoCloseable {
                 held.clear();
                 holding = false;
                 incarnation++;
-                desk.excluded();
+                frontend.excluded();
             });
         }
 
@@ -265,6 +283,7 @@ final class FrontendRig implements AutoCloseable {
             while (cursor < log.size()) {
                 apply(log.get(cursor++));
             }
+            fresh.look();
             after.run();
         }
 
@@ -292,7 +311,7 @@ final class FrontendRig implements AutoCloseable {
 
         @Override
         public FreshReads freshReads() {
-            return freshReads;
+            return fresh.reads;
         }
 
         @Override
@@ -351,9 +370,9 @@ final class FrontendRig implements AutoCloseable {
             deliver();
             servers.forEach(server -> server.state.beginView(viewId, 0)); // who is outside learns it too
             for (Server member : members) {
-                member.desk.viewBegan(new EnsembleView(viewId, member.self(), ids));
+                member.frontend.viewBegan(new EnsembleView(viewId, member.self(), ids));
             }
-            observers.forEach(observer -> observer.desk.viewBegan(new EnsembleView(viewId, observer.self(), ids)));
+            observers.forEach(observer -> observer.frontend.viewBegan(new EnsembleView(viewId, observer.self(), ids)));
         });
         settle();
     }
@@ -380,7 +399,7 @@ final class FrontendRig implements AutoCloseable {
         return on(log::size);
     }
 
-    /** Lets time pass in small steps, with the desks awake. */
+    /** Lets time pass in small steps, with the front ends awake. */
     void advance(int millis) {
         for (int passed = 0; passed < millis; passed += TICK_MILLIS) {
             leap(TICK_MILLIS);
@@ -391,7 +410,7 @@ final class FrontendRig implements AutoCloseable {
     void leap(int millis) {
         run(() -> {
             nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
-            servers.forEach(server -> server.desk.look());
+            servers.forEach(server -> server.frontend.tick());
         });
         settle();
     }
@@ -403,11 +422,11 @@ final class FrontendRig implements AutoCloseable {
     void freeze(int millis, Callable<?> meanwhile) {
         on(() -> {
             nowNanos += TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
-            servers.forEach(server -> server.desk.look());
+            servers.forEach(server -> server.frontend.tick());
             meanwhile.call();
             nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
             for (int missed = 0; missed < 3; missed++) {
-                servers.forEach(server -> server.desk.look());
+                servers.forEach(server -> server.frontend.tick());
             }
             return null;
         });
@@ -464,7 +483,7 @@ final class FrontendRig implements AutoCloseable {
     @Override
     public void close() {
         servers.forEach(server -> server.door.close());
-        run(() -> servers.forEach(server -> server.desk.close()));
+        run(() -> servers.forEach(server -> server.frontend.close()));
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         assertEquals(List.of(), failures);
     }

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.FrontendRig.Server;
+import org.lockstep.frontend.admission.FullDisks;
 import org.lockstep.wire.ErrorCode;
 
 /** One disk that is nearly full: no server takes in what that one could not keep. */
@@ -22,7 +23,7 @@ class FullDisksTest {
         one = rig.server(1);
         two = rig.server(2);
         rig.beginView();
-        rig.run(() -> one.desk.setDiskLow(() -> low));
+        rig.run(() -> one.frontend.setDiskLow(() -> low));
     }
 
     @AfterEach

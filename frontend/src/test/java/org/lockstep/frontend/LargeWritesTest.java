@@ -31,7 +31,7 @@ class LargeWritesTest {
     }
 
     private static void awaitPause(FrontendRig rig, RawClient client) throws InterruptedException {
-        FrontendRig.await(() -> rig.on(() -> !rig.server(1).desk.connectionOf(client.sessionId).reading()));
+        FrontendRig.await(() -> rig.on(() -> !rig.server(1).frontend.connectionOf(client.sessionId).reading()));
     }
 
     @Test

@@ -229,7 +229,7 @@ class MovingSessionsTest {
             RawClient impatient = two.resume(before);
             two.awaitHeld(1);
             impatient.close();
-            FrontendRig.await(() -> rig.on(() -> two.desk.connectionCount()) == 0);
+            FrontendRig.await(() -> rig.on(() -> two.frontend.connectionCount()) == 0);
             try (RawClient after = three.resume(before).welcomed()) {
                 two.release();
                 assertEquals(ErrorCode.OK, after.create("/a", 0));
@@ -261,7 +261,7 @@ class MovingSessionsTest {
         RawClient gone = one.client().hello(false);
         one.awaitHeld(1);
         gone.close();
-        FrontendRig.await(() -> rig.on(() -> one.desk.connectionCount()) == 0);
+        FrontendRig.await(() -> rig.on(() -> one.frontend.connectionCount()) == 0);
         one.release();
         rig.everywhere(state -> assertEquals(1, state.sessionCount()));
         rig.advance(1_200);

@@ -5,9 +5,11 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -100,6 +102,22 @@ final class RawClient implements Closeable {
         } catch (MalformedRecordException e) {
             throw new IOException(e);
         }
+    }
+
+    /** Something to send. */
+    interface Sending {
+        void run() throws IOException;
+    }
+
+    /** Sends on another thread, which blocks while the server does not read. */
+    CompletableFuture<Void> inBackground(Sending sending) {
+        return CompletableFuture.runAsync(() -> {
+            try {
+                sending.run();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     /** Whether the server has sent something that was not read yet. */

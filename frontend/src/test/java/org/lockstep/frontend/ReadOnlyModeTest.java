@@ -45,18 +45,18 @@ class ReadOnlyModeTest {
     @Test
     void itBeginsOnlyAfterAWhileAndEndsWithTheNextView() throws Exception {
         one.cutOff(true);
-        assertFalse(rig.on(() -> one.desk.isReadOnly()));
+        assertFalse(rig.on(() -> one.frontend.isReadOnly()));
         try (RawClient early = one.client().hello(true)) {
             assertTrue(early.isClosedWithoutAWord());
         }
         rig.advance(PATIENCE_MILLIS);
-        assertTrue(rig.on(() -> one.desk.isReadOnly()));
+        assertTrue(rig.on(() -> one.frontend.isReadOnly()));
         try (RawClient client = reader()) {
             assertTrue(client.readOnly);
             one.cutOff(false);
             assertTrue(client.isClosedWithoutAWord());
         }
-        assertFalse(rig.on(() -> one.desk.isReadOnly()));
+        assertFalse(rig.on(() -> one.frontend.isReadOnly()));
         try (RawClient client = reader()) {
             assertFalse(client.readOnly, "who would be content with reading gets more if there is more");
             assertEquals(ErrorCode.OK, client.create("/a", 0));

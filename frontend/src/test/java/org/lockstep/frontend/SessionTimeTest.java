@@ -51,11 +51,11 @@ class SessionTimeTest {
 
     /** A session at server one whose client has gone away. */
     private RawClient abandoned() throws Exception {
-        int others = rig.on(() -> one.desk.connectionCount());
+        int others = rig.on(() -> one.frontend.connectionCount());
         RawClient client = one.connect();
         assertEquals(ErrorCode.OK, client.create("/e", EPHEMERAL));
         client.close();
-        FrontendRig.await(() -> rig.on(() -> one.desk.connectionCount()) == others);
+        FrontendRig.await(() -> rig.on(() -> one.frontend.connectionCount()) == others);
         return client;
     }
 
@@ -63,7 +63,7 @@ class SessionTimeTest {
         List<Server> found = new ArrayList<>();
         rig.run(() -> {
             for (Server server : rig.servers) {
-                server.desk.sessions().forEachExpiry((id, at) -> {
+                server.frontend.sessions().forEachExpiry((id, at) -> {
                     if (id == sessionId) {
                         found.add(server);
                     }
@@ -132,13 +132,13 @@ class SessionTimeTest {
     @Test
     void anExpiryThatTheMoveOvertookIsRefused() throws Exception {
         RawClient client = abandoned();
-        rig.run(() -> one.desk.sessions().expire(client.sessionId, 0));
+        rig.run(() -> one.frontend.sessions().expire(client.sessionId, 0));
         one.hold();
         rig.everywhere(state -> assertFalse(state.hasSession(client.sessionId)));
         one.release();
         RawClient other = abandoned();
         one.hold();
-        rig.run(() -> one.desk.sessions().expire(other.sessionId, 0));
+        rig.run(() -> one.frontend.sessions().expire(other.sessionId, 0));
         try (RawClient after = two.resume(other).welcomed()) {
             one.release();
             assertTrue(lives(other.sessionId));
@@ -166,8 +166,8 @@ class SessionTimeTest {
         RawClient client = abandoned();
         long zxid = rig.on(() -> one.state.lastZxid());
         rig.run(() -> {
-            one.desk.sessions().expire(client.sessionId, 0);
-            two.desk.sessions().expire(client.sessionId, 0);
+            one.frontend.sessions().expire(client.sessionId, 0);
+            two.frontend.sessions().expire(client.sessionId, 0);
         });
         FrontendRig.await(() -> rig.on(() -> three.state.lastZxid()) == zxid + 2);
         assertFalse(lives(client.sessionId));
@@ -271,14 +271,14 @@ class SessionTimeTest {
 
     @Test
     void whoIsAskedToDoThingsOnceIsTheFirstOfTheView() {
-        assertTrue(rig.on(() -> one.desk.isInCharge()));
-        assertFalse(rig.on(() -> two.desk.isInCharge()));
+        assertTrue(rig.on(() -> one.frontend.isInCharge()));
+        assertFalse(rig.on(() -> two.frontend.isInCharge()));
         one.exclude();
         rig.beginView(three, two);
-        assertFalse(rig.on(() -> one.desk.isInCharge()));
-        assertTrue(rig.on(() -> three.desk.isInCharge()));
+        assertFalse(rig.on(() -> one.frontend.isInCharge()));
+        assertTrue(rig.on(() -> three.frontend.isInCharge()));
         three.cutOff(true);
-        assertFalse(rig.on(() -> three.desk.isInCharge()));
+        assertFalse(rig.on(() -> three.frontend.isInCharge()));
     }
 
     // ---- time that does not count
@@ -408,7 +408,7 @@ class SessionTimeTest {
     @Test
     void aMemberKeepsTheTimeOfAnObserversSessionsAndHearsOfThem() throws Exception {
         rig.beginView(List.of(one), two, three);
-        assertFalse(rig.on(() -> one.desk.isInCharge()));
+        assertFalse(rig.on(() -> one.frontend.isInCharge()));
         try (RawClient client = one.connect()) {
             assertEquals(ErrorCode.OK, client.create("/e", EPHEMERAL));
             assertEquals(1, two.guardedCount() + three.guardedCount());
@@ -473,7 +473,7 @@ class SessionTimeTest {
             try (RawClient again = one.resume(client)) {
                 assertTrue(again.isClosedWithoutAWord());
             }
-            assertFalse(rig.on(() -> one.desk.isServing()));
+            assertFalse(rig.on(() -> one.frontend.isServing()));
             rig.advance(2 * TIMEOUT_MILLIS);
             assertTrue(lives(client.sessionId));
             one.cutOff(false);
@@ -529,7 +529,7 @@ class SessionTimeTest {
     void aServerWithoutAViewRefusesClients() throws Exception {
         try (FrontendRig young = new FrontendRig(1); RawClient early = young.server(1).client().hello(false)) {
             assertTrue(early.isClosedWithoutAWord());
-            assertFalse(young.on(() -> young.server(1).desk.isServing()));
+            assertFalse(young.on(() -> young.server(1).frontend.isServing()));
             young.beginView();
             try (RawClient client = young.server(1).connect()) {
                 assertEquals(ErrorCode.OK, client.create("/a", 0));

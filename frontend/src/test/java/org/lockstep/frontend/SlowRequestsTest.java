@@ -41,11 +41,11 @@ class SlowRequestsTest {
     private void waitFor(int millis) throws Exception {
         rig.stall(true);
         int before = rig.orderedCount();
-        long taken = rig.on(() -> rig.server(1).desk.stats().receivedCount());
+        long taken = rig.on(() -> rig.server(1).frontend.stats().receivedCount());
         client.ask(OpCode.CREATE, RawClient.createBody("/secret", 0));
         client.ask(OpCode.EXISTS, new JuteWriter().writeString("/a\nb").writeBoolean(false));
         rig.awaitOrdered(before + 1);
-        FrontendRig.await(() -> rig.on(() -> rig.server(1).desk.stats().receivedCount()) >= taken + 2);
+        FrontendRig.await(() -> rig.on(() -> rig.server(1).frontend.stats().receivedCount()) >= taken + 2);
         rig.advance(millis);
         rig.stall(false);
         client.answer();

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.config.ThrottleConfig;
@@ -32,21 +31,6 @@ class ThrottlesTest {
     }
 
     @Test
-    void tokensComeBackWithTimeUpToTheBrim() throws Exception {
-        TokenBucket bucket = new TokenBucket(new ThrottleConfig.Bucket(5, 100, 2, -1, 0.02, 0.002, 0, 1, 1), 1, 0);
-        assertEquals(List.of(5, 0, 2, 5), List.of(taken(bucket, 0), taken(bucket, 99), taken(bucket, 101), taken(bucket, 9000)));
-    }
-
-    @Test
-    void aBucketThatRanEmptyRefusesAtRandomUntilItIsFull() throws Exception {
-        TokenBucket bucket = new TokenBucket(new ThrottleConfig.Bucket(1000, 100, 900, 10, 0.5, 0.5, 0, 1, 1), 1, 0);
-        assertEquals(1000, taken(bucket, 0));
-        assertEquals(0, taken(bucket, 11));
-        assertEquals(500, taken(bucket, 100), 60);
-        assertEquals(1000, taken(bucket, 200));
-    }
-
-    @Test
     void aWriteThatWaitedTooLongIsRefusedInItsPlace() throws Exception {
         lineUp(throttles(1, false, 100, 0));
         second.ask(OpCode.CREATE, RawClient.createBody(LONG_PATH + "2", 0));
@@ -56,7 +40,7 @@ class ThrottlesTest {
         assertEquals(ErrorCode.THROTTLED_OP, second.answer().err());
         assertEquals(ErrorCode.OK, second.answer().err());
         assertEquals(zxid + 1, second.lastZxid);
-        assertEquals(1, server.desk.refusals().count(Refusal.THROTTLED));
+        assertEquals(1, server.frontend.refusals().count(Refusal.THROTTLED));
     }
 
     @Test
@@ -67,7 +51,7 @@ class ThrottlesTest {
         assertTrue(second.isClosedWithoutAWord());
         assertEquals(ErrorCode.OK, first.answer().err());
         assertEquals(ErrorCode.NO_NODE, first.exists(LONG_PATH + "2"));
-        assertEquals(1, server.desk.refusals().count(Refusal.STALE));
+        assertEquals(1, server.frontend.refusals().count(Refusal.STALE));
     }
 
     @Test
@@ -101,16 +85,7 @@ class ThrottlesTest {
         first.ask(OpCode.CREATE, RawClient.createBody(LONG_PATH + "1", 0));
         server.awaitHeld(1);
         second.ask(OpCode.CREATE, RawClient.createBody(LONG_PATH + "2", 0));
-        FrontendRig.await(() -> rig.on(() -> server.desk.stats().receivedCount()) == 4);
-    }
-
-    /** Of a thousand that come at once. */
-    private static int taken(TokenBucket bucket, long nowMillis) {
-        int count = 0;
-        for (int i = 0; i < 1000; i++) {
-            count += bucket.take(nowMillis) ? 1 : 0;
-        }
-        return count;
+        FrontendRig.await(() -> rig.on(() -> server.frontend.stats().receivedCount()) == 4);
     }
 
     private static ThrottleConfig throttles(int requestsMax, boolean dropsLate, int waitMillisMax, long largeBytesMax) {

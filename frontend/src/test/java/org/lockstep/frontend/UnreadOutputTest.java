@@ -64,7 +64,7 @@ class UnreadOutputTest {
     }
 
     private int connectionCount() {
-        return rig.on(() -> rig.server(1).desk.connectionCount());
+        return rig.on(() -> rig.server(1).frontend.connectionCount());
     }
 
     @Test

@@ -66,7 +66,7 @@ class WaitingReadsTest {
         private ConnectionFacts view() {
             return rig.on(() -> {
                 ConnectionFacts[] found = new ConnectionFacts[1];
-                rig.server(1).desk.forEachConnection(view -> found[0] = view.sessionId() == client.sessionId ? view : found[0]);
+                rig.server(1).frontend.forEachConnection(view -> found[0] = view.sessionId() == client.sessionId ? view : found[0]);
                 return found[0];
             });
         }

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.state.Turn;
 
 class WatchSettingTest {
@@ -14,7 +15,7 @@ class WatchSettingTest {
 
     @Test
     void oneAtATimeWaitsForTheEndOfASlotAndNoneIsForgotten() {
-        WatchSetting setting = new WatchSetting(new Chores(loop::add, () -> Turn.ENDLESS), awaitingWhole::add);
+        WatchSetting setting = new WatchSetting(new BackgroundTasks(loop::add, () -> Turn.ENDLESS), awaitingWhole::add);
         List<Integer> set = new ArrayList<>();
         List.of(1, 2, 3).forEach(piece -> setting.execute(() -> set.add(piece)));
         for (int i = 0; i < 3; i++) {

@@ -17,19 +17,47 @@ import org.lockstep.wire.RequestType;
 /**
  * Lets a read see all that anybody was told before it came, on whichever server ({@code reads=linearizable}). It waits for the
  * slots that this server has secured and told of, has not applied yet, and that touch its path; and while this server cannot know
- * that it is still in the view. On the main event loop only.
+ * that it is still in the view. Outside the view, it waits for a marker through the log instead.
+ *
+ * <p>What a read waits for is fixed when it arrives, so any number can wait together. On the main event loop only.
  */
 public final class FreshReads {
     /** Nothing is awaited: the read may be answered now. */
     public static final long NOTHING = Long.MIN_VALUE;
 
-    /** A read that waits. */
-    public interface Held {
-        /** It may be answered. */
+    /** The client of reads that wait. */
+    public interface Waiter {
+        /** A wait is over. */
         void ready();
 
-        /** It has waited for too long. */
-        void giveUp();
+        /** A wait has lasted too long. */
+        void timedOut();
+    }
+
+    /** What one or more reads of a client wait for. */
+    public static final class Wait {
+        private final Waiter waiter;
+        private final long untilNanos;
+        private long viewId;
+        /** A position in that view, or the number of a marker. */
+        private long awaited;
+        private boolean over;
+
+        private Wait(Waiter waiter, long viewId, long awaited, long untilNanos) {
+            this.waiter = waiter;
+            this.viewId = viewId;
+            this.awaited = awaited;
+            this.untilNanos = untilNanos;
+        }
+
+        public boolean isOver() {
+            return over;
+        }
+
+        /** Ends the wait without a call to its waiter. */
+        public void cancel() {
+            over = true;
+        }
     }
 
     /** Knows the turns that {@link RequestOrder#afterOwnWrites} gives. */
@@ -46,12 +74,9 @@ public final class FreshReads {
     /** Of a read that waits for a marker instead of a place in a view. */
     private static final long OUTSIDE = -1;
 
-    private record Waiting(Held read, long viewId, long order, long untilNanos) {}
-
     private final LongSupplier clock;
     private final boolean local;
     private final LongPredicate lease;
-    private final OwnPlaces ownPlaces;
     private final TouchedPaths paths = new TouchedPaths();
     private final UnappliedWrites writes = new UnappliedWrites(payload -> paths.ofBatch(payload, this.ofWrites));
     private final TouchedPaths.Visitor ofWrites = new TouchedPaths.Visitor() {
@@ -81,8 +106,8 @@ public final class FreshReads {
             awaited = Math.max(awaited, writes.last());
         }
     };
-    private List<Waiting> waiting = new ArrayList<>();
-    private List<Waiting> looking = new ArrayList<>();
+    private List<Wait> waiting = new ArrayList<>();
+    private List<Wait> looking = new ArrayList<>();
     private final Consumer<Runnable> marker;
     private final ReadTest hangsOnSessions;
     private long awaited;
@@ -92,6 +117,10 @@ public final class FreshReads {
     private boolean outside;
     private long markersSent;
     private long markersBack;
+    /** Whether the last marker is still in this server, so that it will be ordered after all that anybody was told by now. */
+    private boolean markerIsUnsent;
+    /** Whether this server has left the view since the last look. No lease will come for the reads that waited in it. */
+    private boolean leftView;
 
     /**
      * @param clock monotonic, in nanoseconds
@@ -105,7 +134,6 @@ public final class FreshReads {
             ReadTest hangsOnSessions) {
         this.hangsOnSessions = hangsOnSessions;
         this.clock = clock;
-        this.ownPlaces = ownPlaces;
         this.marker = marker;
         this.local = local;
         this.lease = lease;
@@ -119,7 +147,7 @@ public final class FreshReads {
 
     // ---- for those who serve clients
 
-    /** What a local request that comes now must wait for; {@link #NOTHING}, or something for {@link #hold}. */
+    /** What a local request that comes now must wait for; {@link #NOTHING}, or something for {@link #await}. */
     public long awaitedBy(int opcode, byte[] record, int offset, int length) {
         return awaitedBy(opcode, record, offset, length, false);
     }
@@ -130,7 +158,7 @@ public final class FreshReads {
             return NOTHING;
         }
         if (outside) {
-            return markersSent + 1;
+            return markerIsUnsent ? markersSent : markersSent + 1;
         }
         awaited = Order.NONE;
         if (!writes.isEmpty()) {
@@ -155,22 +183,28 @@ public final class FreshReads {
     }
 
     /**
-     * Whether a read that awaits {@code awaitedPlace}, as just told, may as well take its turn behind this server's own writes, as
-     * {@link RequestOrder#afterOwnWrites} gives it: then what its client sends behind it need not wait. A later end of the lease
-     * changes nothing: what anybody was told before the read came is among the slots that are awaited.
+     * Begins a wait for what {@link #awaitedBy} has just returned.
+     *
+     * @param earlier a wait of the same client, or null. It is returned if it covers this read too.
      */
-    public boolean comesBehindOwnWrites(long awaitedPlace) {
-        return !outside && ownPlaces.comeBehind(writes.viewId(), awaitedPlace) && lease.test(clock.getAsLong());
+    public Wait await(long awaitedPlace, Wait earlier, Waiter waiter, long patienceMillis) {
+        long viewId = outside ? OUTSIDE : writes.viewId();
+        if (earlier != null && !earlier.over && earlier.viewId == viewId && earlier.awaited >= awaitedPlace) {
+            return earlier;
+        }
+        Wait wait = new Wait(waiter, viewId, outside ? unsentMarker() : awaitedPlace, clock.getAsLong() + patienceMillis * 1_000_000);
+        waiting.add(wait);
+        return wait;
     }
 
-    /** Calls {@code read} back when what it awaits is there, or {@code patienceMillis} from now. */
-    public void hold(long awaitedPlace, Held read, long patienceMillis) {
-        long untilNanos = clock.getAsLong() + patienceMillis * 1_000_000;
-        waiting.add(new Waiting(read, outside ? OUTSIDE : writes.viewId(), awaitedPlace, untilNanos));
-        if (outside) {
+    /** Returns the number of a marker that has not left this server yet, and submits one if there is none. */
+    private long unsentMarker() {
+        if (!markerIsUnsent) {
+            markerIsUnsent = true;
             long number = ++markersSent;
-            marker.accept(() -> markersBack = number);
+            marker.accept(() -> markersBack = Math.max(markersBack, number));
         }
+        return markersSent;
     }
 
     // ---- for the replica
@@ -209,10 +243,12 @@ public final class FreshReads {
 
     /**
      * This voter serves clients although it is in no view, or does so no more. No write waits for it, so it cannot know what it
-     * lacks: each read goes behind a marker through the order.
+     * lacks: each read goes behind a marker through the order. So do the reads that were waiting in the view.
      */
     void servesOutside(boolean value) {
         outside = value && !local;
+        leftView |= outside;
+        markerIsUnsent = false;
     }
 
     /** Out of every view. The clients are dropped. */
@@ -220,27 +256,61 @@ public final class FreshReads {
         shared = false;
         outside = false;
         markersBack = markersSent; // those under way never come back
+        markerIsUnsent = false;
+        leftView = false;
         waiting.clear();
     }
 
-    /** Something may have been applied, or heard, or time has passed: lets go of the reads that need wait no longer. */
+    /**
+     * Something may have been applied, or heard, or time has passed: ends the waits that are over. It must also be called right
+     * before a batch leaves this server, because later reads cannot share a marker in that batch.
+     */
     void look() {
-        if (waiting.isEmpty()) {
-            return;
+        if (leftView) {
+            leftView = false;
+            moveWaitsBehindMarker();
         }
-        List<Waiting> looked = waiting;
+        if (!waiting.isEmpty()) {
+            endWaits();
+        }
+        markerIsUnsent = false;
+    }
+
+    private void moveWaitsBehindMarker() {
+        for (Wait wait : waiting) {
+            if (!wait.over && wait.viewId != OUTSIDE) {
+                wait.viewId = OUTSIDE;
+                wait.awaited = unsentMarker();
+            }
+        }
+    }
+
+    private void endWaits() {
+        List<Wait> looked = waiting;
         waiting = looking;
         looking = looked;
         long now = clock.getAsLong();
         boolean leased = lease.test(now);
+        // The waits are sorted out first: a waiter may take in new reads, which must not share a wait whose lease check is past.
+        int ended = 0;
         for (int i = 0; i < looked.size(); i++) {
-            Waiting one = looked.get(i);
-            if (one.viewId() == OUTSIDE ? one.order() <= markersBack : leased && writes.isApplied(one.viewId(), one.order())) {
-                one.read().ready();
-            } else if (now - one.untilNanos() > 0) {
-                one.read().giveUp();
+            Wait wait = looked.get(i);
+            if (wait.over) {
+                continue;
+            }
+            wait.over = wait.viewId == OUTSIDE ? wait.awaited <= markersBack : leased && writes.isApplied(wait.viewId, wait.awaited);
+            if (wait.over || now - wait.untilNanos > 0) {
+                looked.set(ended++, wait);
             } else {
-                waiting.add(one);
+                waiting.add(wait);
+            }
+        }
+        for (int i = 0; i < ended; i++) {
+            Wait wait = looked.get(i);
+            if (wait.over) {
+                wait.waiter.ready();
+            } else {
+                wait.waiter.timedOut();
             }
         }
         looked.clear();

@@ -21,6 +21,7 @@ import org.lockstep.frontend.config.ClientLimits;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.frontend.config.ThrottleConfig;
+import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.fuzz.Target;
 import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.disk.LostWrites;
@@ -69,14 +70,14 @@ public final class ClientTarget implements Target {
         Socketless channel = new Socketless();
         EventLoop loop = channel.eventLoop();
         LoneOrder order = new LoneOrder(loop);
-        Frontend desk = new Frontend(loop, order, options, LostWrites.decode(null), new MetricRegistry(),
-                new DeskClock(() -> 1_000_000_000L), 24 << 20, 6 << 20);
-        desk.setAudit(AUDIT);
-        desk.offerSasl(() -> GuessedPasswords.begin(() -> failure = new AssertionError("a name is proven without its password")),
+        Frontend frontend = new Frontend(loop, order, options, LostWrites.decode(null), new MetricRegistry(),
+                new FrontendClock(() -> 1_000_000_000L), 24 << 20, 6 << 20);
+        frontend.setAudit(AUDIT);
+        frontend.offerSasl(() -> GuessedPasswords.begin(() -> failure = new AssertionError("a name is proven without its password")),
                 loop, loop);
-        desk.setAdminWords(word -> word.equals("ruok") ? "imok" : null);
-        desk.viewBegan(new EnsembleView(1, SELF, List.of(SELF)));
-        channel.pipeline().addLast(Doors.connection(loop, new DoorOptions(ADDRESS, -1, FRAME_BYTES_MAX, false), watched(desk)));
+        frontend.setAdminWords(word -> word.equals("ruok") ? "imok" : null);
+        frontend.viewBegan(new EnsembleView(1, SELF, List.of(SELF)));
+        channel.pipeline().addLast(Doors.connection(loop, new DoorOptions(ADDRESS, -1, FRAME_BYTES_MAX, false), watched(frontend)));
         channel.pipeline().fireChannelActive();
         int piece = 1 + input.length / (1 + (Arrays.hashCode(input) & 7)); // some come in one piece, others in up to eight
         for (int at = 0; at < input.length && channel.isActive(); at += piece) {
@@ -85,7 +86,7 @@ public final class ClientTarget implements Target {
         }
         boolean taken = channel.isActive() && order.state().sessionCount() > 0;
         channel.finishAndReleaseAll();
-        desk.close();
+        frontend.close();
         if (failure != null) {
             throw new AssertionError(failure);
         }
@@ -93,11 +94,11 @@ public final class ClientTarget implements Target {
     }
 
     /** The door closes a connection whose requests fail within; here that is a fault. */
-    private Reception watched(Frontend desk) {
+    private Reception watched(Frontend frontend) {
         return (Reception) Proxy.newProxyInstance(Reception.class.getClassLoader(), new Class<?>[] {Reception.class},
                 (proxy, method, arguments) -> {
                     try {
-                        return method.invoke(desk, arguments);
+                        return method.invoke(frontend, arguments);
                     } catch (InvocationTargetException e) {
                         failure = e.getCause();
                         throw e.getCause();

@@ -4,11 +4,12 @@ import com.codahale.metrics.MetricRegistry;
 import io.netty.channel.EventLoop;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.config.SessionPasswords;
+import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.loop.MainLoop;
 
-/** Desks that know nothing of the JVM they run in: neither its clocks nor its heap. */
+/** Front ends that know nothing of the JVM they run in: neither its clocks nor its heap. */
 public final class SimFrontends {
     private static final int TICK_MILLIS = 200;
     private static final int TIMEOUT_MILLIS_MIN = 2_000;
@@ -23,12 +24,12 @@ public final class SimFrontends {
         FrontendOptions options = new FrontendOptions(serverId, TICK_MILLIS, TIMEOUT_MILLIS_MIN, TIMEOUT_MILLIS_MAX, 0, 0,
                 TIMEOUT_MILLIS_MAX, true, "SHA1", null, false);
         return new Frontend(loop, order, options, lostWrites, new MetricRegistry(),
-                new DeskClock(clocks::nanoTime, clocks::timeMillis), BYTES_MAX, tight ? 1 : BYTES_MAX);
+                new FrontendClock(clocks::nanoTime, clocks::timeMillis), BYTES_MAX, tight ? 1 : BYTES_MAX);
     }
 
-    /** When {@code desk} believes that its last request has come. */
-    public static long burstNanos(Frontend desk) {
-        return desk.clock().nanos();
+    /** When {@code frontend} believes that its last request has come. */
+    public static long burstNanos(Frontend frontend) {
+        return frontend.clock().nanos();
     }
 
     /** What the client of that session was given. */

@@ -14,7 +14,7 @@ import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
 
-/** Stands between desk and replica, and tells the {@link Checker} of deliveries, expiries and barriers. It changes nothing. */
+/** Stands between front end and replica, and tells the {@link Checker} of deliveries, expiries and barriers. It changes nothing. */
 final class CheckedOrder implements InvocationHandler {
     private final Simulation simulation;
     private final Machine machine;
@@ -44,7 +44,7 @@ final class CheckedOrder implements InvocationHandler {
         zxidsSeen.put(client.sessionId(), client.zxidSeen());
     }
 
-    /** A barrier is judged at the socket, whatever the desk has waited for; in a step of its own, as Netty swallows failures. */
+    /** A barrier is judged at the socket, whatever the front end has waited for; in a step of its own, as Netty swallows failures. */
     void answerLeaves(int xid) {
         closes.remove(xid);
         Position at = syncs.remove(xid);
@@ -55,7 +55,7 @@ final class CheckedOrder implements InvocationHandler {
 
     /** A server that has ceased to serve drops its clients, whatever they wait for. */
     boolean owesAnswerToClose(int xid) {
-        return closes.contains(xid) && machine.isUp() && machine.replica() == replica && machine.desk().isServing();
+        return closes.contains(xid) && machine.isUp() && machine.replica() == replica && machine.frontend().isServing();
     }
 
     @Override

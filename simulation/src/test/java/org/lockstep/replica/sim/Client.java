@@ -36,7 +36,7 @@ final class Client {
     private final Map<String, Long> watched = new TreeMap<>();
     /** Its own nodes, by what is known of them. */
     private final Map<String, Boolean> nodes = new TreeMap<>();
-    private Line connection;
+    private WireLine connection;
     private int server;
     private long sessionId;
     private long zxidSeen;
@@ -84,7 +84,7 @@ final class Client {
         return silent;
     }
 
-    boolean isOn(Line which) {
+    boolean isOn(WireLine which) {
         return connection == which;
     }
 
@@ -112,12 +112,12 @@ final class Client {
         heardAt = world.now();
         welcome = false;
         closing = false;
-        Service desk = simulation.machine(server).desk();
-        if (desk == null) {
+        SimFrontend frontend = simulation.machine(server).frontend();
+        if (frontend == null) {
             connectSoon();
             return;
         }
-        connection = desk.accept(this);
+        connection = frontend.accept(this);
     }
 
     /** Says now and then that it lives; goes elsewhere when nothing comes for too long. */
@@ -127,7 +127,7 @@ final class Client {
         }
         if (connection != null && world.now() - heardAt > timeoutMillis * World.MILLI * 2 / 3) {
             SimulationFailure.require(!closing || !farewells.isClosed(sessionId), "%s stays connected after its close", this);
-            Line left = connection;
+            WireLine left = connection;
             connection = null;
             left.close();
             connectSoon();
@@ -143,7 +143,7 @@ final class Client {
         heardAt = world.now();
     }
 
-    void welcomed(Line on, long id) {
+    void welcomed(WireLine on, long id) {
         heard();
         SimulationFailure.require(!farewells.isClosed(id), "%s is given a session that was closed", this);
         if (sessionId != id) {
@@ -152,8 +152,8 @@ final class Client {
         }
         sessionId = id;
         welcome = true;
-        if (!watched.isEmpty() && !on.watchAgain(watched.keySet())) {
-            watched.clear();
+        if (!watched.isEmpty()) {
+            on.watchAgain(watched.keySet());
         }
         asksOnConnection = 0;
         answersOnConnection = 0;
@@ -162,7 +162,7 @@ final class Client {
         }
     }
 
-    void expired(Line on) {
+    void expired(WireLine on) {
         checker.toldOfExpiry(sessionId);
         connection = null;
         sessionId = 0;
@@ -170,7 +170,7 @@ final class Client {
         connectSoon();
     }
 
-    void disconnected(Line on) {
+    void disconnected(WireLine on) {
         connection = null;
         connectSoon();
     }
@@ -186,7 +186,7 @@ final class Client {
         if (silent || connection == null) {
             return;
         }
-        Line on = connection;
+        WireLine on = connection;
         world.after(world.some(simulation.config().thinkNanos()), () -> {
             if (on == connection && !silent) {
                 askNow();
@@ -195,7 +195,7 @@ final class Client {
     }
 
     private void askNow() {
-        if (simulation.config().hasFarewells() && connection.canCloseSession() && world.oneIn(3)) {
+        if (simulation.config().hasFarewells() && world.oneIn(3)) {
             if (world.oneIn(8)) {
                 closeSession();
             } else {
@@ -218,7 +218,7 @@ final class Client {
     }
 
     private boolean canSend() {
-        return !closing && simulation.machine(server).desk() != null;
+        return !closing && simulation.machine(server).frontend() != null;
     }
 
     /** A request that goes into the history of {@code register}. */

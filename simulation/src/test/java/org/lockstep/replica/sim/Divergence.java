@@ -113,7 +113,7 @@ final class Divergence {
     }
 
     private static boolean serves(Machine machine) {
-        return machine.desk() != null && machine.desk().isServing();
+        return machine.frontend() != null && machine.frontend().isServing();
     }
 
     private boolean isUnsettled(int serverId) {

@@ -21,11 +21,11 @@ import java.util.regex.Pattern;
 record FaultSearch(Mode mode, Path directory, String className, String original, String faulty) {
     private static final long RUN_NANOS = 30 * World.SECOND;
 
-    /** Which real parts run besides the replica, and how many seeds a search may try. */
+    /** Where the fault is, and how many seeds a search may try. The real log runs only for its own faults. */
     enum Mode {
         REPLICA(500),
         REAL_LOG(20),
-        REAL_DESK(100);
+        FRONTEND(100);
 
         private final long seeds;
 
@@ -68,9 +68,8 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
 
     private static Optional<String> violationOf(long seed, String modeName) {
         Mode mode = Mode.valueOf(modeName);
-        Service.Factory desks = mode == Mode.REAL_DESK ? RealDesk::new : Desk::new;
         try {
-            new Simulation(SimConfig.of(seed, RUN_NANOS), null, mode == Mode.REAL_LOG, desks).run();
+            new Simulation(SimConfig.of(seed, RUN_NANOS), null, mode == Mode.REAL_LOG).run();
             return Optional.empty();
         } catch (SimulationFailure failure) {
             // The simulator also wraps whatever a server throws, linkage errors included. Only its own checks count.

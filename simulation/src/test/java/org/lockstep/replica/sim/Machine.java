@@ -44,7 +44,7 @@ final class Machine {
     private SimProcess process;
     private Replica replica;
     private StateMachine state;
-    private Service desk;
+    private SimFrontend frontend;
     private long diskNanos;
     private long copies;
     /** What a server that starts over has to tell its next core. */
@@ -149,7 +149,7 @@ final class Machine {
 
     /** What the server that ran here last knew to be forgotten; null before the first. */
     LostWrites lostWrites() {
-        return desk == null ? null : desk.lostWrites();
+        return frontend == null ? null : frontend.lostWrites();
     }
 
     /** How often it went on with a state that it had copied. */
@@ -175,8 +175,8 @@ final class Machine {
     }
 
     /** Who serves clients; null while the server is down. */
-    Service desk() {
-        return isUp() ? desk : null;
+    SimFrontend frontend() {
+        return isUp() ? frontend : null;
     }
 
     // ---- life and death
@@ -220,7 +220,7 @@ final class Machine {
             maybeCrash();
         }, applied, new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
         SimStateFile.start(begun, replica, stored);
-        desk = simulation.desks().open(simulation, this, begun, replica, lostWrites);
+        frontend = new SimFrontend(simulation, this, begun, replica, lostWrites);
         replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0);
         simulation.settings().configure(serverId, replica);
         replica.start(found);
@@ -272,8 +272,8 @@ final class Machine {
             world.trace(serverId, powerLoss ? "loses power" : "is killed", incarnations);
             process.kill();
             simulation.network().close(serverId, !powerLoss);
-            if (desk != null) {
-                desk.die();
+            if (frontend != null) {
+                frontend.die();
             }
             closeFiles();
         }
@@ -336,7 +336,7 @@ final class Machine {
         }
         stopped.kill();
         simulation.network().close(serverId, true);
-        desk.die();
+        frontend.die();
         closeFiles();
     }
 
@@ -348,8 +348,8 @@ final class Machine {
         ViewRecord view = replica.view();
         String place = view == null ? " outside"
                 : " in view " + view.viewId() + " of " + view.members().stream().map(MemberId::serverId).toList();
-        return "server " + serverId + place + (desk.isServing() ? ", serves" : "") + ", applied " + replica.applied()
-                + ", digest " + Long.toHexString(state.digest()) + ", " + state.sessionCount() + " sessions, keeps the time of " + desk.keptSessions() + ", disk in view "
+        return "server " + serverId + place + (frontend.isServing() ? ", serves" : "") + ", applied " + replica.applied()
+                + ", digest " + Long.toHexString(state.digest()) + ", " + state.sessionCount() + " sessions, keeps the time of " + frontend.keptSessions() + ", disk in view "
                 + (disk.installed == null ? 0 : disk.installed.viewId()) + ", suspects " + replica.standing().suspected();
     }
 

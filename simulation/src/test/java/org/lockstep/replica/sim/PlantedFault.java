@@ -12,7 +12,6 @@ enum PlantedFault {
             "if (true) {\n send(send);", "and has (stored nothing|not stored it)", 1),
     REPLY_BEFORE_THE_APPLY("Applier", "if (!applyCommand(turn)) {\n                    return false;\n                }\n"
             + "                commandApplied();", "commandApplied();\n applyCommand(Turn.ENDLESS);", "a reply cannot be read", 1),
-    READ_OVERTAKES_HALF_A_SLOT("OwnBatches", "last = last != null ? last : interrupted;", "", "hears answer \\d+ before answer", 60),
     BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;", "has another state at", 364),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true",
             "a barrier at .* is over, and server \\d+ has not flushed", 1),
@@ -23,8 +22,6 @@ enum PlantedFault {
             "writes its state as of .*, and has not flushed its log", 1),
     READS_WAIT_FOR_NOTHING("FreshReads", "(wasLeased || isLeased()) ? NOTHING : awaited", "true ? NOTHING : NOTHING",
             "is read as of .*, when .* was known", 18),
-    READS_BEHIND_ANY_OWN_WRITE("OwnBatches", "Order.of(last.sentAs.index(), last.sentAs.rank()) >= order", "true",
-            "is read as of .*, when .* was known", 28),
     REPLAY_ENDS_EARLY("Replay", "            if (part.slots().isEmpty()) {\n                finish();",
             "            if (true) {\n finish();", "has another state at", 304),
     OWN_SETTINGS_DECIDE_RESULTS("StateViews", "settings == null ? null : optionsOf(settings)", "null", "has another state at", 1),

@@ -68,7 +68,7 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
         return seed % 3 == 0;
     }
 
-    /** Whether clients close their sessions, where the desk knows of that, and watch each other's ephemerals. */
+    /** Whether clients close their sessions and watch each other's ephemerals. */
     boolean hasFarewells() {
         return seed % 4 == 2;
     }

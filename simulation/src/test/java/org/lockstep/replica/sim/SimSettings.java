@@ -90,7 +90,7 @@ final class SimSettings {
     }
 
     private static void probe(Machine machine) {
-        if (machine.desk() != null && machine.desk().isServing()) {
+        if (machine.frontend() != null && machine.frontend().isServing()) {
             machine.replica()
                     .submit(
                             reply -> {},

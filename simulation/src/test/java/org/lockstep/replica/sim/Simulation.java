@@ -16,7 +16,6 @@ final class Simulation {
 
     private final SimConfig config;
     private final boolean realLog;
-    private final Service.Factory desks;
     private final World world;
     private final Network network;
     private final Checker checker;
@@ -38,11 +37,6 @@ final class Simulation {
 
     /** @param realLog whether the real log runs as well, on files: one simulation at a time then */
     Simulation(SimConfig config, PrintStream trace, boolean realLog) {
-        this(config, trace, realLog, Desk::new);
-    }
-
-    Simulation(SimConfig config, PrintStream trace, boolean realLog, Service.Factory desks) {
-        this.desks = desks;
         this.realLog = realLog;
         this.config = config;
         this.world = new World(config.seed(), trace);
@@ -61,10 +55,6 @@ final class Simulation {
 
     SimConfig config() {
         return config;
-    }
-
-    Service.Factory desks() {
-        return desks;
     }
 
     World world() {
@@ -231,9 +221,9 @@ final class Simulation {
             return false;
         }
         for (Machine machine : counted()) {
-            Service desk = machine.desk();
+            SimFrontend frontend = machine.frontend();
             boolean isMember = view.members().stream().anyMatch(member -> member.serverId() == machine.serverId());
-            if (desk == null || !desk.isServing() || isMember && !view.equals(machine.replica().view())) {
+            if (frontend == null || !frontend.isServing() || isMember && !view.equals(machine.replica().view())) {
                 return false;
             }
         }

@@ -30,13 +30,18 @@ class SimulationTest {
     }
 
     private static void check(Seeds seeds) {
-        long answered = seeds.stream().parallel()
-                .map(seed -> seed <= QUICK_SEEDS || seed % 10 == 0 ? runTwice(seed) : run(seed).answered()).sum();
+        List<Simulation.Result> results = seeds.stream().parallel()
+                .mapToObj(seed -> seed <= QUICK_SEEDS || seed % 10 == 0 ? runTwice(seed) : run(seed)).toList();
+        long answered = results.stream().mapToLong(Simulation.Result::answered).sum();
         assertTrue(answered > 100 * seeds.count(), "a simulator in which nothing happens finds nothing: " + answered);
+        assertTrue(results.stream().anyMatch(result -> result.expiries() > 0), "no expiry was checked");
+        assertTrue(results.stream().anyMatch(result -> result.barriers() > 0), "no barrier was checked");
     }
 
     /**
      * Seeds that have found something.
+     *
+     * <p>27: the burst of a connection that read on after a pause had no end, so the next request was dated back to it.
      *
      * <p>7015007: after a power loss a server copied a state that stood behind the mark up to which its log was known to be whole. The
      * order was to end at that mark, before the state; with the third server gone, the other two copied from each other for ever.
@@ -44,15 +49,15 @@ class SimulationTest {
      * <p>9005561: an observer that had stood still was forgotten by its feeder, and said too late which sessions lived.
      */
     @ParameterizedTest
-    @ValueSource(longs = {7015007, 9005561})
+    @ValueSource(longs = {27, 7015007, 9005561})
     void whatWasFoundStaysMended(long seed) {
         runTwice(seed);
     }
 
-    private static long runTwice(long seed) {
+    private static Simulation.Result runTwice(long seed) {
         Simulation.Result result = run(seed);
         assertEquals(result, run(seed), "seed " + seed + " does not run the same twice");
-        return result.answered();
+        return result;
     }
 
     private static Simulation.Result run(long seed) {

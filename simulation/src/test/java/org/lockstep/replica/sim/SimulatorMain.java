@@ -9,10 +9,6 @@ public final class SimulatorMain {
     private SimulatorMain() {}
 
     public static void main(String[] args) {
-        run(args, Desk::new);
-    }
-
-    static void run(String[] args, Service.Factory desks) {
         long from = Long.parseLong(args[0]);
         long count = Long.parseLong(args[1]);
         boolean traces = List.of(args).contains("trace");
@@ -22,7 +18,7 @@ public final class SimulatorMain {
         for (long seed = from; seed < from + count; seed++) {
             try {
                 SimConfig config = SimConfig.of(seed, RUN_NANOS);
-                Simulation.Result result = new Simulation(config, traces ? System.out : null, realLog, desks).run();
+                Simulation.Result result = new Simulation(config, traces ? System.out : null, realLog).run();
                 System.out.println("seed " + seed + ": " + result);
             } catch (RuntimeException | StackOverflowError e) {
                 failed++;

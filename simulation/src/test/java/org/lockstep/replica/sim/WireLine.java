@@ -12,8 +12,8 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 
-/** A client's end of a connection to the real desk: ZooKeeper's frames, late and now and then in pieces. */
-final class WireLine implements Line {
+/** A client's end of a connection to the front end: ZooKeeper's frames, late and now and then in pieces. */
+final class WireLine {
     private static final long DELAY_NANOS = 400_000;
     /** As of a packet that is sent again: what follows it piles up, and comes in one burst. */
     private static final long LONG_DELAY_NANOS = 200 * World.MILLI;
@@ -51,13 +51,11 @@ final class WireLine implements Line {
                 .writeLong(client.sessionId()).writeBuffer(SimFrontends.passwordOf(client.sessionId())).writeBoolean(false));
     }
 
-    @Override
-    public void ping() {
+    void ping() {
         send(new JuteWriter().writeInt(PING_XID).writeInt(OpCode.PING));
     }
 
-    @Override
-    public void request(int opcode, byte[] body, Client.Answer answer) {
+    void request(int opcode, byte[] body, Client.Answer answer) {
         int xid = order.newXid();
         awaited.put(xid, answer);
         closeXid = opcode == OpCode.CLOSE_SESSION ? xid : closeXid;
@@ -66,23 +64,16 @@ final class WireLine implements Line {
         send(frame);
     }
 
-    @Override
-    public boolean watchAgain(Collection<String> paths) {
+    /** Sets the watches that the client had on its last connection. */
+    void watchAgain(Collection<String> paths) {
         JuteWriter frame = new JuteWriter().writeInt(WATCHES_XID).writeInt(OpCode.SET_WATCHES).writeLong(client.zxidSeen())
                 .writeInt(paths.size());
         paths.forEach(frame::writeString);
         send(frame.writeInt(0).writeInt(0));
-        return true;
-    }
-
-    @Override
-    public boolean canCloseSession() {
-        return true;
     }
 
     /** The server may never hear of it. */
-    @Override
-    public void close() {
+    void close() {
         if (world.oneIn(2)) {
             atServer(socket::end);
         }

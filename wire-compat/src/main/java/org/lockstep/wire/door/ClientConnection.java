@@ -1,12 +1,14 @@
 package org.lockstep.wire.door;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -42,6 +44,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** As much as this is handed to the socket even within a burst, so that the water marks see a client that does not read. */
     private static final int OUTPUT_BYTES_MAX = 256 * 1024;
     private static final int LAST_WORDS_MILLIS_MAX = 5_000;
+    /** How long {@link #closeGracefully} waits for the client to close its end. */
+    private static final int LINGER_MILLIS = 500;
     private static final int REPLY_HEADER_BYTES = 16;
     private static final int HANDSHAKE_ANSWER_BYTES_MAX = 64;
     private static final int REQUEST_HEADER_BYTES = 8;
@@ -54,19 +58,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         OUTSTANDING_LIMIT,
         SLOW_READER,
         HELD_OUTPUT,
-        /** Its request changes who belongs to the ensemble, which takes a while. */
-        RECONFIG,
         /** It stands in line for a {@link TimeSlices time slice}. */
         SLICE,
-        /** One of its requests has to wait, and nothing may overtake it. */
-        PUT_OFF,
-        HELD_QUOTA,
-        /** It sets very many watches, a few at a time. */
-        WATCHES,
-        /** Somebody looks at what it has shown of who it is. */
-        PROOF,
-        /** An authentication provider of a user's own has to be asked before its next request. */
-        PROVIDER
+        /** One of its requests cannot be dispatched yet, and nothing may overtake it. */
+        BLOCKED,
+        /** The server is stopping. */
+        DRAIN
     }
 
     private enum Phase {
@@ -172,11 +169,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** True while reading is paused for this reason, whatever others there are. */
     public boolean isPaused(Pause reason) {
         return (pauses & 1 << reason.ordinal()) != 0;
-    }
-
-    /** Whether something has come behind the request that is being handed over. */
-    public boolean hasMoreInput() {
-        return input != null && input.isReadable();
     }
 
     public boolean isWritable() {
@@ -344,6 +336,31 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /**
+     * Sends the output that is not held, then the end of the stream, and discards input until the client closes its end. Closing a
+     * socket that has unread input would reset the connection, and the client could lose replies that it has not read yet.
+     */
+    public void closeGracefully() {
+        if (phase == Phase.CLOSING) {
+            return;
+        }
+        flush();
+        phase = Phase.CLOSING;
+        if (output != null) {
+            output.release();
+            output = null;
+        }
+        context.channel().config().setAutoRead(true);
+        context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
+            if (sent.isSuccess() && context.channel() instanceof DuplexChannel socket) {
+                socket.shutdownOutput();
+                context.executor().schedule(() -> context.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            } else {
+                context.close();
+            }
+        });
+    }
+
     /** Closes without a word. */
     public void close() {
         phase = Phase.CLOSING;
@@ -378,7 +395,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     public void pauseReading(Pause reason) {
         pauses |= 1 << reason.ordinal();
-        context.channel().config().setAutoRead(false);
+        if (phase != Phase.CLOSING) {
+            context.channel().config().setAutoRead(false);
+        }
     }
 
     public void resumeReading(Pause reason) {

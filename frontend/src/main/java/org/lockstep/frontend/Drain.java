@@ -1,0 +1,87 @@
+package org.lockstep.frontend;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.wire.door.ClientConnection.Pause;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A planned stop. No more requests are read, and each connection is closed as soon as the writes that it has in flight,
+ * and so the reads before them, are answered.
+ */
+@NullMarked
+final class Drain {
+    private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
+
+    private final Collection<Connection> connections;
+    private final Runnable done;
+    private final Set<Connection> unanswered = new LinkedHashSet<>();
+    private boolean over;
+
+    /** @param connections the front end's open connections, which it keeps up to date */
+    Drain(Collection<Connection> connections, Runnable done) {
+        this.connections = connections;
+        this.done = done;
+    }
+
+    void begin(Pipeline pipeline) {
+        for (Connection connection : connections) {
+            connection.channel.pauseReading(Pause.DRAIN);
+            pipeline.dropUndispatched(connection);
+            unanswered.add(connection);
+        }
+        closeAnswered();
+        endIfAllClosed();
+    }
+
+    /** To be called when replies may have been sent. */
+    void closeAnswered() {
+        for (Connection connection : List.copyOf(unanswered)) {
+            if (connection.queue.writesInFlight() == 0 && unanswered.remove(connection)) {
+                connection.closeGracefully();
+            }
+        }
+    }
+
+    void closed(Connection connection) {
+        unanswered.remove(connection);
+        endIfAllClosed();
+    }
+
+    private void endIfAllClosed() {
+        if (connections.isEmpty()) {
+            end();
+        }
+    }
+
+    /** This server can answer nothing more. The replies that were sent should still arrive. */
+    void abort() {
+        unanswered.clear();
+        for (Connection connection : List.copyOf(connections)) {
+            connection.channel.closeGracefully();
+        }
+    }
+
+    void timeOut() {
+        if (!over) {
+            int writes = unanswered.stream().mapToInt(connection -> connection.queue.writesInFlight()).sum();
+            if (writes > 0) {
+                LOG.warn("Stopping with {} requests unanswered, because they were not applied in time", writes);
+            }
+            List.copyOf(connections).forEach(connection -> connection.channel.close());
+            end();
+        }
+    }
+
+    private void end() {
+        if (!over) {
+            over = true;
+            done.run();
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package org.lockstep.frontend;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.frontend.admission.Admission;
+import org.lockstep.frontend.auth.Authenticator;
+import org.lockstep.frontend.auth.ProviderAuth;
+import org.lockstep.frontend.auth.ProviderWrites;
+import org.lockstep.frontend.connection.BackgroundTasks;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.connection.Request;
+import org.lockstep.frontend.connection.RequestQueue;
+import org.lockstep.frontend.connection.Stage;
+import org.lockstep.frontend.connection.Stage.Outcome;
+import org.lockstep.replica.RequestOrder;
+import org.lockstep.state.Reply;
+import org.lockstep.wire.OpCode;
+import org.lockstep.wire.door.ClientConnection.Pause;
+
+/**
+ * Moves each connection's requests through the stages, and answers them in the order of their arrival.
+ *
+ * <pre>
+ * read:   authenticate, admit, prepare, fix what it waits for;  then, in its turn: read the state and reply
+ * write:  authenticate, admit, submit to the replica;           then, when applied: reply
+ * </pre>
+ *
+ * A stage may say "not yet". The request then stays in its connection's {@link RequestQueue}, and the socket is not read
+ * until the request has moved on. A request that has left the stages holds nobody up, so many can wait together.
+ */
+@NullMarked
+final class Pipeline {
+    /** Costly reads that are answered in one go, before other connections are served. */
+    static final int COSTLY_READS_MAX = 4;
+    /** While pings may pass a request, reading goes on until this many others are queued behind it. */
+    private static final int QUEUED_BEHIND_RECONFIG_MAX = 100;
+
+    private final Authenticator authenticator;
+    private final Admission admission;
+    private final LongReads longReads;
+    private final Replies replies;
+    private final ReadStage reads;
+    private final WriteStage writes;
+    private Stage[] readStages = {};
+    private Stage[] writeStages = {};
+    private @Nullable ProviderWrites providerWrites;
+
+    Pipeline(RequestOrder order, Authenticator authenticator, Admission admission, Replies replies, Audit audit, BackgroundTasks tasks, FrontendClock clock) {
+        this.authenticator = authenticator;
+        this.admission = admission;
+        this.replies = replies;
+        this.longReads = new LongReads(order.state(), tasks);
+        this.reads = new ReadStage(order, replies, tasks, clock);
+        this.writes = new WriteStage(order, audit, this::answerReads);
+        listStages();
+    }
+
+    private void listStages() {
+        List<Stage> forReads = new ArrayList<>();
+        forReads.add(Reconfigurations::holdBack);
+        if (providerWrites != null) {
+            forReads.add(providerWrites);
+        }
+        forReads.add(authenticator);
+        List<Stage> forWrites = new ArrayList<>(forReads);
+
+        forReads.addAll(admission.readStages());
+        forReads.add(longReads);
+        forReads.add(reads);
+        readStages = forReads.toArray(Stage[]::new);
+
+        forWrites.add(WriteStage::waitForReads);
+        forWrites.addAll(admission.writeStages());
+        if (providerWrites != null) {
+            forWrites.add(providerWrites); // the batch may have begun while the write waited for admission
+        }
+        forWrites.add(writes);
+        writeStages = forWrites.toArray(Stage[]::new);
+    }
+
+    /** To be called before the first request. */
+    void enableProviders(ProviderAuth providers, ProviderWrites batches) {
+        providerWrites = batches;
+        authenticator.enableProviders(providers);
+        reads.enableProviders(providers);
+        writes.enableProviders(batches);
+        listStages();
+    }
+
+    void enableReconfig(Reconfigurations reconfigurations) {
+        writes.enableReconfig(reconfigurations);
+    }
+
+    /** Takes a request in. The frame is only valid during the call. */
+    void receive(Connection connection, int xid, int opcode, byte[] frame, int offset, int length, long nowNanos) {
+        Request request = connection.queue.add(xid, opcode, frame, offset, length, nowNanos);
+        advance(connection);
+        connection.queue.returnFrame(request);
+    }
+
+    /** Answers and dispatches as many of the connection's requests as possible. */
+    void advance(Connection connection) {
+        RequestQueue queue = connection.queue;
+        if (!queue.tryLock()) {
+            connection.resumeLater();
+            return;
+        }
+        boolean blocked;
+        try {
+            do {
+                answerInOrder(connection);
+            } while (dispatchNext(connection));
+            blocked = queue.nextToDispatch() != null && !answerPassingPings(queue);
+        } finally {
+            queue.unlock();
+        }
+        if (blocked) {
+            connection.channel.pauseReading(Pause.BLOCKED);
+        } else if (connection.channel.isPaused(Pause.BLOCKED)) {
+            connection.channel.resumeReading(Pause.BLOCKED);
+        }
+    }
+
+    /** Returns whether a request has left the stages. */
+    private boolean dispatchNext(Connection connection) {
+        Request request = connection.queue.nextToDispatch();
+        if (request == null || request.isSuspended() || !connection.isOpen()) {
+            return false;
+        }
+        Stage[] stages = request.isOrdered() ? writeStages : readStages;
+        Outcome outcome;
+        while ((outcome = stages[request.stage].process(request)) == Outcome.NEXT) {
+            request.stage++;
+        }
+        if (outcome == Outcome.DISPATCHED) {
+            connection.queue.markDispatched(request);
+        } else if (outcome == Outcome.DONE) {
+            drop(request);
+        }
+        return outcome != Outcome.NOT_YET;
+    }
+
+    /** Answers the reads at the front of the queue, up to the first that has to wait. */
+    private void answerInOrder(Connection connection) {
+        RequestQueue queue = connection.queue;
+        int costly = 0;
+        while (queue.waitingReads() > 0 && connection.isOpen()) {
+            Request first = requireNonNull(queue.first());
+            // With a later write in flight, the reads cannot be postponed: they would see it.
+            if (queue.writesInFlight() == 0) {
+                if (connection.isBackedUp()) {
+                    return; // the connection is resumed when its output has left
+                }
+                if (first.isCostlyRead() && ++costly > COSTLY_READS_MAX) {
+                    connection.resumeLater();
+                    return;
+                }
+            }
+            if (first.isSubmitted() || !reads.tryAnswer(first)) {
+                return;
+            }
+        }
+    }
+
+    /** Answers the pings that may pass the first request, and returns whether to keep reading for more. */
+    private boolean answerPassingPings(RequestQueue queue) {
+        if (!requireNonNull(queue.first()).letsPingsPass) {
+            return false;
+        }
+        Request request = queue.nextToDispatch();
+        while (request != null) {
+            Request next = request.next();
+            if (request.opcode() == OpCode.PING) {
+                reads.tryAnswer(request);
+            }
+            request = next;
+        }
+        return queue.size() <= QUEUED_BEHIND_RECONFIG_MAX;
+    }
+
+    /** The replica has applied a write. The reads behind it are answered before it applies anything else. */
+    void applied(Request write, Reply reply) {
+        if (write.previous() != null && write.connection.isOpen()) {
+            write.connection.channel.closeAfterError(new IllegalStateException("a write has overtaken an earlier request"));
+        }
+        replies.applied(write, reply);
+        answerReads(write.connection);
+    }
+
+    /** Answers what can be answered while the replica is applying a slot. Dispatching is left until after the slot. */
+    private void answerReads(Connection connection) {
+        RequestQueue queue = connection.queue;
+        if (queue.waitingReads() > 0 && queue.tryLock()) {
+            try {
+                answerInOrder(connection);
+                replies.flushAfterDelivery(connection);
+            } catch (RuntimeException e) {
+                connection.channel.closeAfterError(e); // a failed read concerns only its own client
+            } finally {
+                queue.unlock();
+            }
+        }
+        if (queue.nextToDispatch() != null) {
+            connection.resumeLater();
+        }
+    }
+
+    /** Drops the requests that are still in the stages. */
+    void dropUndispatched(Connection connection) {
+        longReads.cancel(connection);
+        for (Request request; (request = connection.queue.nextToDispatch()) != null; ) {
+            drop(request);
+        }
+    }
+
+    private void drop(Request request) {
+        admission.release(request);
+        request.connection.queue.remove(request);
+    }
+
+    /** Forgets the requests of a closed connection. Those that were submitted are still applied. */
+    void closed(Connection connection) {
+        longReads.cancel(connection);
+        admission.closed(connection);
+        if (providerWrites != null) {
+            providerWrites.closed(connection);
+        }
+        for (Request request; (request = connection.queue.first()) != null; ) {
+            request.stopWaiting();
+            connection.queue.remove(request);
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package org.lockstep.frontend;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.frontend.auth.ProviderAuth;
+import org.lockstep.frontend.connection.BackgroundTasks;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.connection.Request;
+import org.lockstep.frontend.connection.Stage;
+import org.lockstep.frontend.connection.UnreadOutput;
+import org.lockstep.replica.FreshReads;
+import org.lockstep.replica.RequestOrder;
+import org.lockstep.state.Identities;
+import org.lockstep.state.StateMachine;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteReader;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.MalformedRecordException;
+import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RecordTooLargeException;
+import org.lockstep.wire.door.Refusal;
+
+/**
+ * Handles the requests that are answered from this server's own state.
+ *
+ * <p>As a stage, it fixes what a read must wait for: the writes that any server may have acknowledged before the read
+ * arrived. The read then waits in its connection's queue, together with any number of others, for {@link #tryAnswer}.
+ */
+@NullMarked
+final class ReadStage implements Stage {
+    private static final long ZXID_OF_UNKNOWN_OPCODE = -1;
+    /** The xid of the reply to a ping, whatever the request's was. */
+    private static final int PING_XID = -2;
+    /** One reply may take this fraction of the heap. */
+    private static final int REPLY_HEAP_PARTS = 16;
+
+    private final RequestOrder order;
+    private final StateMachine state;
+    private final FreshReads fresh;
+    private final Replies replies;
+    private final FrontendClock clock;
+    private final Executor watchSetting;
+    private final JuteReader in = new JuteReader();
+    private final JuteWriter out = new JuteWriter().limit((int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, Runtime.getRuntime().maxMemory() / REPLY_HEAP_PARTS));
+    private @Nullable ProviderAuth providers;
+
+    ReadStage(RequestOrder order, Replies replies, BackgroundTasks tasks, FrontendClock clock) {
+        this.order = order;
+        this.state = order.state();
+        this.fresh = order.freshReads();
+        this.replies = replies;
+        this.clock = clock;
+        this.watchSetting = new WatchSetting(tasks, order::whenWhole);
+    }
+
+    void enableProviders(ProviderAuth value) {
+        providers = value;
+    }
+
+    @Override
+    public Outcome process(Request read) {
+        Connection connection = read.connection;
+        read.asynchronous = read.identities.holdsPlugged() || WatchPieces.isNeeded(read.opcode(), read.length());
+        // A write that was submitted after the read's bytes arrived is ordered after all that the read must see.
+        boolean followsFreshWrite = connection.writeArrival == connection.channel.arrivalCount();
+        if (!followsFreshWrite) {
+            read.awaited = waitFor(read, connection.lastWait);
+            if (read.awaited != null) {
+                connection.lastWait = read.awaited;
+            }
+        }
+        return Outcome.DISPATCHED;
+    }
+
+    /** Returns null if the read need not wait, and {@code earlier} if that covers it too. */
+    private FreshReads.@Nullable Wait waitFor(Request read, FreshReads.@Nullable Wait earlier) {
+        Connection connection = read.connection;
+        long awaited = fresh.awaitedBy(read.opcode(), read.buffer(), read.offset(), read.length(), arrivedUnderLease(connection));
+        if (awaited == FreshReads.NOTHING || connection.session().isReadOnly()) {
+            return null;
+        }
+        // After half of its session timeout, the client needs the other half to find another server.
+        return fresh.await(awaited, earlier, connection, connection.session().timeoutMillis() / 2);
+    }
+
+    /** One look at the clock does for all the requests that had arrived before it. */
+    private boolean arrivedUnderLease(Connection connection) {
+        long arrival = connection.channel.arrivalCount();
+        if (connection.leasedArrival != arrival && fresh.isLeased()) {
+            connection.leasedArrival = arrival;
+        }
+        return connection.leasedArrival == arrival;
+    }
+
+    /** Answers a request whose turn has come. If it returns false, the connection will be resumed when it is worth retrying. */
+    boolean tryAnswer(Request read) {
+        if (read.isSuspended() || read.awaited != null && !read.awaited.isOver()) {
+            return false;
+        }
+        if (read.refusal() != ErrorCode.OK) {
+            replies.refused(read);
+        } else if (state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length())) {
+            read.suspend();
+            order.whenWhole(read::resume);
+            return false;
+        } else if (read.opcode() == OpCode.PING) {
+            read.connection.channel.reply(PING_XID, state.lastZxid(), ErrorCode.OK, null);
+            replies.readAnswered(read, state.lastZxid());
+        } else if (!read.type().isFromClients()) {
+            rejectUnknown(read);
+        } else if (WatchPieces.isNeeded(read.opcode(), read.length())) {
+            return setWatchesInPieces(read);
+        } else {
+            return readAndReply(read);
+        }
+        return true;
+    }
+
+    private boolean readAndReply(Request read) {
+        long zxid = state.lastZxid();
+        long refusedWatches = state.refusedWatchCount();
+        int error = readState(read, read.buffer(), read.offset(), read.length());
+        if (error == StateMachine.UNDECIDED) {
+            askProviders(read);
+            return false;
+        }
+        read.connection.channel.reply(read.xid(), zxid, error, out);
+        finish(read, zxid, state.refusedWatchCount() != refusedWatches);
+        return true;
+    }
+
+    private int readState(Request read, byte[] body, int offset, int length) {
+        Connection connection = read.connection;
+        Identities identities = read.decisions == null ? read.identities : read.identities.with(read.decisions);
+        try {
+            return state.read(read.opcode(), connection.sessionId(), identities, in.wrap(body, offset, length), connection, out.reset());
+        } catch (MalformedRecordException e) {
+            return ErrorCode.MARSHALLING_ERROR;
+        } catch (RecordTooLargeException e) {
+            connection.logRefusal(Refusal.ANSWER_SIZE, "the response is too large for this server: " + e.getMessage());
+            return ErrorCode.MARSHALLING_ERROR;
+        }
+    }
+
+    private void finish(Request read, long zxid, boolean watchWasRefused) {
+        if (watchWasRefused) {
+            read.connection.logRefusal(Refusal.WATCHES, "the memory limit for watches is reached; set fewer watches, or raise watchBytes");
+            if (read.opcode() == OpCode.SET_WATCHES || read.opcode() == OpCode.SET_WATCHES2) {
+                read.connection.closeAfterOutput(); // clients assume that these are set, whatever the reply says
+            }
+        }
+        replies.readAnswered(read, zxid);
+    }
+
+    private static void rejectUnknown(Request request) {
+        Connection connection = request.connection;
+        connection.logClose(Refusal.MALFORMED, "unknown request type " + request.opcode());
+        connection.channel.reply(request.xid(), ZXID_OF_UNKNOWN_OPCODE, ErrorCode.UNIMPLEMENTED, null);
+        connection.countSent();
+        connection.closeAfterOutput();
+        request.suspend(); // until the connection is closed, which held output may delay
+    }
+
+    /** The read has met an ACL that only a provider can judge. That may take long, so its freshness is checked again. */
+    private void askProviders(Request read) {
+        read.suspend();
+        requireNonNull(providers).decideRead(read, () -> {
+            read.awaited = waitFor(read, null);
+            read.resume();
+        });
+    }
+
+    private boolean setWatchesInPieces(Request request) {
+        try {
+            WatchPieces pieces = new WatchPieces(request.opcode(), request.body());
+            request.suspend();
+            watchSetting.execute(() -> setNextPiece(request, pieces));
+            return false;
+        } catch (MalformedRecordException e) {
+            replyToSetWatches(request, ErrorCode.MARSHALLING_ERROR, false);
+            return true;
+        }
+    }
+
+    private void setNextPiece(Request request, WatchPieces pieces) {
+        if (!request.connection.isOpen()) {
+            return; // its watches are gone, and must not come back
+        }
+        clock.refresh();
+        byte[] piece = pieces.next();
+        long refusedWatches = state.refusedWatchCount();
+        int error = readState(request, piece, 0, piece.length);
+        if (error == ErrorCode.OK && pieces.hasNext()) {
+            request.connection.channel.flush();
+            watchSetting.execute(() -> setNextPiece(request, pieces));
+        } else {
+            replyToSetWatches(request, error, state.refusedWatchCount() != refusedWatches);
+            request.finish();
+        }
+    }
+
+    private void replyToSetWatches(Request request, int error, boolean watchWasRefused) {
+        request.connection.channel.reply(request.xid(), state.lastZxid(), error, null);
+        finish(request, state.lastZxid(), watchWasRefused);
+    }
+}

@@ -1,0 +1,2 @@
+/** Limits on connections and requests. */
+package org.lockstep.frontend.admission;

@@ -1,0 +1,73 @@
+package org.lockstep.frontend.connection;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.lockstep.state.Turn;
+
+/**
+ * Sends what a delivery has written to connections. Replies leave at once: their number is bounded, and their clients wait. One change
+ * may have events for ten thousand connections, a system call each: beyond the first few they leave in turns, or with the next reply.
+ */
+public final class Flushes implements BackgroundTasks.Task {
+    private static final int EVENTS_AT_ONCE_MAX = 64;
+    private static final int STEPS_PER_FLUSH = 10;
+
+    private final List<Connection> replied = new ArrayList<>();
+    private final ArrayDeque<Connection> notified = new ArrayDeque<>();
+    private final UnreadOutput unread;
+    private final BackgroundTasks tasks;
+
+    public Flushes(UnreadOutput unread, BackgroundTasks tasks) {
+        this.unread = unread;
+        this.tasks = tasks;
+    }
+
+    public void replied(Connection connection) {
+        if (!connection.awaitsFlush) {
+            connection.awaitsFlush = true;
+            replied.add(connection);
+        }
+    }
+
+    void notified(Connection connection) {
+        if (!connection.hasUnflushedEvent) {
+            connection.hasUnflushedEvent = true;
+            notified.add(connection);
+        }
+    }
+
+    public void afterDelivery() {
+        for (int i = 0; i < EVENTS_AT_ONCE_MAX && !notified.isEmpty(); i++) {
+            flushFirstNotified();
+        }
+        for (int i = 0; i < replied.size(); i++) {
+            replied.get(i).awaitsFlush = false;
+            flush(replied.get(i));
+        }
+        replied.clear();
+        if (!notified.isEmpty()) {
+            tasks.add(this);
+        }
+    }
+
+    @Override
+    public boolean runFor(Turn turn) {
+        while (!notified.isEmpty() && !turn.isOver(STEPS_PER_FLUSH)) {
+            flushFirstNotified();
+        }
+        return notified.isEmpty();
+    }
+
+    private void flushFirstNotified() {
+        Connection connection = notified.poll();
+        connection.hasUnflushedEvent = false;
+        flush(connection);
+    }
+
+    private void flush(Connection connection) {
+        connection.channel.flush();
+        connection.channel.sendSettled();
+        unread.check(connection);
+    }
+}

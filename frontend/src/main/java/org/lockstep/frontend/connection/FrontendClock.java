@@ -1,0 +1,69 @@
+package org.lockstep.frontend.connection;
+
+import java.util.function.LongSupplier;
+
+/**
+ * The front end's time. For requests and replies it is read once per burst instead of once per request; deadlines go by
+ * {@link #nowMillis}, which stands still when the process does: nobody can keep a deadline towards a server that is stopped.
+ */
+public final class FrontendClock {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final LongSupplier nanoTime;
+    private final LongSupplier wallTime;
+    private long nanos;
+    private long wallMillis;
+    private long leftOutMillis;
+
+    /** {@code nanoTime} is monotonic, as {@link System#nanoTime}. */
+    public FrontendClock(LongSupplier nanoTime) {
+        this(nanoTime, System::currentTimeMillis);
+    }
+
+    /** {@code wallTime} in milliseconds since the epoch: session ids are drawn from it, so a simulator hands in its own. */
+    public FrontendClock(LongSupplier nanoTime, LongSupplier wallTime) {
+        this.nanoTime = nanoTime;
+        this.wallTime = wallTime;
+        refresh();
+    }
+
+    public void refresh() {
+        nanos = nanoTime.getAsLong();
+        wallMillis = wallTime.getAsLong();
+    }
+
+    /** Monotonic; when the current burst began. */
+    public long nanos() {
+        return nanos;
+    }
+
+    /** Monotonic; now. */
+    public long exactNanos() {
+        return nanoTime.getAsLong();
+    }
+
+    /** Milliseconds since the epoch; when the current burst began. */
+    public long wallMillis() {
+        return wallMillis;
+    }
+
+    /** Monotonic; now, without what was left out. */
+    public long nowMillis() {
+        return nanoTime.getAsLong() / NANOS_PER_MILLI - leftOutMillis;
+    }
+
+    /** As {@link #nowMillis}; when the current burst began. */
+    public long burstMillis() {
+        return nanos / NANOS_PER_MILLI - leftOutMillis;
+    }
+
+    /** {@link #nowMillis} goes back by that: it was time in which this process stood still. */
+    public void leaveOut(long millis) {
+        leftOutMillis += millis;
+    }
+
+    /** The wall clock that stands for a point of {@link #nowMillis}. */
+    public long wallOf(long monotonicMillis) {
+        return wallTime.getAsLong() + monotonicMillis - nowMillis();
+    }
+}

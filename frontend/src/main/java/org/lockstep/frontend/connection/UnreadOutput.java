@@ -1,0 +1,85 @@
+package org.lockstep.frontend.connection;
+
+import io.netty.util.internal.PlatformDependent;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.lockstep.wire.door.ClientLog;
+import org.lockstep.wire.door.Refusal;
+
+/**
+ * Bounds what waits in this server for clients that do not read: for each, and for all together. Answers are held back at their
+ * source, by reading no more requests; watch events cannot be, so clients must go, and first the one that most waits for. As one
+ * request can cause any number of events, this is looked at with each. Belongs to the event loop.
+ */
+public final class UnreadOutput {
+    private static final ClientLog LOG = ClientLog.of(UnreadOutput.class);
+    public static final long OF_ONE_BYTES_MAX = 64L << 20;
+    /** Output is direct memory, of which the JVM allows as much as of heap. */
+    private static final int SHARE_OF_MEMORY = 4;
+    /** So much less is left when clients had to go, or the next event would send the next. */
+    private static final int RELIEF_SHARE = 8;
+
+    private final Collection<Connection> connections;
+    private final long ofAllBytesMax;
+    /** As each connection was when last looked at: clients may have read since. */
+    private long totalBytes;
+
+    /** @param connections all that are open; not changed here */
+    public UnreadOutput(Collection<Connection> connections, long ofAllBytesMax) {
+        this.connections = connections;
+        this.ofAllBytesMax = ofAllBytesMax;
+    }
+
+    /** The bound over all clients that suits this JVM, in bytes. */
+    public static long bytesMaxOfThisJvm() {
+        return Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory()) / SHARE_OF_MEMORY;
+    }
+
+    /** Output was gathered for {@code connection}: ends it, or others, if that is too much. */
+    public void check(Connection connection) {
+        note(connection);
+        if (connection.unreadBytes > OF_ONE_BYTES_MAX) {
+            drop(connection, "more than the limit of " + OF_ONE_BYTES_MAX + " for one client");
+        }
+        if (totalBytes > ofAllBytesMax) {
+            relieve();
+        }
+    }
+
+    /** The connection is closed: nothing waits for it any more. */
+    public void closed(Connection connection) {
+        totalBytes -= connection.unreadBytes;
+        connection.unreadBytes = 0;
+    }
+
+    private void note(Connection connection) {
+        long bytes = connection.channel.pendingOutputBytes();
+        totalBytes += bytes - connection.unreadBytes;
+        connection.unreadBytes = bytes;
+    }
+
+    private void relieve() {
+        connections.forEach(this::note);
+        if (totalBytes <= ofAllBytesMax) {
+            return;
+        }
+        List<Connection> largestFirst = connections.stream()
+                .sorted(Comparator.comparingLong((Connection connection) -> connection.unreadBytes).reversed()).toList();
+        for (Connection connection : largestFirst) {
+            if (totalBytes <= ofAllBytesMax - ofAllBytesMax / RELIEF_SHARE) {
+                return;
+            }
+            drop(connection, "the most of any client; all clients together have " + totalBytes + " queued, and the limit is "
+                    + ofAllBytesMax);
+        }
+    }
+
+    private void drop(Connection connection, String why) {
+        LOG.warn(connection.channel.refused(Refusal.UNREAD_OUTPUT),
+                "Closing {} of session 0x{}: the client is not reading, and {} bytes are queued for it, {}",
+                connection.channel.remoteAddress(), Long.toHexString(connection.sessionId()), connection.unreadBytes, why);
+        connection.channel.close();
+        closed(connection);
+    }
+}

@@ -1,0 +1,240 @@
+package org.lockstep.frontend.session;
+
+import java.util.function.Supplier;
+import org.lockstep.frontend.config.FrontendOptions;
+import org.lockstep.frontend.config.SessionPasswords;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.replica.Pending;
+import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.state.Identities;
+import org.lockstep.state.Reply;
+import org.lockstep.state.StateMachine;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteReader;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.MalformedRecordException;
+import org.lockstep.wire.OpCode;
+import org.lockstep.wire.door.ClientLog;
+import org.lockstep.wire.door.ConnectRequest;
+import org.lockstep.wire.door.Refusal;
+
+/**
+ * Gives sessions to clients that connect: new ones, or their own again, from whichever server they come.
+ *
+ * <p>Both are ordered requests. That is also why no client goes back in time: what it has seen was applied somewhere, so it
+ * stands in the order before anything that is submitted now, and by the time its handshake is answered this server has applied
+ * it too.
+ */
+public final class Handshakes {
+    private static final ClientLog LOG = ClientLog.of(Handshakes.class);
+    /** How often an attach that crossed another one is tried again, while its client waits. */
+    private static final int ATTACH_ATTEMPTS_MAX = 3;
+
+    private final RequestOrder order;
+    private final StateMachine state;
+    private final Supplier<FrontendOptions> options;
+    private final FrontendClock clock;
+    private final SessionIds ids;
+    private final Sessions sessions;
+    private final LostWrites lostWrites;
+    private final HandshakeQueue line;
+    private final JuteWriter body = new JuteWriter();
+
+    public Handshakes(RequestOrder order, Supplier<FrontendOptions> options, FrontendClock clock, SessionIds ids, Sessions sessions,
+            LostWrites lostWrites, HandshakeQueue line) {
+        this.line = line;
+        this.order = order;
+        this.state = order.state();
+        this.options = options;
+        this.clock = clock;
+        this.ids = ids;
+        this.sessions = sessions;
+        this.lostWrites = lostWrites;
+    }
+
+    /** Whether it asks for a session that is alive, with its password: a made-up id earns no precedence. */
+    public boolean returns(ConnectRequest request) {
+        return request.sessionId() != 0 && state.hasSession(request.sessionId())
+                && options.get().passwords().matches(request.sessionId(), request.password());
+    }
+
+    public void connect(Connection connection, ConnectRequest request) {
+        if (request.lastZxidSeen() <= state.lastZxid()) {
+            admit(connection, request);
+        } else if (sessions.isAlone() && !returns(request)) {
+            refuseAsBehind(connection, request);
+        } else {
+            // Another server may be ahead: wait until what was ordered before now is applied here, then there is no doubt.
+            body.reset();
+            submit(reply -> connectBehindMarker(connection, request), OpCode.MARKER, 0, 0, Identities.NONE);
+        }
+    }
+
+    private void connectBehindMarker(Connection connection, ConnectRequest request) {
+        if (!connection.channel.isOpen()) {
+            return;
+        }
+        if (request.lastZxidSeen() <= state.lastZxid()) {
+            admit(connection, request);
+        } else if (returns(request) && !state.isFollower()) {
+            // The session is ours, and no server is ahead: the disks are older copies, and would give out that zxid again.
+            expireAsLost(connection, request);
+        } else {
+            refuseAsBehind(connection, request);
+        }
+    }
+
+    private void refuseAsBehind(Connection connection, ConnectRequest request) {
+        LOG.info(connection.channel.refused(Refusal.CLIENT_AHEAD),
+                "Refusing {}: it has seen zxid 0x{}, this server is at 0x{}; it must try another server",
+                connection.channel.remoteAddress(), Long.toHexString(request.lastZxidSeen()),
+                Long.toHexString(state.lastZxid()));
+        connection.channel.close();
+    }
+
+    private void admit(Connection connection, ConnectRequest request) {
+        int timeoutMillis = options.get().negotiate(request.timeoutMillis());
+        if (request.sessionId() == 0 && state.isFollower() && !request.readOnly()) {
+            // Its list of servers has those of both ensembles, and only the other one takes writes.
+            LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
+                    "Closing {}: this ensemble follows a running ZooKeeper, and the client does not allow read-only mode",
+                    connection.channel.remoteAddress());
+            connection.channel.close();
+        } else if (request.sessionId() == 0) {
+            create(connection, timeoutMillis);
+        } else if (isWelcome(connection, request)) {
+            sessions.dismiss(request.sessionId());
+            attach(connection, request.sessionId(), timeoutMillis, 1);
+        }
+    }
+
+    private void submit(Pending pending, int opcode, long sessionId, int attach, Identities identities) {
+        order.submit(opcode == OpCode.ATTACH_SESSION ? pending : line.counted(pending), opcode, sessionId, attach, 0,
+                identities.encoded(), body.array(), 0, body.length());
+    }
+
+    // ---- new sessions
+
+    private void create(Connection connection, int timeoutMillis) {
+        long drawn = ids.draw();
+        while (state.hasSession(drawn)) {
+            drawn = ids.draw();
+        }
+        long sessionId = drawn;
+        sessions.self().writeTo(body.reset().writeInt(timeoutMillis));
+        submit(reply -> created(connection, sessionId, timeoutMillis, reply), OpCode.CREATE_SESSION, sessionId, 0,
+                connection.identities());
+    }
+
+    private void created(Connection connection, long sessionId, int timeoutMillis, Reply reply) {
+        if (reply.err != ErrorCode.OK) {
+            LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
+                    "Closing {}: its session 0x{} could not be created: error {}", connection.channel.remoteAddress(),
+                    Long.toHexString(sessionId), reply.err);
+            connection.channel.close();
+            return;
+        }
+        begin(connection, new LocalSession(sessionId, timeoutMillis, 0, clock.nowMillis()));
+    }
+
+    private void begin(Connection connection, LocalSession session) {
+        if (!sessions.areKept()) {
+            // Asked for from outside a view, and ordered when this server served there no more.
+            connection.close(Refusal.NOT_SERVING, "this server has stopped serving");
+            return;
+        }
+        sessions.guard(session);
+        session.welcome(connection, options.get().passwords());
+    }
+
+    // ---- sessions that come again
+
+    private boolean isWelcome(Connection connection, ConnectRequest request) {
+        long sessionId = request.sessionId();
+        SessionPasswords passwords = options.get().passwords();
+        if (!passwords.matches(sessionId, request.password())) {
+            if (passwords.haveSecret()) {
+                LOG.warn(connection.channel.refused(Refusal.SESSION_PASSWORD),
+                        "Refusing {}: wrong password for session 0x{}. If many clients are refused, sessionSecretFile differs "
+                        + "between servers, or sessionSecretUse=required was set too early",
+                        connection.channel.remoteAddress(),
+                        Long.toHexString(sessionId));
+                connection.channel.refuseSession();
+            } else {
+                connection.refuseSession(Refusal.SESSION_PASSWORD, "wrong session password");
+            }
+            return false;
+        }
+        if (isLost(request.lastZxidSeen())) {
+            expireAsLost(connection, request);
+            return false;
+        }
+        if (sessions.isAlone() && !state.hasSession(sessionId) && !state.isFollower()) {
+            // With others in the view, only the order knows.
+            connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
+            return false;
+        }
+        return true;
+    }
+
+    private void expireAsLost(Connection connection, ConnectRequest request) {
+        long sessionId = request.sessionId();
+        LOG.warn(connection.channel.refused(Refusal.LOST_WRITES),
+                "Expiring session 0x{}: its client has seen zxid 0x{}, which was lost in a power failure or a recovery, or because a volume "
+                + "lost data or was restored from a snapshot", Long.toHexString(sessionId), Long.toHexString(request.lastZxidSeen()));
+        sessions.dismiss(sessionId);
+        if (state.hasSession(sessionId)) { // sessions from before the loss are all known by now
+            sessions.expire(sessionId, state.attach(sessionId));
+        }
+        connection.channel.refuseSession();
+    }
+
+    /** What a client has seen of a ZooKeeper that is followed, or was taken over, this ensemble has never given out. */
+    private boolean isLost(long zxid) {
+        return !state.isFollower() && zxid > state.baseOf(0) && lostWrites.includes(zxid);
+    }
+
+    /** The counter as it is known here; a session that is not known yet was made elsewhere a moment ago. */
+    private int expectedAttach(long sessionId) {
+        return Math.max(state.attach(sessionId), 0);
+    }
+
+    private void attach(Connection connection, long sessionId, int timeoutMillis, int attempt) {
+        sessions.self().writeTo(body.reset().writeInt(timeoutMillis));
+        submit(reply -> attached(connection, sessionId, timeoutMillis, attempt, reply), OpCode.ATTACH_SESSION, sessionId,
+                expectedAttach(sessionId), connection.identities());
+    }
+
+    private void attached(Connection connection, long sessionId, int timeoutMillis, int attempt, Reply reply) {
+        switch (reply.err) {
+            case ErrorCode.OK -> begin(connection,
+                    new LocalSession(sessionId, timeoutMillis, counterOf(reply), clock.nowMillis()));
+            case ErrorCode.SESSION_EXPIRED -> connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
+            case ErrorCode.SESSION_MOVED -> {
+                // Another attach came first. If that client's latest connection is this one, it is still open.
+                if (connection.channel.isOpen() && attempt < ATTACH_ATTEMPTS_MAX) {
+                    attach(connection, sessionId, timeoutMillis, attempt + 1);
+                } else {
+                    connection.close(Refusal.SESSION_GONE, "its session has moved to another connection");
+                }
+            }
+            case ErrorCode.NOT_READ_ONLY -> {
+                LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
+                        "Closing {}: its session 0x{} belongs to the ensemble that this one follows",
+                        connection.channel.remoteAddress(), Long.toHexString(sessionId));
+                connection.channel.close();
+            }
+            default -> connection.close(Refusal.SESSION_GONE, "its session could not be resumed");
+        }
+    }
+
+    private static int counterOf(Reply reply) {
+        try {
+            return new JuteReader().wrap(reply.body.array(), 0, reply.body.length()).readInt();
+        } catch (MalformedRecordException e) {
+            throw new IllegalStateException("the reply to a session attach has no counter", e);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package org.lockstep.frontend.session;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.frontend.config.SessionPasswords;
+import org.lockstep.frontend.connection.ClientSession;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.session.ReadOnlySessions.Origin;
+
+/**
+ * What one server knows about a session, from one attach to the next. A client that reconnects, here or elsewhere, ends
+ * this one and begins another.
+ */
+@NullMarked
+final class LocalSession implements ClientSession {
+    final long id;
+    final int timeoutMillis;
+    final int attach;
+    /** Null for an ordinary session. */
+    private final @Nullable Origin readOnlyOrigin;
+    /** By the monotonic clock. */
+    long lastHeardMillis;
+    /** The value of {@link #lastHeardMillis} when the session was due, but a late marker left its expiry in doubt. */
+    long doubtedMillis = Long.MIN_VALUE;
+    /** Null while no client is connected. */
+    @Nullable Connection connection;
+    /** Whether this server decides when it expires. If not, it reports to the server that does. */
+    boolean timedHere = true;
+    /** Whether it is in the {@link ExpiryQueue}, or was taken from there and is being checked. */
+    boolean scheduled;
+    /** Whether a request has arrived since the last report. */
+    boolean unreported;
+    /** Whether a request to close it has been submitted. */
+    boolean closing;
+    /** Whether this server has let go of it: it is closed, has moved, or has another guardian. */
+    boolean released;
+
+    LocalSession(long id, int timeoutMillis, int attach, long nowMillis) {
+        this(id, timeoutMillis, attach, null, nowMillis);
+    }
+
+    LocalSession(long id, int timeoutMillis, int attach, @Nullable Origin readOnlyOrigin, long nowMillis) {
+        this.id = id;
+        this.timeoutMillis = timeoutMillis;
+        this.attach = attach;
+        this.readOnlyOrigin = readOnlyOrigin;
+        this.lastHeardMillis = nowMillis;
+    }
+
+    @Override
+    public long id() {
+        return id;
+    }
+
+    @Override
+    public int timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    @Override
+    public int attach() {
+        return attach;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return readOnlyOrigin != null;
+    }
+
+    @Override
+    public boolean isLocalOnly() {
+        return readOnlyOrigin == Origin.LOCAL;
+    }
+
+    @Override
+    public long dueMillis(long tickMillis) {
+        return ((lastHeardMillis + timeoutMillis) / tickMillis + 1) * tickMillis;
+    }
+
+    @Override
+    public void heard(long nowMillis) {
+        lastHeardMillis = nowMillis;
+        unreported = true;
+    }
+
+    @Override
+    public void markClosing() {
+        closing = true;
+    }
+
+    @Override
+    public void disconnected(Connection closed) {
+        if (connection == closed) {
+            connection = null;
+        }
+    }
+
+    /** Whether this server may still have to expire it. */
+    boolean canExpire() {
+        return timedHere && !closing && !released;
+    }
+
+    /** Whether its client may have sent something that this server has not read, because it cannot keep up. */
+    boolean isKeptWaiting() {
+        return connection != null && connection.isKeptWaiting();
+    }
+
+    /** Answers the handshake and lets requests in. If the connection has closed, the session waits for its client. */
+    void welcome(Connection newConnection, SessionPasswords passwords) {
+        if (newConnection.isOpen()) {
+            connection = newConnection;
+            newConnection.setSession(this);
+            newConnection.channel.acceptSession(timeoutMillis, id, passwords.of(id), isReadOnly());
+            newConnection.countSent();
+        }
+    }
+
+    /** Closes its connection, if it has one. */
+    void dismiss() {
+        Connection old = connection;
+        connection = null;
+        if (old != null) {
+            old.channel.close();
+        }
+    }
+}

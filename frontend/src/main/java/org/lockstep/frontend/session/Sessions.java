@@ -1,0 +1,402 @@
+package org.lockstep.frontend.session;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.lockstep.frontend.audit.AuditLog;
+import org.lockstep.frontend.config.FrontendOptions;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.replica.EnsembleView;
+import org.lockstep.replica.RequestOrder;
+import org.lockstep.state.Identities;
+import org.lockstep.state.Reply;
+import org.lockstep.state.SessionListener;
+import org.lockstep.state.SessionOwner;
+import org.lockstep.state.StateMachine;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sessions whose time this server keeps: those of its own clients, and its share of those whose server has left the view
+ * ({@link Guardians}).
+ *
+ * <p>A session exists in the replicated state; here is only what its guardian needs to know. Touching is local and costs nothing.
+ * An expiry is an ordered close that carries the attach counter it was decided under, so it is refused when the client has come
+ * again meanwhile, at whichever server.
+ *
+ * <p>A server outside the view (an observer or a standby voter) expires nobody. The members guard its sessions, as they do those of
+ * a server that has left, and it reports periodically, through the log, which ones it has heard from. A voter may leave the view and
+ * return with its clients connected, so each view decides anew whether a session is timed here or reported.
+ *
+ * <p><b>Time that does not count.</b> A client can be held for silent only while it could have been heard. So the clock of
+ * sessions leaves out the time in which this process stood still. And before it expires anybody, this server sends a marker
+ * through the order, and looks again when that has come through: a client that came to any server before is ordered before the
+ * expiry that follows the marker. A marker that took long says that some server stood still, and that one has yet to read
+ * what its clients sent meanwhile: then a second marker goes, a look later, and decides. So a pause of one server costs the
+ * silent that pause, and nobody is expired for it.
+ */
+public final class Sessions implements SessionListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
+    /** How often the expiry queue is looked at; expiry itself is rounded to ticks. */
+    private static final int LOOK_MILLIS_MAX = 100;
+    /** A look that comes later than this says that the process stood still. */
+    private static final int LATE_MILLIS_MAX = 200;
+    /** A marker that takes longer says that the order, or a server, stood still. */
+    private static final int MARKER_MILLIS_MAX = 100;
+    private static final int WORTH_A_WARNING_MILLIS = 1_000;
+    /** So many are expired per look: a rack of clients that is gone must not hold up those that are there. */
+    private static final int EXPIRIES_PER_LOOK_MAX = 1_000;
+    /** An observer reports so often within the shortest timeout that a client can have. */
+    private static final int REPORTS_PER_TIMEOUT = 4;
+    private static final int REPORTED_AT_ONCE_MAX = 5_000;
+    private static final byte[] NOTHING = {};
+
+    private AuditLog audit;
+    private final RequestOrder order;
+    private final BiConsumer<Integer, Boolean> diskReports;
+    private final StateMachine state;
+    private final Supplier<FrontendOptions> options;
+    private final FrontendClock clock;
+    private final ExpiryQueue expiry;
+    private final Map<Long, LocalSession> guarded = new HashMap<>();
+    private final List<LocalSession> suspects = new ArrayList<>();
+    private final JuteWriter body = new JuteWriter();
+    private final long tickMillis;
+    private EnsembleView view;
+    private boolean suspended;
+    private boolean confirming;
+    /** Whether this process or the order stood still since the last marker went, or right before. */
+    private boolean stoodStill;
+    /** Counts the views left behind: a marker that belongs to an earlier one says nothing. */
+    private int viewsLeft;
+    private long lastTickMillis;
+    private long lastReportMillis;
+    private long reportMillis = Long.MAX_VALUE;
+    private long expiredCount;
+    /** Whether any session here is timed by another server. */
+    private boolean mustReport;
+
+    /** @param diskReports receives a server's id and whether its disk is nearly full */
+    public Sessions(RequestOrder order, Supplier<FrontendOptions> options, FrontendClock clock,
+            BiConsumer<Integer, Boolean> diskReports) {
+        this.diskReports = diskReports;
+        this.order = order;
+        this.state = order.state();
+        this.clock = clock;
+        this.expiry = new ExpiryQueue(options.get().tickTimeMillis());
+        this.tickMillis = Math.min(LOOK_MILLIS_MAX, options.get().tickTimeMillis());
+        this.options = options;
+        this.lastTickMillis = clock.nowMillis();
+        this.lastReportMillis = lastTickMillis;
+    }
+
+    /** How often {@link #tick} is to be called. */
+    public long tickMillis() {
+        return tickMillis;
+    }
+
+    // ---- whose sessions
+
+    /**
+     * Takes over the time of every session that is this server's to guard and was not before: those get a full timeout from now,
+     * so that a fail-over expires nobody whose client is still looking for a server.
+     */
+    public void viewBegan(EnsembleView newView) {
+        view = newView;
+        stoodStill = true;
+        long now = clock.nowMillis();
+        mustReport = false;
+        state.forEachSession(sessionId -> {
+            SessionOwner owner = state.sessionOwner(sessionId);
+            boolean mine = !state.isForeign(sessionId) && (owner.equals(self()) || isGuardian(sessionId, owner));
+            LocalSession known = guarded.get(sessionId);
+            if (known == null) {
+                if (mine) {
+                    guard(ofState(sessionId, now));
+                }
+            } else if (mine || known.connection != null) {
+                timeOrReport(known);
+            } else {
+                guarded.remove(sessionId);
+                known.released = true;
+            }
+        });
+    }
+
+    /** A session that comes back from being reported keeps its deadline: nobody but this server has heard from its client. */
+    private void timeOrReport(LocalSession session) {
+        session.timedHere = isGuardian(session.id, state.sessionOwner(session.id));
+        if (!session.timedHere) {
+            mustReport = true;
+        } else if (!session.scheduled) {
+            expiry.add(session);
+        }
+    }
+
+    private boolean isGuardian(long sessionId, SessionOwner owner) {
+        return Guardians.of(sessionId, owner, view.members()).equals(view.self());
+    }
+
+    private LocalSession ofState(long sessionId, long nowMillis) {
+        return new LocalSession(sessionId, state.sessionTimeoutMillis(sessionId), state.attach(sessionId), nowMillis);
+    }
+
+    /** This process is of no view any more: it keeps nobody's time. */
+    public void leaveView() {
+        view = null;
+        viewsLeft++;
+        suspended = false;
+        confirming = false;
+        suspects.clear();
+        guarded.values().forEach(session -> session.released = true);
+        guarded.clear();
+        expiry.clear();
+    }
+
+    /** From here on nobody expires: clients cannot be served here. */
+    public void suspend() {
+        suspended = true;
+    }
+
+    /** Clients can be served again; as after a fail-over each gets a full timeout. */
+    public void resume() {
+        suspended = false;
+        long now = clock.nowMillis();
+        guarded.values().forEach(session -> touch(session, now));
+    }
+
+    /** Whether this server keeps the time of any session now. */
+    boolean areKept() {
+        return view != null;
+    }
+
+    /** What this process puts down as the owner of its clients' sessions; only in a view. */
+    SessionOwner self() {
+        return new SessionOwner(view.self().serverId(), view.self().incarnation());
+    }
+
+    /** Whether no other server can have ordered anything that is not applied here. */
+    boolean isAlone() {
+        return view.isMember() && view.members().size() == 1;
+    }
+
+    /** A client has come: its session's time is kept here from now on. */
+    void guard(LocalSession session) {
+        LocalSession before = guarded.put(session.id, session);
+        if (before != null) {
+            before.released = true;
+        }
+        timeOrReport(session);
+    }
+
+    /** The connection that this session has here; null for none. */
+    public Connection connectionOf(long sessionId) {
+        LocalSession session = guarded.get(sessionId);
+        return session == null ? null : session.connection;
+    }
+
+    /** Closes the connection that this session has here, if any: a session has one at a time. */
+    public void dismiss(long sessionId) {
+        LocalSession session = guarded.get(sessionId);
+        if (session != null) {
+            session.dismiss();
+        }
+    }
+
+    @Override
+    public void sessionAttached(long sessionId, SessionOwner owner) {
+        LocalSession before = guarded.remove(sessionId);
+        if (before != null) {
+            before.released = true;
+            before.dismiss();
+        }
+        if (view != null && isGuardian(sessionId, owner)) {
+            // Also where the owner is this server, and a moment later its client may be welcomed: a request that was made before
+            // this server came into the view is answered to nobody.
+            guard(ofState(sessionId, clock.nowMillis()));
+        }
+    }
+
+    @Override
+    public void sessionHeard(long sessionId) {
+        LocalSession session = guarded.get(sessionId);
+        if (session != null && session.timedHere) { // a server learns nothing from its own report
+            touch(session, clock.nowMillis());
+        }
+    }
+
+    @Override
+    public void diskRoomTold(int serverId, boolean low) {
+        diskReports.accept(serverId, low);
+    }
+
+    @Override
+    public void ephemeralDeleted(long sessionId, String path) {
+        if (audit != null) {
+            audit.ephemeralDeleted(sessionId, path);
+        }
+    }
+
+    /** From here on {@code log} hears of ephemerals that go with their sessions. */
+    public void setAudit(AuditLog log) {
+        audit = log;
+    }
+
+    @Override
+    public void sessionClosed(long sessionId) {
+        LocalSession session = guarded.remove(sessionId);
+        if (session == null) {
+            return;
+        }
+        session.released = true;
+        Connection connection = session.connection;
+        session.connection = null;
+        if (connection != null && !connection.closesSession()) {
+            connection.closeAfterOutput();
+        }
+    }
+
+    // ---- time
+
+    private void touch(LocalSession session, long nowMillis) {
+        session.lastHeardMillis = nowMillis;
+    }
+
+    /** Finds who was silent too long. */
+    public void tick() {
+        long lateMillis = clock.nowMillis() - lastTickMillis - tickMillis;
+        if (lateMillis < -tickMillis / 2) {
+            return; // one of several that were missed and come at once: sockets are read before the next
+        }
+        stoodStill &= confirming;
+        if (lateMillis > LATE_MILLIS_MAX) {
+            leaveOut(lateMillis);
+        }
+        long now = clock.nowMillis();
+        lastTickMillis = now;
+        if (view == null || suspended) {
+            return;
+        }
+        if (mustReport) {
+            report(now);
+        }
+        if (view.isMember() && !confirming) {
+            findSilent(now);
+        }
+    }
+
+    /** This process stood still, which is not its clients' silence. */
+    private void leaveOut(long millis) {
+        if (millis > WORTH_A_WARNING_MILLIS) {
+            LOG.warn("This server was paused for {} ms; that time does not count towards session timeouts", millis);
+        }
+        stoodStill = true;
+        clock.leaveOut(millis);
+        long now = clock.nowMillis();
+        for (LocalSession session : guarded.values()) {
+            session.lastHeardMillis = Math.min(now, session.lastHeardMillis); // who was heard of since, too
+        }
+    }
+
+    private void findSilent(long now) {
+        expiry.advance(now, EXPIRIES_PER_LOOK_MAX, suspects::add);
+        if (!suspects.isEmpty()) {
+            confirming = true;
+            int asked = viewsLeft;
+            order.submit(reply -> confirm(asked, now), OpCode.MARKER, 0, 0, 0, Identities.NONE.encoded(), NOTHING, 0, 0);
+        }
+    }
+
+    private void report(long now) {
+        // Never longer than before: sessions that were granted a shorter timeout keep it.
+        reportMillis = Math.min(reportMillis, options.get().minSessionTimeoutMillis() / REPORTS_PER_TIMEOUT);
+        if (now - lastReportMillis < reportMillis) {
+            return;
+        }
+        List<LocalSession> heard = new ArrayList<>();
+        for (LocalSession session : guarded.values()) {
+            if (!session.timedHere && (session.unreported || session.isKeptWaiting())) {
+                session.unreported = false;
+                heard.add(session);
+            }
+        }
+        lastReportMillis = now;
+        for (int from = 0; from < heard.size(); from += REPORTED_AT_ONCE_MAX) {
+            report(heard.subList(from, Math.min(heard.size(), from + REPORTED_AT_ONCE_MAX)));
+        }
+    }
+
+    private void report(List<LocalSession> heard) {
+        body.reset().writeInt(heard.size());
+        heard.forEach(session -> body.writeLong(session.id).writeInt(session.attach));
+        order.submit(reply -> {}, OpCode.SESSIONS_HEARD, 0, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
+    }
+
+    /** The marker has come through: whoever is still silent expires. */
+    private void confirm(int asked, long askedMillis) {
+        if (asked != viewsLeft) {
+            return;
+        }
+        confirming = false;
+        long now = clock.nowMillis();
+        boolean late = stoodStill || now - askedMillis > MARKER_MILLIS_MAX;
+        List<LocalSession> silent = List.copyOf(suspects);
+        suspects.clear();
+        for (LocalSession session : silent) {
+            if (!session.canExpire()) {
+                session.scheduled = false;
+                continue;
+            }
+            if (session.isKeptWaiting()) {
+                touch(session, now);
+            }
+            if (suspended || expiry.dueMillis(session) > now) {
+                expiry.add(session);
+            } else if (late && session.doubtedMillis != session.lastHeardMillis) {
+                session.doubtedMillis = session.lastHeardMillis;
+                expiry.add(session); // at the next look
+            } else {
+                LOG.info("Expiring session 0x{}: no contact for {} ms", Long.toHexString(session.id), session.timeoutMillis);
+                session.closing = true;
+                expire(session.id, session.attach);
+            }
+        }
+    }
+
+    /** Orders the end of a session, unless its client comes again before that. */
+    public void expire(long sessionId, int attach) {
+        order.submit(this::expired, OpCode.EXPIRE_SESSION, sessionId, attach, 0, Identities.NONE.encoded(), NOTHING, 0, 0);
+    }
+
+    private void expired(Reply reply) {
+        if (reply.err == ErrorCode.OK) {
+            expiredCount++;
+        }
+    }
+
+    // ---- for the admin surface, on the event loop
+
+    /** The sessions whose time this server keeps; for an observer, those of its clients. */
+    public int count() {
+        return guarded.size();
+    }
+
+    /** Sessions that this server has expired since its start. */
+    public long expiredCount() {
+        return expiredCount;
+    }
+
+    /** Hands out every session whose time this server keeps, with the wall clock of its expiry. */
+    public void forEachExpiry(BiConsumer<Long, Long> visitor) {
+        for (LocalSession session : guarded.values()) {
+            visitor.accept(session.id, clock.wallOf(expiry.dueMillis(session)));
+        }
+    }
+}

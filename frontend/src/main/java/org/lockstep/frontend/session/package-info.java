@@ -1,0 +1,2 @@
+/** Handshakes, and the timeouts of sessions. */
+package org.lockstep.frontend.session;

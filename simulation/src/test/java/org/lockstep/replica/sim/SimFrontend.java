@@ -1,0 +1,98 @@
+package org.lockstep.replica.sim;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import org.lockstep.frontend.Frontend;
+import org.lockstep.frontend.SimFrontends;
+import org.lockstep.replica.Replica;
+import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.wire.door.Reception;
+import org.lockstep.wire.door.Refusal;
+import org.lockstep.wire.door.SimDoor;
+
+/** The real front end behind the listener's real connections, in a simulated process. */
+final class SimFrontend {
+    /** In one of so many runs there is next to no room for reads that wait. */
+    private static final int TIGHT_SEEDS = 3;
+
+    private final World world;
+    private final SimProcess process;
+    private final LostWrites lostWrites;
+    private final SimEventLoop loop;
+    private final CheckedOrder order;
+    private final Frontend frontend;
+    private final SimDoor door;
+    private final List<WireLine> lines = new ArrayList<>();
+
+    SimFrontend(Simulation simulation, Machine machine, SimProcess process, Replica replica, LostWrites lostWrites) {
+        this.world = simulation.world();
+        this.process = process;
+        this.lostWrites = lostWrites;
+        this.loop = new SimEventLoop(world, process);
+        this.order = new CheckedOrder(simulation, machine, replica, lostWrites);
+        this.frontend = SimFrontends.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
+                simulation.config().seed() % TIGHT_SEEDS == 0);
+        this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
+        if (machine.isObserver()) {
+            frontend.beginCutOff();
+        }
+        replica.setViewListener(frontend);
+    }
+
+    /** Of what the front end throws the door would only close one connection: here it fails the run. */
+    private Object receive(Object proxy, Method method, Object[] arguments) {
+        try {
+            Object result = Proxies.pass(frontend, method, arguments);
+            if (method.getName().equals("onRequest")) {
+                requireFreshClock();
+            } else if (method.getName().equals("onClosed")) {
+                SimulationFailure.require(frontend.refusals().count(Refusal.INTERNAL_ERROR) == 0,
+                        "a connection is closed after an internal error");
+            }
+            return result;
+        } catch (Throwable e) {
+            SimulationFailure failure = new SimulationFailure("the front end fails in " + method.getName() + ": " + e, e);
+            process.execute(() -> { // never, if it was killed
+                throw failure;
+            });
+            throw failure;
+        }
+    }
+
+    /** A session's timeout runs from the time that the front end puts down for its request. */
+    private void requireFreshClock() {
+        long ageNanos = world.now() + process.machine().clockNanos() - SimFrontends.burstNanos(frontend);
+        SimulationFailure.require(ageNanos < World.MILLI, "a request is dated %d ms before it was read", ageNanos / World.MILLI);
+    }
+
+    WireLine accept(Client client) {
+        WireLine line = new WireLine(world, client, process, order);
+        lines.removeIf(old -> !old.socket().isOpen());
+        lines.add(line);
+        order.comes(client);
+        line.socket().pipeline().addLast(door.newConnection());
+        process.execute(() -> loop.register(line.socket()));
+        line.hello();
+        return line;
+    }
+
+    boolean isServing() {
+        return frontend.isServing();
+    }
+
+    LostWrites lostWrites() {
+        return lostWrites;
+    }
+
+    void die() {
+        world.after(world.some(300 * World.MILLI), () -> lines.forEach(WireLine::broken));
+    }
+
+    String keptSessions() {
+        List<String> kept = new ArrayList<>();
+        frontend.sessions().forEachExpiry((id, due) -> kept.add("0x" + Long.toHexString(id)));
+        return kept.toString();
+    }
+}
