@@ -339,7 +339,7 @@ public enum Setting {
         "Shown by `conf`, otherwise unused. See `slowTimeout`"),
     FAILURE_TIMEOUT(ENSEMBLE, "failureTimeout", number(100, 600_000), "1000", RESTART,
         "A server that shows no progress for this long (ms) is removed from the view. Must be at least 8 times"
-            + " `heartbeatMillis`, or elections would interrupt each other.  The read lease, which a fail-over waits for, is a quarter of it at most"),
+            + " `heartbeatMillis`, or elections would interrupt each other. The read lease, which a fail-over waits for, is a quarter of it at most"),
     LAG_TIMEOUT(ENSEMBLE, "lagTimeout", text("auto, off, or 50 to `failureTimeout`"), "auto", RESTART,
         "A member that holds back commits for this long (ms) becomes [standby](operations.md#standby-voters). `auto` is four times"
             + " the usual delay of the other members, and at least 50. Unless `off`, it also shortens the read lease, to no less than 80 ms"),
