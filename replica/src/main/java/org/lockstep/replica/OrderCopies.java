@@ -3,6 +3,7 @@ package org.lockstep.replica;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberLog;
@@ -31,6 +32,7 @@ public final class OrderCopies {
     private final StateMachine state;
     private final Supplier<Position> applied;
     private final Supplier<ViewRecord> view;
+    private final BooleanSupplier isStandby;
     /** What lets go of what each reader needs next, the longest silent first. */
     private final Map<String, Runnable> kept = new LinkedHashMap<>();
     private boolean recordedAsFollowed;
@@ -42,8 +44,13 @@ public final class OrderCopies {
      */
     public record Part(LogRange range, long zxid, long digest, boolean isWhole) {}
 
-    /** @param view the one that this server is a member of, or null */
-    OrderCopies(MainLoop loop, LogSide log, Medium medium, StateMachine state, Supplier<Position> applied, Supplier<ViewRecord> view) {
+    /**
+     * @param view the one that this server is a member of, or null
+     * @param isStandby whether it serves clients from outside the view
+     */
+    OrderCopies(MainLoop loop, LogSide log, Medium medium, StateMachine state, Supplier<Position> applied, Supplier<ViewRecord> view,
+            BooleanSupplier isStandby) {
+        this.isStandby = isStandby;
         this.loop = loop;
         this.log = log;
         this.medium = medium;
@@ -66,7 +73,7 @@ public final class OrderCopies {
     }
 
     private void releaseAfterServing(Runnable release) {
-        if (view.get() == null) {
+        if (view.get() == null && !isStandby.getAsBoolean()) {
             loop.schedule(() -> releaseAfterServing(release), POLL_MILLIS);
             return;
         }

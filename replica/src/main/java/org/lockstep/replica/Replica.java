@@ -129,7 +129,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.view = new CurrentView(state, applier, barriers, lostWrites, this.log, freshReads, options.zxidsPerView());
         this.medium = new Medium(loop, state, store, this.log, options, resources.isObserver(), () -> followed.isAhead(),
                 () -> view.hasUnkeptLosses() || applier.isInSlot(), this::roomMade, fatal);
-        this.copies = new OrderCopies(loop, this.log, medium, state, applier::applied, view::record);
+        this.copies = new OrderCopies(loop, this.log, medium, state, applier::applied, view::record, view::servesOutside);
         copies.resume(log);
         this.held = new HeldRequest(loop, resources.deadlyRequests(), this.log, applier, medium, resources::otherServerIds,
                 this::goOn);
