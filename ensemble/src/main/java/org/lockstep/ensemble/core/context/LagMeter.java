@@ -46,7 +46,7 @@ public final class LagMeter {
 
     private final Context context;
     private final Map<Integer, Server> servers = new TreeMap<>();
-    private final Server own;
+    private Server own;
     private long clock;
 
     private static final class Server {
@@ -76,6 +76,14 @@ public final class LagMeter {
     /** Whether this server looks for lagging members in this view. */
     public boolean isEnabledIn(@Nullable ViewRecord view) {
         return context.options.lag().isEnabled() && allowsStandby(view);
+    }
+
+    /**
+     * This process has joined a running view. The other members know whether all servers are slow, so its own past
+     * pauses need not delay a demotion.
+     */
+    public void joined() {
+        own = new Server(0);
     }
 
     /** The time for which this process has certainly been running. */

@@ -269,6 +269,9 @@ final class Lifecycle {
             outside.end();
             stream = outside.stream();
             probation.admitted();
+            if (decided.origin() == ViewRecord.Origin.SURVIVORS) {
+                context.lagMeter.joined();
+            }
             outside = null;
             liveSince = context.now;
         } else {
