@@ -1,6 +1,7 @@
 package org.lockstep.server;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -28,6 +29,8 @@ final class SettingsWatch {
     /** A difference that ends sooner than this was only a change on its way into force. */
     private static final int CHECKS_BEFORE_WARNING = 6;
 
+    private static final String MAX_UNSYNCED_KEY = "maxUnsyncedMillis";
+
     private final Supplier<ServerConfig> config;
     private final Replica replica;
     private final long startNanos;
@@ -49,6 +52,7 @@ final class SettingsWatch {
         this.startNanos = startNanos;
         this.levelReached = levelReached;
         configure();
+        replica.announce(MAX_UNSYNCED_KEY, Integer.toString(config.get().maxUnsyncedMillis()));
     }
 
     private void configure() {
@@ -74,7 +78,18 @@ final class SettingsWatch {
     static SettingsStatus status(ServerConfig config, Replica replica) {
         List<Integer> serverIds =
                 config.ensemble().servers().stream().map(server -> server.id()).toList();
-        return SettingsStatus.of(replica.settings(), serverIds, replica::announced);
+        return SettingsStatus.of(replica.settings(), serverIds, replica::announced, maxUnsyncedMillis(config, replica));
+    }
+
+    private static int maxUnsyncedMillis(ServerConfig config, Replica replica) {
+        return config.ensemble().voterIds().stream()
+                .map(replica::announced)
+                .filter(Objects::nonNull)
+                .map(settings -> settings.details().getOrDefault(MAX_UNSYNCED_KEY, ""))
+                .filter(text -> text.matches("[0-9]{1,9}"))
+                .mapToInt(Integer::parseInt)
+                .max()
+                .orElse(config.maxUnsyncedMillis());
     }
 
     private void logChanges(SharedSettings inForce) {
@@ -100,7 +115,7 @@ final class SettingsWatch {
             LOG.warn(
                     "fsync policy {} is UNSAFE: {}",
                     policy.key(),
-                    policy.loss(config.get().maxUnsyncedMillis()));
+                    policy.loss(maxUnsyncedMillis(config.get(), replica)));
         }
     }
 

@@ -14,16 +14,20 @@ import org.lockstep.ensemble.core.SharedSettings;
  *
  * @param differences one phrase for each setting that a reachable server has configured differently from what is in
  *     force
+ * @param maxUnsyncedMillis the largest value of any reachable voter: how long a write may stay off some member's disk
  */
 @NullMarked
-public record SettingsStatus(SharedSettings inForce, List<String> differences) {
+public record SettingsStatus(SharedSettings inForce, List<String> differences, int maxUnsyncedMillis) {
     public SettingsStatus {
         differences = List.copyOf(differences);
     }
 
     /** Compares what is in force with what each of the servers has configured, as far as that is known. */
     public static SettingsStatus of(
-            SharedSettings inForce, List<Integer> serverIds, IntFunction<@Nullable ServerSettings> configured) {
+            SharedSettings inForce,
+            List<Integer> serverIds,
+            IntFunction<@Nullable ServerSettings> configured,
+            int maxUnsyncedMillis) {
         Map<String, String> values = inForce.asConfig();
         String where = inForce.featureLevel() < SharedSettings.LEVEL_REPLICATED ? "in use here" : "in force";
         List<String> differences = new ArrayList<>();
@@ -40,7 +44,7 @@ public record SettingsStatus(SharedSettings inForce, List<String> differences) {
                 }
             });
         }
-        return new SettingsStatus(inForce, differences);
+        return new SettingsStatus(inForce, differences, maxUnsyncedMillis);
     }
 
     /** What the differences mean, and what to do about them. */

@@ -6,7 +6,6 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.ConnectionStats;
 
 /** {@code srvr}, {@code stat} and {@code cons}. */
@@ -68,7 +67,7 @@ final class StatText {
             text.append("Disk: nearly full, here or at another server; what adds to the data is refused\n");
         }
         SettingsStatus settings = server.settings();
-        policy(settings.inForce().fsyncPolicy(), server.config(), text);
+        policy(settings.inForce().fsyncPolicy(), settings.maxUnsyncedMillis(), text);
         if (settings.inForce().featureLevel() < SharedSettings.LEVEL_MAX) {
             text.append("Feature level: ").append(settings.inForce().featureLevel()).append(" of ").append(SharedSettings.LEVEL_MAX)
                 .append('\n');
@@ -108,11 +107,11 @@ final class StatText {
         return servers.stream().map(id -> Integer.toString(id)).collect(Collectors.joining(","));
     }
 
-    private static void policy(FsyncPolicy policy, ServerConfig config, StringBuilder text) {
+    private static void policy(FsyncPolicy policy, int maxUnsyncedMillis, StringBuilder text) {
         if (!policy.isLazy()) {
             return;
         }
-        text.append("Fsync policy: ").append(policy.key()).append(" (UNSAFE: ").append(policy.loss(config.maxUnsyncedMillis()))
+        text.append("Fsync policy: ").append(policy.key()).append(" (UNSAFE: ").append(policy.loss(maxUnsyncedMillis))
             .append(")\n");
     }
 

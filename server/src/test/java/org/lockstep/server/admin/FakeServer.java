@@ -66,7 +66,7 @@ public final class FakeServer implements ServerFacts {
 
     @Override
     public SettingsStatus settings() {
-        return new SettingsStatus(config().sharedSettings(), List.of());
+        return new SettingsStatus(config().sharedSettings(), List.of(), config().maxUnsyncedMillis());
     }
 
     @Override
