@@ -76,8 +76,11 @@ class ReplicatedSettingsTest {
                 ensemble.awaitView(2, 1, 2, 3);
                 ensemble.stop(3);
                 assertEquals(ErrorCode.NO_AUTH, client.create("/closed/a", "").err(), "an absent voter has not agreed");
-                ensemble.start(3);
+                ensemble.with(3, "maxUnsyncedMillis", "250").start(3);
                 awaitMetric(ensemble, "fsync_policy", 2, ALL);
+                ensemble.await(
+                        "srvr shows the largest loss window",
+                        () -> ensemble.word(1, "srvr").contains("of the last 250 ms"));
                 assertEquals(0, client.create("/closed/a", "").err());
 
                 ensemble.with(2, "fsyncPolicy", "durable").reload(2);
