@@ -28,8 +28,15 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} voters of {{ $labels.job }} are not in the view"
+          summary: "{{ $value }} voters of {{ $labels.job }} are neither in the view nor on standby"
           description: "Writes have fewer copies than usual. Do not restart another server now."
+      - alert: ServerStaysOnStandby
+        expr: lockstep_standby - lockstep_standby_pinned - lockstep_standby_distant > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been on standby for 10 minutes because it cannot keep up"
+          description: "Writes would wait for it if a member failed. `lockstep status` gives the reason. Check its CPU, heap, disk and network."
       - alert: MemberSuspected
         expr: lockstep_suspected_members > 0
         for: 30s
@@ -37,10 +44,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} suspects that a member has failed, and no new view has formed"
       - alert: ViewsChangeOften
-        expr: increase(election_time_count[15m]) > 4
+        expr: increase(election_time_count[15m]) > 8
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has changed views {{ $value }} times in 15 minutes: check for a bad network link or a slow disk"
+          summary: "{{ $labels.instance }} has changed views {{ $value }} times in 15 minutes: check for pauses, a bad link or a slow disk"
       - alert: SlowFlushes
         expr: histogram_quantile(0.99, rate(lockstep_log_flush_seconds_bucket[5m])) > 0.25
         for: 5m

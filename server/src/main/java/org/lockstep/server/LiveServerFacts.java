@@ -3,11 +3,14 @@ package org.lockstep.server;
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.frontend.Frontend;
@@ -86,12 +89,15 @@ final class LiveServerFacts implements ServerFacts {
         }
         Standing standing = replica.standing();
         List<Integer> members = standing.view().members().stream().map(MemberId::serverId).toList();
-        EnsembleStatus.Role role =
-                members.contains(config.get().serverId()) ? EnsembleStatus.Role.MEMBER : EnsembleStatus.Role.OBSERVER;
-        return new EnsembleStatus(config.get().serverId(), role, standing.view().viewId(), members, standing.suspected(),
-                standing.learners(), standing.observers(), standing.feederId(),
+        Map<Integer, StandbyReason> standbys = new TreeMap<>(standing.standbys());
+        standbys.keySet().removeAll(members); // a server's own report may be newer or older than the view that is known here
+        int myId = config.get().serverId();
+        EnsembleStatus.Role role = members.contains(myId) ? EnsembleStatus.Role.MEMBER
+                : standbys.containsKey(myId) ? EnsembleStatus.Role.STANDBY : EnsembleStatus.Role.OBSERVER;
+        return new EnsembleStatus(myId, role, standing.view().viewId(), members, standing.suspected(),
+                standing.learners().stream().filter(id -> !standbys.containsKey(id)).toList(), standing.observers(), standing.feederId(),
                 standing.view().voters().stream().filter(voter -> !voter.hasDisk()).map(Voter::serverId).toList(),
-                standing.observers().stream().filter(id -> config.get().ensemble().server(id) == null).toList());
+                standing.observers().stream().filter(id -> config.get().ensemble().server(id) == null).toList(), standbys);
     }
 
     @Override

@@ -2,7 +2,9 @@ package org.lockstep.cli.status;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -22,6 +24,9 @@ import org.lockstep.wire.ClientText;
 record ServerStatus(Endpoint endpoint, String response) {
     /** A backstop for what socket timeouts do not cover: name lookups and TLS handshakes. */
     private static final int DEADLINE_SECONDS = 15;
+
+    private static final Pattern STANDBYS = Pattern.compile("; standby ([^;)]+)");
+    private static final Pattern STANDBY = Pattern.compile("([0-9]{1,9}) ([a-z]+)");
 
     /** Sends a four-letter word on a new thread. The result is empty if the server does not respond in time. */
     static CompletableFuture<String> query(Endpoint endpoint, String word, Consumer<String> warnings) {
@@ -63,6 +68,18 @@ record ServerStatus(Endpoint endpoint, String response) {
 
     boolean isServing() {
         return isServingVoter() || mode().equals("observer");
+    }
+
+    /** The reason for each id in a line such as {@code View: 7 (members 1,2,3; standby 4 stalled, 5 pinned)}. */
+    Map<Integer, String> standbys() {
+        Map<Integer, String> reasons = new TreeMap<>();
+        Matcher list = STANDBYS.matcher(field("View"));
+        if (list.find()) {
+            STANDBY.matcher(list.group(1))
+                    .results()
+                    .forEach(each -> reasons.put(Integer.valueOf(each.group(1)), each.group(2)));
+        }
+        return reasons;
     }
 
     /** The ids after {@code label} in a line such as {@code View: 7 (members 1,2,3; rank 0; suspected 3)}. */

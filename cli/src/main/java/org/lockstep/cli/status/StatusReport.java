@@ -5,13 +5,16 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.server.http.RestartAdvice;
 
 /** The state of all servers at one moment, as a table or as JSON. Scripts depend on both layouts. */
@@ -53,7 +56,8 @@ public final class StatusReport {
                 idsInViews(servers, "catching up"),
                 list.voters(),
                 list.minView());
-        return advice.answer() == RestartAdvice.Answer.YES;
+        return advice.answer() == RestartAdvice.Answer.YES
+                && !standbys().containsValue(StandbyReason.STOPPING.label());
     }
 
     /** What these client ports report about servers whose line in the membership, or lack of one, would mislead. */
@@ -101,6 +105,7 @@ public final class StatusReport {
         }
         distinct("Feature level").forEach(level -> lines.add("Feature level " + level + ": see docs/upgrading.md."));
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
+        standbys().forEach((id, reason) -> lines.add("Server " + id + " is on standby: " + describe(reason) + "."));
         lines.addAll(notes(servers));
         if (list.voters() != 1) {
             lines.add(servingVoters() + " of " + list.voters() + " voters are serving: "
@@ -109,6 +114,21 @@ public final class StatusReport {
                             : "do not restart a running server, or writes may stop."));
         }
         return lines;
+    }
+
+    private Map<Integer, String> standbys() {
+        Map<Integer, String> reasons = new TreeMap<>();
+        servers.forEach(server -> reasons.putAll(server.standbys()));
+        return reasons;
+    }
+
+    /** A reason that only a later release knows is shown as it is. */
+    private static String describe(String label) {
+        return Stream.of(StandbyReason.values())
+                .filter(reason -> reason.label().equals(label))
+                .map(StandbyReason::description)
+                .findFirst()
+                .orElse(label);
     }
 
     private Stream<String> distinct(String field) {
@@ -137,9 +157,9 @@ public final class StatusReport {
         return lines;
     }
 
-    private static String json(ServerStatus server) {
+    private String json(ServerStatus server) {
         String[] latency = (server.field(LATENCY) + "//").split("/", -1);
-        return String.join(
+        String always = String.join(
                 ", ",
                 member("id", server.endpoint().id()),
                 member("address", server.endpoint().address()),
@@ -151,6 +171,9 @@ public final class StatusReport {
                 member("latency_max", latency[2]),
                 member("znodes", server.field("Node count")),
                 member("view", server.field("View")));
+        Long id = server.endpoint().id();
+        String standby = id == null ? null : standbys().get(id.intValue());
+        return standby == null ? always : always + ", " + member("standby", standby);
     }
 
     /** Numbers and booleans stay unquoted, and a missing value is null. */

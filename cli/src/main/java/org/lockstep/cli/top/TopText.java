@@ -61,6 +61,11 @@ public final class TopText {
     /** The lines for a screen of this size. The rankings get shorter when there are few rows. */
     List<String> lines(int width, int height) {
         List<String> lines = new ArrayList<>(servers(width));
+        for (Map<?, ?> server : list(response, "servers")) {
+            if (server.get("standby") instanceof Map<?, ?> standby) {
+                lines.add("Server " + text(server, "id") + " is on standby: " + text(standby, "why") + ".");
+            }
+        }
         Map<?, ?> top = map(response, "top");
         int freeRows = height - lines.size() - 4; // two blank lines and two headers
         int pathRows = Math.min(PATHS_MAX, list(top, "paths").size());

@@ -54,6 +54,27 @@ class StatusReportTest {
     }
 
     @Test
+    void aStandbyIsServingAndItsReasonIsShown() throws Exception {
+        String view = "View: 7 (members 1,2; rank 1; standby 3 pinned, 4 newer; observers 5)\n";
+        StatusReport report = report(THREE, LEADER + view, FOLLOWER + view, FOLLOWER);
+        assertTrue(report.allServing());
+        assertEquals(
+                List.of(
+                        "Server 3 is on standby: its configuration has standby=true.",
+                        "Server 4 is on standby: newer.",
+                        "3 of 3 voters are serving: one server may be restarted."),
+                report.table().subList(4, 7));
+        assertFalse(report.json().get(2).contains("\"standby\""));
+        assertTrue(report.json().get(3).endsWith(", \"standby\": \"pinned\"}"));
+    }
+
+    @Test
+    void noRestartWhileAnotherServerIsStopping() throws Exception {
+        String view = "View: 7 (members 1,2; rank 1; standby 3 stopping)\n";
+        assertFalse(report(THREE, LEADER + view, FOLLOWER + view, FOLLOWER).oneMayBeRestarted());
+    }
+
+    @Test
     void observersDoNotCount() throws Exception {
         String config = THREE + "server.4=d:1:2:observer";
         assertFalse(report(config, LEADER, FOLLOWER, DOWN, "Mode: observer\n").oneMayBeRestarted());

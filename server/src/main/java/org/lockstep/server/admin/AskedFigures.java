@@ -11,12 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.state.MigrationStatus.Phase;
 import org.lockstep.wire.door.Refusal;
 
 /** The figures that no meter holds: the server is asked for them. Names and order are ZooKeeper's where it has them. */
 final class AskedFigures {
-    static final List<Figure> ALL = withRefusals(
+    static final List<Figure> ALL = withGenerated(
             word("version", "Server version and build date", server -> Version.full()),
             word("server_state", "`standalone`, `leader` (rank 0), `follower`, `observer` or `read-only`", ServerFacts::mode),
             word("peer_state", "Ensemble role in ZooKeeper's format, such as `following - broadcast`",
@@ -41,11 +42,11 @@ final class AskedFigures {
             gauge("quorum_size", "servers", "Voters in the ensemble",
                     server -> server.ensemble() == null ? null : server.config().ensemble().voterIds().size()),
             gauge("learners", "servers", "Leader only: followers, observers and servers catching up",
-                    leader(status -> status.members().size() - 1 + status.learners().size() + status.observers().size())),
-            gauge("followers", "servers", "Leader only: other members of the view",
-                    leader(status -> status.members().size() - 1)),
-            gauge("synced_followers", "servers", "Leader only: equals `followers`, because members are always in sync",
-                    leader(status -> status.members().size() - 1)),
+                    leader(status -> status.servingVoters() - 1 + status.learners().size() + status.observers().size())),
+            gauge("followers", "servers", "Leader only: other members of the view, and standby voters",
+                    leader(status -> status.servingVoters() - 1)),
+            gauge("synced_followers", "servers", "Leader only: equals `followers`",
+                    leader(status -> status.servingVoters() - 1)),
             gauge("synced_observers", "servers", "Leader only: observers in sync",
                     leader(status -> status.observers().size())),
             gauge("pending_syncs", "servers", "Leader only: servers catching up", leader(status -> status.learners().size())),
@@ -56,6 +57,10 @@ final class AskedFigures {
             gauge("lockstep_view_rank", "", "This server's rank in the view; -1 if not a member", ensemble(EnsembleStatus::rank)),
             gauge("lockstep_suspected_members", "servers", "Members suspected of having failed", ensemble(status ->
                     status.suspected().size())),
+            gauge("lockstep_standby_servers", "servers", "[Standby voters](operations.md#standby-voters) that this server knows of",
+                    ensemble(status -> status.standbys().size())),
+            gauge("lockstep_standby", "", "1 while this server is on standby",
+                    ensemble(status -> status.standbyReason() == null ? 0 : 1)),
             gauge("lockstep_follows_zookeeper", "", "Live migration only: 0 during the initial copy, then 1",
                     following(follows -> follows.phase() == Phase.FOLLOWING ? 1 : 0)),
             gauge("lockstep_follow_lag_ms", "ms",
@@ -90,8 +95,12 @@ final class AskedFigures {
 
     private AskedFigures() {}
 
-    private static List<Figure> withRefusals(Figure... others) {
+    private static List<Figure> withGenerated(Figure... others) {
         List<Figure> all = new ArrayList<>(List.of(others));
+        for (StandbyReason reason : StandbyReason.values()) {
+            all.add(gauge("lockstep_standby_" + reason.label(), "", "1 while this server is on standby because " + reason.description(),
+                    ensemble(status -> status.standbyReason() == reason ? 1 : 0)));
+        }
         for (Refusal kind : Refusal.values()) {
             all.add(counter(kind.figure(), kind.unit(), kind.meaning(), server -> server.refusedCount(kind)));
         }

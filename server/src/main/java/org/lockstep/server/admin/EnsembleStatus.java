@@ -1,6 +1,10 @@
 package org.lockstep.server.admin;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.lockstep.ensemble.core.StandbyReason;
 
 /**
  * Where a server of an ensemble stands, as far as it knows: made for one answer. Servers are named by their ids.
@@ -10,18 +14,22 @@ import java.util.List;
  * @param viewId the view that it lives in or follows; 0 for {@link Role#READ_ONLY}
  * @param members the members of that view in rank order
  * @param suspected those of them that are held for failed and will be left out of the next view
- * @param learners voters outside the view that are heard of: they catch up before the next view can have them
+ * @param learners voters outside the view that are heard of, other than standbys: they catch up before the next view can have them
  * @param observers observers that follow and are up to date
- * @param followsId for an observer the server that it gets everything from; else -1
+ * @param followsId for an observer or a standby the server that it gets everything from; else -1
  * @param withoutVote listed as voters, but not counted until they have caught up
  * @param guests those of {@code observers} that the membership does not list
+ * @param standbys voters that follow the view from outside, and why; in ascending order
  */
 public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> members, List<Integer> suspected,
-        List<Integer> learners, List<Integer> observers, int followsId, List<Integer> withoutVote, List<Integer> guests) {
+        List<Integer> learners, List<Integer> observers, int followsId, List<Integer> withoutVote, List<Integer> guests,
+        Map<Integer, StandbyReason> standbys) {
     /** How a server serves. */
     public enum Role {
         /** A live member of the view. */
         MEMBER,
+        /** A voter that serves from outside the view, so that writes do not wait for it. */
+        STANDBY,
         /** Gets everything that the members order, and votes on nothing. */
         OBSERVER,
         /** Cut off from the others: reads only, and only for clients that ask for it. */
@@ -35,12 +43,13 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         observers = List.copyOf(observers);
         withoutVote = List.copyOf(withoutVote);
         guests = List.copyOf(guests);
+        standbys = Collections.unmodifiableMap(new TreeMap<>(standbys));
     }
 
-    /** Where every voter counts, and there are no guests. */
+    /** Where every voter counts, and there are no guests or standbys. */
     public EnsembleStatus(int myId, Role role, long viewId, List<Integer> members, List<Integer> suspected, List<Integer> learners,
             List<Integer> observers, int followsId) {
-        this(myId, role, viewId, members, suspected, learners, observers, followsId, List.of(), List.of());
+        this(myId, role, viewId, members, suspected, learners, observers, followsId, List.of(), List.of(), Map.of());
     }
 
     /** This server's rank in the view; -1 when it is not a member. */
@@ -48,13 +57,25 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         return members.indexOf(myId);
     }
 
+    /** Why this server is on standby; null if it is not. */
+    public StandbyReason standbyReason() {
+        return standbys.get(myId);
+    }
+
+    /** The voters that serve clients and will go on doing so: the members, and the standbys that are not shutting down. */
+    public int servingVoters() {
+        return members.size() + (int) standbys.values().stream().filter(reason -> reason != StandbyReason.STOPPING).count();
+    }
+
     /**
      * ZooKeeper's word for it: {@code leader}, {@code follower}, {@code observer} or {@code read-only}. Nobody leads here; but
-     * monitors want exactly one leader, and rank 0 is one that all members agree on.
+     * monitors want exactly one leader, and rank 0 is one that all members agree on. A standby votes and serves, as a
+     * follower of ZooKeeper does that is not among the first to acknowledge.
      */
     public String mode() {
         return switch (role) {
             case MEMBER -> rank() == 0 ? "leader" : "follower";
+            case STANDBY -> "follower";
             case OBSERVER -> "observer";
             case READ_ONLY -> "read-only";
         };

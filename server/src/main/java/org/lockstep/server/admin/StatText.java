@@ -77,19 +77,23 @@ final class StatText {
         }
     }
 
-    /** {@code View: 7 (members 1,2,3; rank 0; suspected 3)}. */
+    /** {@code View: 7 (members 1,2,3; rank 0; suspected 3; standby 4 stalled, 5 pinned)}. */
     private static void ensemble(EnsembleStatus status, StringBuilder text) {
         if (status.role() == EnsembleStatus.Role.READ_ONLY) {
             text.append("View: none\n");
             return;
         }
         text.append("View: ").append(status.viewId()).append(" (members ").append(ids(status.members()));
-        if (status.role() == EnsembleStatus.Role.OBSERVER) {
+        if (status.role() != EnsembleStatus.Role.MEMBER) {
             text.append("; follows ").append(status.followsId());
         } else {
             text.append("; rank ").append(status.rank());
         }
         listed("suspected", status.suspected(), text);
+        if (!status.standbys().isEmpty()) {
+            text.append(status.standbys().entrySet().stream().map(standby -> standby.getKey() + " " + standby.getValue().label())
+                .collect(Collectors.joining(", ", "; standby ", "")));
+        }
         listed("catching up", status.learners(), text);
         listed("observers", status.observers(), text);
         listed("no vote yet", status.withoutVote(), text);

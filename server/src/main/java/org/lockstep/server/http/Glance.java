@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.replica.Exposure;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.EnsembleStatus.Role;
@@ -81,7 +82,13 @@ final class Glance {
             data.put("id", server.id());
             data.put("host", server.address().host());
             data.put("in_view", status != null && status.members().contains(server.id()));
-            data.put("state", server.id() == config.myId() ? serving ? status.mode() : "not serving" : state(server, status));
+            StandbyReason standby = status == null ? null : status.standbys().get(server.id());
+            if (standby == null) {
+                data.put("state", server.id() == config.myId() ? serving ? status.mode() : "not serving" : state(server, status));
+            } else {
+                data.put("state", "standby");
+                data.put("standby", Map.of("reason", standby.label(), "why", standby.description()));
+            }
             servers.add(data);
         }
         return servers;
@@ -99,7 +106,7 @@ final class Glance {
         if (status.members().contains(id)) {
             return status.members().get(0) == id ? "leader" : "follower";
         }
-        if (status.role() == Role.OBSERVER) {
+        if (status.role() != Role.MEMBER) {
             return "unknown";
         }
         if (status.learners().contains(id)) {

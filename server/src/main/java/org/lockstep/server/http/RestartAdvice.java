@@ -40,8 +40,22 @@ public record RestartAdvice(Answer answer, String why) {
             case READ_ONLY -> new RestartAdvice(Answer.NO,
                     "This server cannot reach a majority, and a restart would not change that. Check the other servers.");
             case OBSERVER -> new RestartAdvice(Answer.YES, "Writes do not depend on this observer. Its clients will move to another server.");
-            case MEMBER -> forVoter(status.members().size(), status.suspected(), status.learners(), voters, minView);
+            case STANDBY -> forStandby(status.members().size(), voters);
+            case MEMBER -> forMember(status, voters, minView);
         };
+    }
+
+    private static RestartAdvice forStandby(int members, int voters) {
+        return members > voters / 2
+                ? new RestartAdvice(Answer.YES, "Writes do not wait for this standby. Its clients will move to another server.")
+                : new RestartAdvice(Answer.NO, "The view has no majority of the voters, so the next view may need this standby's vote.");
+    }
+
+    private static RestartAdvice forMember(EnsembleStatus status, int voters, int minView) {
+        RestartAdvice advice = forVoter(status.servingVoters(), status.suspected(), status.learners(), voters, minView);
+        boolean needsStandby = advice.answer() == Answer.YES && status.members().size() <= minView;
+        return !needsStandby ? advice
+                : new RestartAdvice(Answer.YES, advice.why() + " A standby would take its place, which may slow writes down.");
     }
 
     /** As the pages have it. */
@@ -52,7 +66,7 @@ public record RestartAdvice(Answer answer, String why) {
     /**
      * The rule for restarting one voter. The web page, {@code lockstep top} and {@code lockstep status} all use it.
      *
-     * @param serving how many voters are in the view
+     * @param serving how many voters are in the view or on standby
      * @param suspected ids of the members that are suspected to have failed
      * @param catchingUp ids of the voters that are catching up
      * @param voters how many voters are configured

@@ -20,8 +20,8 @@ const MEASURED = {
     'log.flush': ['Fsync', 'of the log'],
 };
 const STATES = {
-    'leader': 'good', 'follower': 'good', 'observer': 'good', 'standalone': 'good', 'catching up': 'warn', 'read-only': 'warn',
-    'suspected': 'bad', 'missing': 'bad', 'not serving': 'bad', 'unknown': 'dim',
+    'leader': 'good', 'follower': 'good', 'observer': 'good', 'standby': 'good', 'standalone': 'good', 'catching up': 'warn',
+    'read-only': 'warn', 'suspected': 'bad', 'missing': 'bad', 'not serving': 'bad', 'unknown': 'dim',
 };
 
 const ANSWERS = {yes: {text: 'Yes', kind: 'good'}, pause: {text: 'With a pause', kind: 'warn'}, no: {text: 'No', kind: 'bad'}};
@@ -72,7 +72,8 @@ function showHealth(status) {
     if (kind === 'good' && unavailable > 0) {
         showState(mode + ' · ' + unavailable + ' of ' + servers.length + ' servers unavailable', 'warn');
     } else {
-        showState(mode, kind);
+        const standbys = servers.filter(server => server.standby).length;
+        showState(standbys > 0 ? mode + ' · ' + standbys + ' on standby' : mode, kind);
     }
 }
 
@@ -97,6 +98,9 @@ function serverTile(server, own) {
     const tile = element('div', {class: 'server' + (server.id === own ? ' self' : '')}, name,
         server.id === own ? element('small', {class: 'dim'}, 'this server') : '',
         element('span', {}, server.host), element('span', {class: STATES[server.state] ?? 'dim'}, server.state));
+    if (server.standby) {
+        tile.append(element('span', {class: 'why dim'}, 'because ' + server.standby.why));
+    }
     if (server.figures) {
         tile.append(element('dl', {}, ...serverFigures(server.figures).map(([title, value, kind]) =>
             element('div', {}, element('dt', {}, title), element('dd', {class: kind ?? ''}, value)))));
@@ -112,9 +116,11 @@ function serverGroup(title, kind, servers, own) {
 function showEnsemble(status) {
     const servers = status.servers ?? [];
     const members = servers.filter(server => server.in_view);
-    const others = servers.filter(server => !server.in_view);
+    const standbys = servers.filter(server => server.standby);
+    const others = servers.filter(server => !server.in_view && !server.standby);
     byId('servers').replaceChildren(
         ...(members.length ? [serverGroup(status.view ? 'View ' + status.view : 'Standalone', 'view', members, status.id)] : []),
+        ...(standbys.length ? [serverGroup('Standby', '', standbys, status.id)] : []),
         ...(others.length ? [serverGroup(members.length ? 'Not in the view' : 'No view', '', others, status.id)] : []),
         ...(servers.length ? [] : ['The server is starting.']));
     showAdvice(ANSWERS[status.restart.answer], status.restart.why);

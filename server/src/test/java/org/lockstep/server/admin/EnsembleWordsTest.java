@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.server.admin.EnsembleStatus.Role;
 import org.lockstep.state.MigrationStatus;
 import org.lockstep.state.MigrationStatus.Phase;
@@ -95,6 +96,35 @@ class EnsembleWordsTest {
         assertEquals("3", mntr.get("zk_observer_master_id"));
         assertEquals("-1", mntr.get("zk_lockstep_view_rank"));
         assertEquals("rw", ask("isro"));
+    }
+
+    @Test
+    void aStandbyLooksLikeAFollowerAndSaysWhy() {
+        server.ensemble = withStandbys(Role.STANDBY, List.of(1, 3), Map.of(2, StandbyReason.STALLED));
+        assertEquals("Mode: follower\nNode count: 5\nView: 7 (members 1,3; follows 1; standby 2 stalled)\n", end("srvr"));
+        Map<String, String> mntr = mntr();
+        assertEquals("follower", mntr.get("zk_server_state"));
+        assertEquals("following - broadcast", mntr.get("zk_peer_state"));
+        assertNull(mntr.get("zk_observer_master_id"));
+        assertEquals("1", mntr.get("zk_lockstep_standby"));
+        assertEquals("1", mntr.get("zk_lockstep_standby_stalled"));
+        assertEquals("0", mntr.get("zk_lockstep_standby_pinned"));
+    }
+
+    @Test
+    void theLeaderCountsAStandbyAsASyncedFollowerUnlessItIsStopping() {
+        server.ensemble = withStandbys(Role.MEMBER, List.of(2, 1), Map.of(3, StandbyReason.DISTANT, 5, StandbyReason.STOPPING));
+        assertTrue(end("srvr").endsWith("(members 2,1; rank 0; standby 3 distant, 5 stopping)\n"), end("srvr"));
+        Map<String, String> mntr = mntr();
+        assertEquals("2", mntr.get("zk_followers"));
+        assertEquals("2", mntr.get("zk_synced_followers"));
+        assertEquals("0", mntr.get("zk_pending_syncs"));
+        assertEquals("2", mntr.get("zk_lockstep_standby_servers"));
+        assertEquals("0", mntr.get("zk_lockstep_standby"));
+    }
+
+    private static EnsembleStatus withStandbys(Role role, List<Integer> members, Map<Integer, StandbyReason> standbys) {
+        return new EnsembleStatus(2, role, 7, members, List.of(), List.of(), List.of(), 1, List.of(), List.of(), standbys);
     }
 
     @Test

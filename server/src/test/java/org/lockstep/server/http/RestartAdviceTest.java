@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.EnsembleStatus.Role;
 import org.lockstep.server.http.RestartAdvice.Answer;
@@ -31,6 +33,21 @@ class RestartAdviceTest {
         assertEquals(Answer.NO, suspected.answer());
         assertTrue(suspected.why().startsWith("Server 3 is"), suspected.why());
         assertEquals(Answer.NO, member(1, List.of(1, 2, 3), List.of(), List.of(4)).answer());
+    }
+
+    @Test
+    void aStandbyCanTakeAMembersPlace() {
+        RestartAdvice member = withStandby(Role.MEMBER, List.of(1, 2), StandbyReason.PINNED);
+        assertEquals(Answer.YES, member.answer());
+        assertTrue(member.why().endsWith("which may slow writes down."), member.why());
+        assertEquals(Answer.NO, withStandby(Role.MEMBER, List.of(1, 2), StandbyReason.STOPPING).answer());
+        assertEquals(Answer.YES, withStandby(Role.STANDBY, List.of(1, 2), StandbyReason.STALLED).answer());
+        assertEquals(Answer.NO, withStandby(Role.STANDBY, List.of(1), StandbyReason.STALLED).answer());
+    }
+
+    private static RestartAdvice withStandby(Role role, List<Integer> members, StandbyReason reason) {
+        return RestartAdvice.of(new EnsembleStatus(role == Role.MEMBER ? 1 : 3, role, 7, members, List.of(), List.of(), List.of(), -1,
+                List.of(), List.of(), Map.of(3, reason)), 3, 2);
     }
 
     @Test
