@@ -47,7 +47,8 @@ final class BarChart {
     /** Draws the main results of the {@link Scenario}s, each group on a scale of its own. */
     static String sickServer(List<Score> rows) {
         BarChart chart = new BarChart("Milliseconds at the two healthy servers of three; shorter is better");
-        chart.roles("One server stops for 200 ms each second: p99 of writes", SickServer.PAUSES + ": p99 of writes", rows);
+        chart.roles(
+                "One server stops for 200 ms each second: p99 of writes", SickServer.PAUSES + ": p99 of writes", rows);
         chart.roles("One server is 20 ms away: p50 of writes", SickServer.DISTANT + ": p50 of writes", rows);
         chart.roles("One server freezes: longest gap between writes", "SIGSTOP: " + ScenarioRunner.GAP, rows);
         chart.roles("One server is killed: longest gap between writes", "kill -9: " + ScenarioRunner.GAP, rows);
@@ -57,7 +58,8 @@ final class BarChart {
 
     private void roles(String heading, String label, List<Score> all) {
         List<Score> rows = all.stream()
-                .filter(row -> row.label().equals(label + ", follower") || row.label().equals(label + ", leader"))
+                .filter(row ->
+                        row.label().equals(label + ", follower") || row.label().equals(label + ", leader"))
                 .toList();
         if (!rows.isEmpty()) {
             heading(heading);

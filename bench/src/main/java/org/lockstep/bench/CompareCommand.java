@@ -159,12 +159,14 @@ final class CompareCommand implements BenchCommand {
                 "Topics of --report: " + String.join(" ", ReportTopic.words()),
                 "--only " + BarrierCost.NAME + " compares no-sync with and without barrierPaths.",
                 "",
-                "These scenarios need --servers 3 and run only when named; --only " + Scenario.ALL + " runs them all:"));
+                "These scenarios need --servers 3 and run only when named; --only " + Scenario.ALL
+                        + " runs them all:"));
         for (Scenario scenario : Scenario.values()) {
             lines.add(String.format(Locale.ROOT, "  %-19s %s", scenario.word(), scenario.description()));
         }
         lines.addAll(List.of(
-                "--only " + Contest.SATURATED + " compares an ensemble's throughput with that of the build in --before.",
+                "--only " + Contest.SATURATED
+                        + " compares an ensemble's throughput with that of the build in --before.",
                 "",
                 "These benchmarks run only when named; --only " + Greed.ALL + " runs them all. Each of ten clients:"));
         for (Greed greed : Greed.values()) {

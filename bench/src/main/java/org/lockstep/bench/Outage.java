@@ -67,7 +67,11 @@ record Outage(int connectionsLost, double gapMillis, int acknowledged, int missi
         ensemble.awaitServing(ServerProcess.PATIENCE);
         return new Outage(
                 survivors.stream().mapToInt(FailoverWriter::connectionsLost).sum(),
-                survivors.stream().mapToLong(FailoverWriter::longestGapNanos).max().orElse(0) / 1e6,
+                survivors.stream()
+                                .mapToLong(FailoverWriter::longestGapNanos)
+                                .max()
+                                .orElse(0)
+                        / 1e6,
                 writers.stream().mapToInt(FailoverWriter::acknowledged).sum(),
                 missing,
                 unanswered);

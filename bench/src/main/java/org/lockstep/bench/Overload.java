@@ -62,7 +62,8 @@ final class Overload {
                 .withShape(CONNECTIONS, DEPTH)
                 .withQuiet(true);
         long endNanos = System.nanoTime() + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
-        BusyLoops others = new BusyLoops(BUSY_LOOPS_PER_CORE * Runtime.getRuntime().availableProcessors());
+        BusyLoops others =
+                new BusyLoops(BUSY_LOOPS_PER_CORE * Runtime.getRuntime().availableProcessors());
         int interruptions = 0;
         try {
             for (double left = seconds; left > 0; left = (endNanos - System.nanoTime()) / 1e9) {

@@ -91,7 +91,8 @@ final class Report {
                     topic == ReportTopic.ONE_SERVER ? "One server" : "Three servers",
                     rows.stream().filter(row -> row.unit().equals("ops/s")).toList());
             files.writeChart(
-                    "performance.svg", BarChart.throughput(chartGroups, Runtime.getRuntime().availableProcessors()));
+                    "performance.svg",
+                    BarChart.throughput(chartGroups, Runtime.getRuntime().availableProcessors()));
         }
         Comparison.delete(directory);
         return complete;

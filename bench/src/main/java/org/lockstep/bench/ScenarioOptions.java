@@ -15,4 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record ScenarioOptions(
-        List<Integer> turns, double coldSeconds, double overloadSeconds, boolean candidateOnly, @Nullable Path logs) {}
+        List<Integer> turns,
+        double coldSeconds,
+        double overloadSeconds,
+        boolean candidateOnly,
+        @Nullable Path logs) {}

@@ -51,14 +51,16 @@ final class ScenarioRunner {
             run(options.candidate(), false);
         } finally {
             board.rows().stream()
-                    .filter(row -> !row.values(true).isEmpty() || !row.values(false).isEmpty())
+                    .filter(row ->
+                            !row.values(true).isEmpty() || !row.values(false).isEmpty())
                     .forEach(rows::add);
         }
     }
 
     private void run(Side side, boolean isBaseline) throws IOException {
         if (Stream.of(Scenario.values()).anyMatch(scenario -> isSelected(scenario) && !needsDelays(scenario))) {
-            try (EnsembleProcesses ensemble = side.startEnsemble(directory, Scenario.SERVERS, POLICY, options.jvm(side))) {
+            try (EnsembleProcesses ensemble =
+                    side.startEnsemble(directory, Scenario.SERVERS, POLICY, options.jvm(side))) {
                 try {
                     runDirect(new Subject(side, isBaseline, ensemble, progress));
                 } finally {
@@ -68,8 +70,8 @@ final class ScenarioRunner {
         }
         if (Stream.of(Scenario.values()).anyMatch(scenario -> isSelected(scenario) && needsDelays(scenario))) {
             try (DelayedNetwork network = new DelayedNetwork(Scenario.SERVERS, directory);
-                    EnsembleProcesses ensemble =
-                            side.startEnsemble(directory, Scenario.SERVERS, POLICY, options.jvm(side), network::attach)) {
+                    EnsembleProcesses ensemble = side.startEnsemble(
+                            directory, Scenario.SERVERS, POLICY, options.jvm(side), network::attach)) {
                 try {
                     runDelayed(new Subject(side, isBaseline, ensemble, progress), network);
                 } finally {

@@ -78,7 +78,8 @@ final class SickServer {
             } while (!end.await(nextNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
         });
         for (Figure figure : figures) {
-            double limit = MAX_TIMES_CALM_IN_PAUSES * row(PAUSES, figure, "calm").candidateMedian();
+            double limit =
+                    MAX_TIMES_CALM_IN_PAUSES * row(PAUSES, figure, "calm").candidateMedian();
             double zooKeeper = row(PAUSES, figure, "follower").baselineMedian();
             if (options.baseline() == Side.APACHE && !Double.isNaN(zooKeeper)) {
                 limit = Math.min(limit, MAX_TIMES_ZOOKEEPER * zooKeeper);
@@ -94,7 +95,10 @@ final class SickServer {
             network.setDelay(server, Duration.ZERO);
         });
         for (Figure figure : Figure.values()) {
-            setLimit(DISTANT, figure, MAX_TIMES_CALM_WHEN_DISTANT * row(DISTANT, figure, "calm").candidateMedian());
+            setLimit(
+                    DISTANT,
+                    figure,
+                    MAX_TIMES_CALM_WHEN_DISTANT * row(DISTANT, figure, "calm").candidateMedian());
         }
     }
 

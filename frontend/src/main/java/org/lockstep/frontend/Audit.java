@@ -19,7 +19,14 @@ final class Audit {
     /** Notes what the log needs from a write's body, before that is discarded. */
     void begin(Request write) {
         if (log != null) {
-            write.audited = AuditedRequest.of(log, write.connection.sessionId(), write.identities, write.opcode(), write.buffer(), write.offset(), write.length());
+            write.audited = AuditedRequest.of(
+                    log,
+                    write.connection.sessionId(),
+                    write.identities,
+                    write.opcode(),
+                    write.buffer(),
+                    write.offset(),
+                    write.length());
         }
     }
 

@@ -37,7 +37,10 @@ final class Backpressure {
             return;
         }
         boolean writes = queue.writesInFlight() > 0;
-        if (queue.size() >= QUEUED_REQUESTS_MAX || queue.bytes() >= QUEUED_BYTES_MAX || readBudget.isUsedUp() || writes && order.isFull()) {
+        if (queue.size() >= QUEUED_REQUESTS_MAX
+                || queue.bytes() >= QUEUED_BYTES_MAX
+                || readBudget.isUsedUp()
+                || writes && order.isFull()) {
             connection.channel.pauseReading(Pause.OUTSTANDING_LIMIT);
             (writes ? writers : readers).add(connection);
         }
@@ -72,7 +75,9 @@ final class Backpressure {
     private void resumeIfUnderLimit(Connection connection, Set<Connection> paused) {
         RequestQueue queue = connection.queue;
         boolean underLimit = queue.size() == 0
-                || queue.size() <= QUEUED_REQUESTS_MAX / 2 && queue.bytes() <= QUEUED_BYTES_MAX / 2 && !readBudget.isUsedUp();
+                || queue.size() <= QUEUED_REQUESTS_MAX / 2
+                        && queue.bytes() <= QUEUED_BYTES_MAX / 2
+                        && !readBudget.isUsedUp();
         if (underLimit && paused.remove(connection)) {
             connection.channel.resumeReading(Pause.OUTSTANDING_LIMIT);
             connection.channel.flush();

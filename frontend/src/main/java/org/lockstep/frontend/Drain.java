@@ -69,7 +69,9 @@ final class Drain {
 
     void timeOut() {
         if (!over) {
-            int writes = unanswered.stream().mapToInt(connection -> connection.queue.writesInFlight()).sum();
+            int writes = unanswered.stream()
+                    .mapToInt(connection -> connection.queue.writesInFlight())
+                    .sum();
             if (writes > 0) {
                 LOG.warn("Stopping with {} requests unanswered, because they were not applied in time", writes);
             }

@@ -50,7 +50,14 @@ final class Pipeline {
     private Stage[] writeStages = {};
     private @Nullable ProviderWrites providerWrites;
 
-    Pipeline(RequestOrder order, Authenticator authenticator, Admission admission, Replies replies, Audit audit, BackgroundTasks tasks, FrontendClock clock) {
+    Pipeline(
+            RequestOrder order,
+            Authenticator authenticator,
+            Admission admission,
+            Replies replies,
+            Audit audit,
+            BackgroundTasks tasks,
+            FrontendClock clock) {
         this.authenticator = authenticator;
         this.admission = admission;
         this.replies = replies;
@@ -186,7 +193,8 @@ final class Pipeline {
     /** The replica has applied a write. The reads behind it are answered before it applies anything else. */
     void applied(Request write, Reply reply) {
         if (write.previous() != null && write.connection.isOpen()) {
-            write.connection.channel.closeAfterError(new IllegalStateException("a write has overtaken an earlier request"));
+            write.connection.channel.closeAfterError(
+                    new IllegalStateException("a write has overtaken an earlier request"));
         }
         replies.applied(write, reply);
         answerReads(write.connection);

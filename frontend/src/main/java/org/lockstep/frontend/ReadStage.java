@@ -45,7 +45,8 @@ final class ReadStage implements Stage {
     private final FrontendClock clock;
     private final Executor watchSetting;
     private final JuteReader in = new JuteReader();
-    private final JuteWriter out = new JuteWriter().limit((int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, Runtime.getRuntime().maxMemory() / REPLY_HEAP_PARTS));
+    private final JuteWriter out = new JuteWriter().limit((int)
+            Math.min(UnreadOutput.OF_ONE_BYTES_MAX, Runtime.getRuntime().maxMemory() / REPLY_HEAP_PARTS));
     private @Nullable ProviderAuth providers;
 
     ReadStage(RequestOrder order, Replies replies, BackgroundTasks tasks, FrontendClock clock) {
@@ -79,7 +80,8 @@ final class ReadStage implements Stage {
     /** Returns null if the read need not wait, and {@code earlier} if that covers it too. */
     private FreshReads.@Nullable Wait waitFor(Request read, FreshReads.@Nullable Wait earlier) {
         Connection connection = read.connection;
-        long awaited = fresh.awaitedBy(read.opcode(), read.buffer(), read.offset(), read.length(), arrivedUnderLease(connection));
+        long awaited = fresh.awaitedBy(
+                read.opcode(), read.buffer(), read.offset(), read.length(), arrivedUnderLease(connection));
         if (awaited == FreshReads.NOTHING || connection.session().isReadOnly()) {
             return null;
         }
@@ -137,7 +139,13 @@ final class ReadStage implements Stage {
         Connection connection = read.connection;
         Identities identities = read.decisions == null ? read.identities : read.identities.with(read.decisions);
         try {
-            return state.read(read.opcode(), connection.sessionId(), identities, in.wrap(body, offset, length), connection, out.reset());
+            return state.read(
+                    read.opcode(),
+                    connection.sessionId(),
+                    identities,
+                    in.wrap(body, offset, length),
+                    connection,
+                    out.reset());
         } catch (MalformedRecordException e) {
             return ErrorCode.MARSHALLING_ERROR;
         } catch (RecordTooLargeException e) {
@@ -148,7 +156,8 @@ final class ReadStage implements Stage {
 
     private void finish(Request read, long zxid, boolean watchWasRefused) {
         if (watchWasRefused) {
-            read.connection.logRefusal(Refusal.WATCHES, "the memory limit for watches is reached; set fewer watches, or raise watchBytes");
+            read.connection.logRefusal(
+                    Refusal.WATCHES, "the memory limit for watches is reached; set fewer watches, or raise watchBytes");
             if (read.opcode() == OpCode.SET_WATCHES || read.opcode() == OpCode.SET_WATCHES2) {
                 read.connection.closeAfterOutput(); // clients assume that these are set, whatever the reply says
             }

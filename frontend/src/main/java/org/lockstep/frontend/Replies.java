@@ -30,7 +30,14 @@ final class Replies {
     private final FrontendClock clock;
     private final QuotaLog quotaLog = new QuotaLog();
 
-    Replies(RequestOrder order, Admission admission, Flushes flushes, UnreadOutput unreadOutput, ServerStats stats, SlowRequests slow, FrontendClock clock) {
+    Replies(
+            RequestOrder order,
+            Admission admission,
+            Flushes flushes,
+            UnreadOutput unreadOutput,
+            ServerStats stats,
+            SlowRequests slow,
+            FrontendClock clock) {
         this.order = order;
         this.admission = admission;
         this.flushes = flushes;
@@ -53,7 +60,8 @@ final class Replies {
         logRefusals(connection, reply);
         send(write, reply.zxid, reply.err, reply.body);
         if (!write.type().isQuick(write.length()) || slow.hasWaited(write.receivedNanos(), clock.nanos())) {
-            slow.answered(connection.channel.remoteAddress(), order.appliedRequest(), write.receivedNanos(), clock.nanos());
+            slow.answered(
+                    connection.channel.remoteAddress(), order.appliedRequest(), write.receivedNanos(), clock.nanos());
         }
         if (write.opcode() == OpCode.CLOSE_SESSION) {
             connection.closeAfterOutput();
@@ -75,7 +83,9 @@ final class Replies {
 
     private void logRefusals(Connection connection, Reply reply) {
         if (reply.err == ErrorCode.NOT_READ_ONLY) {
-            connection.logRefusal(Refusal.READ_ONLY, "this ensemble follows a running ZooKeeper and is read-only until it has taken over (bin/zkMigrate.sh status)");
+            connection.logRefusal(
+                    Refusal.READ_ONLY,
+                    "this ensemble follows a running ZooKeeper and is read-only until it has taken over (bin/zkMigrate.sh status)");
         }
         if (reply.quotaExcess != null) {
             if (reply.quotaExcess.refused()) {
@@ -96,7 +106,8 @@ final class Replies {
     /** Answers a write that admission has refused. A read-only server can still close the sessions that it made up. */
     void refused(Request write) {
         Connection connection = write.connection;
-        boolean closes = write.opcode() == OpCode.CLOSE_SESSION && connection.session().isLocalOnly();
+        boolean closes =
+                write.opcode() == OpCode.CLOSE_SESSION && connection.session().isLocalOnly();
         long zxid = order.state().lastZxid();
         connection.channel.reply(write.xid(), zxid, closes ? ErrorCode.OK : write.refusal(), null);
         record(write, zxid);
@@ -113,7 +124,8 @@ final class Replies {
         if (read.receivedNanos() != clock.nanos()) { // it has waited
             Connection connection = read.connection;
             slow.begins(read.opcode(), read.buffer(), read.offset(), read.length());
-            slow.answered(connection.channel.remoteAddress(), connection.sessionId(), read.receivedNanos(), clock.nanos());
+            slow.answered(
+                    connection.channel.remoteAddress(), connection.sessionId(), read.receivedNanos(), clock.nanos());
         }
         if (read.connection.queue.size() > 0) {
             unreadOutput.check(read.connection); // many reads may be answered before the next flush

@@ -60,7 +60,16 @@ final class WriteStage implements Stage {
     public Outcome process(Request write) {
         Connection connection = write.connection;
         if (readsMayLag(connection)) {
-            order.submit(reply -> answerReadsBefore(write), OpCode.MARKER, 0, 0, 0, Identities.NONE.encoded(), NO_BODY, 0, 0);
+            order.submit(
+                    reply -> answerReadsBefore(write),
+                    OpCode.MARKER,
+                    0,
+                    0,
+                    0,
+                    Identities.NONE.encoded(),
+                    NO_BODY,
+                    0,
+                    0);
         }
         connection.lastWait = null;
         audit.begin(write);
@@ -71,7 +80,16 @@ final class WriteStage implements Stage {
             reconfigurations.submit(write);
         } else if (providerWrites == null || !providerWrites.take(write)) {
             ClientSession session = connection.session();
-            order.submit(write, write.opcode(), session.id(), session.attach(), write.xid(), write.identities.encoded(), write.buffer(), write.offset(), write.length());
+            order.submit(
+                    write,
+                    write.opcode(),
+                    session.id(),
+                    session.attach(),
+                    write.xid(),
+                    write.identities.encoded(),
+                    write.buffer(),
+                    write.offset(),
+                    write.length());
             write.discardBody();
             connection.writeArrival = connection.channel.arrivalCount();
         }
@@ -80,7 +98,8 @@ final class WriteStage implements Stage {
 
     /** Reads that wait for nothing but an earlier write of their connection are answered together with that write. */
     private static boolean readsMayLag(Connection connection) {
-        return connection.queue.waitingReads() > 0 && (connection.queue.writesInFlight() == 0 || connection.lastWait != null);
+        return connection.queue.waitingReads() > 0
+                && (connection.queue.writesInFlight() == 0 || connection.lastWait != null);
     }
 
     private void answerReadsBefore(Request write) {

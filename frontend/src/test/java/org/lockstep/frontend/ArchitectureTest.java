@@ -9,20 +9,34 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    private static final JavaClasses CLASSES = new ClassFileImporter().withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS).importPackages("org.lockstep.frontend");
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .importPackages("org.lockstep.frontend");
 
     @Test
     void thePackagesHaveNoCycles() {
-        slices().matching("org.lockstep.frontend.(*)..").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("org.lockstep.frontend.(*)..")
+                .should()
+                .beFreeOfCycles()
+                .check(CLASSES);
     }
 
     @Test
     void noSubPackageUsesThePipelineThatAssemblesThem() {
-        noClasses().that().resideOutsideOfPackage("org.lockstep.frontend").should().dependOnClassesThat().resideInAPackage("org.lockstep.frontend").check(CLASSES);
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("org.lockstep.frontend")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.lockstep.frontend")
+                .check(CLASSES);
     }
 
     @Test
     void sessionsAuthenticationAndAdmissionDoNotKnowEachOther() {
-        slices().matching("org.lockstep.frontend.(session|auth|admission)..").should().notDependOnEachOther().check(CLASSES);
+        slices().matching("org.lockstep.frontend.(session|auth|admission)..")
+                .should()
+                .notDependOnEachOther()
+                .check(CLASSES);
     }
 }

@@ -23,7 +23,8 @@ public final class ScriptedReads {
     private long applied;
 
     public ScriptedReads(LongSupplier clock, Consumer<Runnable> marker) {
-        reads = new FreshReads(clock, false, now -> leased, (viewId, order) -> false, marker, (opcode, body, offset, length) -> true);
+        reads = new FreshReads(
+                clock, false, now -> leased, (viewId, order) -> false, marker, (opcode, body, offset, length) -> true);
     }
 
     /** Makes this server a member of a view of two. */
@@ -31,7 +32,14 @@ public final class ScriptedReads {
         UUID first = new UUID(0, 1);
         UUID second = new UUID(0, 2);
         reads.servesOutside(false);
-        reads.viewBegan(new ViewRecord(1, new UUID(1, 1), List.of(new MemberId(1, first, 1), new MemberId(2, second, 1)), List.of(new Voter(1, first), new Voter(2, second)), ViewRecord.Origin.BOOTSTRAP, null, null));
+        reads.viewBegan(new ViewRecord(
+                1,
+                new UUID(1, 1),
+                List.of(new MemberId(1, first, 1), new MemberId(2, second, 1)),
+                List.of(new Voter(1, first), new Voter(2, second)),
+                ViewRecord.Origin.BOOTSTRAP,
+                null,
+                null));
     }
 
     public void leaveView() {

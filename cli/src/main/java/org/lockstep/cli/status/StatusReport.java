@@ -56,8 +56,7 @@ public final class StatusReport {
                 idsInViews(servers, "catching up"),
                 list.voters(),
                 list.minView());
-        return advice.answer() == RestartAdvice.Answer.YES
-                && !standbys().containsValue(StandbyReason.STOPPING.label());
+        return advice.answer() == RestartAdvice.Answer.YES && !standbys().containsValue(StandbyReason.STOPPING.label());
     }
 
     /** What these client ports report about servers whose line in the membership, or lack of one, would mislead. */

@@ -29,7 +29,8 @@ class StandbyTest {
     private long drops;
 
     private void start(long seed, int members) {
-        SimConfig config = SimConfig.sound(seed, members, 0, FsyncPolicy.DURABLE).withStandby();
+        SimConfig config =
+                SimConfig.sound(seed, members, 0, FsyncPolicy.DURABLE).withStandby();
         simulation = new Simulation(config, null);
         sickness = new Sickness(simulation, config);
         simulation.begin();

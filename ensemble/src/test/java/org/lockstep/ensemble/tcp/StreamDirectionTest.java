@@ -168,7 +168,9 @@ class StreamDirectionTest {
         PeerAddress listening = new PeerAddress(self.serverId(), "127.0.0.1", self.port());
         TestNode node = new TestNode(
                 self.serverId(),
-                TestNode.patient(listening, List.of(other)).withLookup(this::lookUp).withSecurity(guard));
+                TestNode.patient(listening, List.of(other))
+                        .withLookup(this::lookUp)
+                        .withSecurity(guard));
         node.onBulk = (from, head, stream) -> new Sink(node.id + " got " + text(head) + ": ", stream);
         opened.add(node);
         return node.open();

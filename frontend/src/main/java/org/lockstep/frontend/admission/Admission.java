@@ -33,11 +33,18 @@ public final class Admission {
     private final QuotaCreations quotas;
 
     /** @param auditRefusal records a refused write in the audit log */
-    public Admission(StateMachine state, FrontendOptions options, FrontendClock clock, BackgroundTasks tasks, BooleanSupplier isDiskLow, Consumer<Request> auditRefusal) {
+    public Admission(
+            StateMachine state,
+            FrontendOptions options,
+            FrontendClock clock,
+            BackgroundTasks tasks,
+            BooleanSupplier isDiskLow,
+            Consumer<Request> auditRefusal) {
         this.clock = clock;
         this.isDiskLow = isDiskLow;
         this.auditRefusal = auditRefusal;
-        this.limits = state.requestLimits(options.limits().maxAclEntries(), options.limits().keptPaths());
+        this.limits = state.requestLimits(
+                options.limits().maxAclEntries(), options.limits().keptPaths());
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);
@@ -67,10 +74,17 @@ public final class Admission {
             return quotas.enter(request); // it passed the checks below when it joined the list
         }
         if (throttle.isTooOld(request)) {
-            return refuse(request, ErrorCode.THROTTLED_OP, Refusal.THROTTLED, "it waited longer than throttled_op_wait_time");
+            return refuse(
+                    request, ErrorCode.THROTTLED_OP, Refusal.THROTTLED, "it waited longer than throttled_op_wait_time");
         }
         limits.refuseGrowth(isDiskLow.getAsBoolean(), clock.nanos());
-        int error = limits.check(request.opcode(), connection.sessionId(), request.identities, request.buffer(), request.offset(), request.length());
+        int error = limits.check(
+                request.opcode(),
+                connection.sessionId(),
+                request.identities,
+                request.buffer(),
+                request.offset(),
+                request.length());
         if (error != ErrorCode.OK) {
             Refusal kind = error == ErrorCode.SYSTEM_ERROR ? Refusal.DISK_LOW : Refusal.REQUEST_LIMIT;
             return refuse(request, error, kind, limits.reason());
@@ -79,7 +93,11 @@ public final class Admission {
             return Outcome.NEXT;
         }
         if (quotas.isFull()) {
-            return refuse(request, ErrorCode.BAD_ARGUMENTS, Refusal.REQUEST_LIMIT, "too many quotas are being created; try again later");
+            return refuse(
+                    request,
+                    ErrorCode.BAD_ARGUMENTS,
+                    Refusal.REQUEST_LIMIT,
+                    "too many quotas are being created; try again later");
         }
         return quotas.enter(request);
     }

@@ -25,7 +25,8 @@ final class LargeRequests implements Stage {
             return Outcome.NEXT;
         }
         if (bytes + frameBytes > config.largeBytesMax()) {
-            request.connection.close(Refusal.LARGE_REQUEST, "its request would take the requests in flight above largeRequestMaxBytes");
+            request.connection.close(
+                    Refusal.LARGE_REQUEST, "its request would take the requests in flight above largeRequestMaxBytes");
             return Outcome.DONE;
         }
         request.largeRequestBytes = frameBytes;

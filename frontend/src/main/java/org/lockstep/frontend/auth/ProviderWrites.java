@@ -47,7 +47,12 @@ public final class ProviderWrites implements Stage {
     private final JuteReader in = new JuteReader();
 
     /** @param abandoned is told of each accepted write that will never be applied; its connection is closed */
-    public ProviderWrites(ProviderAuth providers, RequestOrder order, Executor loop, BooleanSupplier isServing, Consumer<Request> abandoned) {
+    public ProviderWrites(
+            ProviderAuth providers,
+            RequestOrder order,
+            Executor loop,
+            BooleanSupplier isServing,
+            Consumer<Request> abandoned) {
         this.providers = providers;
         this.order = order;
         this.loop = loop;
@@ -82,7 +87,8 @@ public final class ProviderWrites implements Stage {
             return request.type().changesNodes();
         }
         return switch (request.type()) {
-            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, SET_ACL, MULTI -> !questionsOf(request).isEmpty();
+            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, SET_ACL, MULTI ->
+                !questionsOf(request).isEmpty();
             default -> false;
         };
     }
@@ -128,7 +134,9 @@ public final class ProviderWrites implements Stage {
         }
 
         boolean accepts(Request request) {
-            return !begun && unsubmitted.size() < BATCH_SIZE_MAX && request.type().changesNodes();
+            return !begun
+                    && unsubmitted.size() < BATCH_SIZE_MAX
+                    && request.type().changesNodes();
         }
 
         void add(Request request) {
@@ -154,16 +162,19 @@ public final class ProviderWrites implements Stage {
                 return;
             }
             List<Write> asked = List.copyOf(unsubmitted);
-            providers.decide(connection, decider -> {
-                asked.forEach(write -> decider.decide(write.questions, write.decisions));
-                return true;
-            }, done -> {
-                if (done == null) {
-                    abandon("the check timed out");
-                } else {
-                    submit();
-                }
-            });
+            providers.decide(
+                    connection,
+                    decider -> {
+                        asked.forEach(write -> decider.decide(write.questions, write.decisions));
+                        return true;
+                    },
+                    done -> {
+                        if (done == null) {
+                            abandon("the check timed out");
+                        } else {
+                            submit();
+                        }
+                    });
         }
 
         /** Submits as many writes as fit into one slot. */
@@ -198,7 +209,16 @@ public final class ProviderWrites implements Stage {
             inFlight = count;
             order.keepTogether(count, bytes);
             for (Write write : slot) {
-                order.submit(reply -> applied(write, reply), write.request.opcode(), session.id(), session.attach(), write.request.xid(), write.sender.encoded(), write.body, 0, write.body.length);
+                order.submit(
+                        reply -> applied(write, reply),
+                        write.request.opcode(),
+                        session.id(),
+                        session.attach(),
+                        write.request.xid(),
+                        write.sender.encoded(),
+                        write.body,
+                        0,
+                        write.body.length);
             }
             slot.clear();
         }
@@ -233,7 +253,11 @@ public final class ProviderWrites implements Stage {
 
         private void abandon(String why) {
             if (connection.isOpen()) {
-                LOG.warn(connection.channel.refused(Refusal.PROVIDER), "Closing {}: the ACLs of its request could not be checked with the authentication provider: {}", connection.channel.remoteAddress(), why);
+                LOG.warn(
+                        connection.channel.refused(Refusal.PROVIDER),
+                        "Closing {}: the ACLs of its request could not be checked with the authentication provider: {}",
+                        connection.channel.remoteAddress(),
+                        why);
                 connection.channel.close();
             }
             unsubmitted.forEach(write -> abandoned.accept(write.request));

@@ -72,7 +72,9 @@ final class SaslAuth {
         }
         int err = ErrorCode.OK;
         if (result.failure() != null) {
-            LOG.warn("Authentication of {} failed during SASL: {}", connection.channel.remoteAddress(),
+            LOG.warn(
+                    "Authentication of {} failed during SASL: {}",
+                    connection.channel.remoteAddress(),
                     ClientText.shown(result.failure()));
             err = credentials.errorOfSasl();
         } else if (result.name() != null) {

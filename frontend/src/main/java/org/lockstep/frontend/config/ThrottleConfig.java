@@ -10,11 +10,20 @@ package org.lockstep.frontend.config;
  * @param largeBytes a longer request is a large one
  * @param largeBytesMax of all large ones that are not answered yet
  */
-public record ThrottleConfig(Bucket handshakes, int requestsMax, boolean dropsLate, int waitMillisMax, int largeBytes,
-        long largeBytesMax) {
-    public static final ThrottleConfig OFF = new ThrottleConfig(new Bucket(0, 1, 1, -1, 0, 0, 0, 1, 1), 0, false, 0, 0, 0);
+public record ThrottleConfig(
+        Bucket handshakes, int requestsMax, boolean dropsLate, int waitMillisMax, int largeBytes, long largeBytesMax) {
+    public static final ThrottleConfig OFF =
+            new ThrottleConfig(new Bucket(0, 1, 1, -1, 0, 0, 0, 1, 1), 0, false, 0, 0, 0);
 
     /** The keys {@code connection_throttle_*}. A token is what a new session takes; without weights both are 1. */
-    public record Bucket(int tokens, int fillMillis, int fillCount, int freezeMillis, double dropIncrease, double dropDecrease,
-            double decreaseRatio, int newWeight, int renewWeight) {}
+    public record Bucket(
+            int tokens,
+            int fillMillis,
+            int fillCount,
+            int freezeMillis,
+            double dropIncrease,
+            double dropDecrease,
+            double decreaseRatio,
+            int newWeight,
+            int renewWeight) {}
 }

@@ -92,7 +92,8 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     /** A bit for each kind of {@link Refusal} that has been logged for this connection. */
     private long loggedRefusals;
 
-    public Connection(Host host, ClientConnection channel, ReadBudget readBudget, long nowMillis, boolean isAboveLimit) {
+    public Connection(
+            Host host, ClientConnection channel, ReadBudget readBudget, long nowMillis, boolean isAboveLimit) {
         InetAddress remote = channel.remoteAddress().getAddress();
         List<Id> ids = new ArrayList<>(channel.identities());
         ids.add(0, new Id("ip", remote.getHostAddress()));
@@ -185,7 +186,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     public boolean isKeptWaiting() {
         boolean waitsForClient = queue.writesInFlight() == 0 && queue.waitingReads() > 0 && !channel.isWritable();
         return !waitsForClient
-                && (channel.isPaused(Pause.BLOCKED) || channel.isPaused(Pause.OUTSTANDING_LIMIT) || channel.isPaused(Pause.DRAIN));
+                && (channel.isPaused(Pause.BLOCKED)
+                        || channel.isPaused(Pause.OUTSTANDING_LIMIT)
+                        || channel.isPaused(Pause.DRAIN));
     }
 
     // ---- output
@@ -257,7 +260,12 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         long bit = 1L << kind.ordinal();
         if ((loggedRefusals & bit) == 0) {
             loggedRefusals |= bit;
-            LOG.warn(kind, "Refusing a request from {}, session 0x{}: {}", channel.remoteAddress(), Long.toHexString(sessionId()), why);
+            LOG.warn(
+                    kind,
+                    "Refusing a request from {}, session 0x{}: {}",
+                    channel.remoteAddress(),
+                    Long.toHexString(sessionId()),
+                    why);
         }
     }
 

@@ -37,8 +37,12 @@ public final class Request implements Pending {
     private boolean suspended;
 
     // Kept by RequestQueue.
-    @Nullable Request previous;
-    @Nullable Request next;
+    @Nullable
+    Request previous;
+
+    @Nullable
+    Request next;
+
     boolean queued;
     boolean dispatched;
     int countedBytes;
@@ -110,7 +114,13 @@ public final class Request implements Pending {
     /** Whether it is a read whose reply may be costly however short the request is. */
     public boolean isCostlyRead() {
         return switch (type) {
-            case GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER, GET_EPHEMERALS, MULTI_READ, SET_WATCHES, SET_WATCHES2 -> true;
+            case GET_CHILDREN,
+                    GET_CHILDREN2,
+                    GET_ALL_CHILDREN_NUMBER,
+                    GET_EPHEMERALS,
+                    MULTI_READ,
+                    SET_WATCHES,
+                    SET_WATCHES2 -> true;
             default -> false;
         };
     }

@@ -23,7 +23,8 @@ final class LocalSession implements ClientSession {
     /** The value of {@link #lastHeardMillis} when the session was due, but a late marker left its expiry in doubt. */
     long doubtedMillis = Long.MIN_VALUE;
     /** Null while no client is connected. */
-    @Nullable Connection connection;
+    @Nullable
+    Connection connection;
     /** Whether this server decides when it expires. If not, it reports to the server that does. */
     boolean timedHere = true;
     /** Whether it is in the {@link ExpiryQueue}, or was taken from there and is being checked. */

@@ -10,7 +10,9 @@ class TokenBucketTest {
     @Test
     void tokensComeBackWithTimeUpToTheBrim() throws Exception {
         TokenBucket bucket = new TokenBucket(new ThrottleConfig.Bucket(5, 100, 2, -1, 0.02, 0.002, 0, 1, 1), 1, 0);
-        assertEquals(List.of(5, 0, 2, 5), List.of(taken(bucket, 0), taken(bucket, 99), taken(bucket, 101), taken(bucket, 9000)));
+        assertEquals(
+                List.of(5, 0, 2, 5),
+                List.of(taken(bucket, 0), taken(bucket, 99), taken(bucket, 101), taken(bucket, 9000)));
     }
 
     @Test

@@ -38,12 +38,11 @@ final class LagConfig {
 
     static LagOptions of(Map<Setting, Object> values) {
         String timeout = String.valueOf(values.getOrDefault(Setting.LAG_TIMEOUT, AUTO));
-        long nanos =
-                switch (timeout) {
-                    case AUTO -> LagOptions.MEASURED;
-                    case OFF -> LagOptions.DISABLED;
-                    default -> TimeUnit.MILLISECONDS.toNanos(Long.parseLong(timeout));
-                };
+        long nanos = switch (timeout) {
+            case AUTO -> LagOptions.MEASURED;
+            case OFF -> LagOptions.DISABLED;
+            default -> TimeUnit.MILLISECONDS.toNanos(Long.parseLong(timeout));
+        };
         return new LagOptions(nanos, Boolean.TRUE.equals(values.get(Setting.STANDBY)));
     }
 }

@@ -18,7 +18,6 @@ import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
-
 /** A server with {@code standby=true} joins the view only while it is needed. */
 class PinnedStandbyTest {
     private static final int PIPELINE = 20;

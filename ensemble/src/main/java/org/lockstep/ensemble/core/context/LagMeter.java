@@ -51,8 +51,7 @@ public final class LagMeter {
 
     private static final class Server {
         final RecentValues delays;
-        final RecentValues roundTrips =
-                new RecentValues(ROUND_TRIP_PERIODS, 250 * MILLI, UNKNOWN, UNKNOWN, Math::min);
+        final RecentValues roundTrips = new RecentValues(ROUND_TRIP_PERIODS, 250 * MILLI, UNKNOWN, UNKNOWN, Math::min);
         long messages;
         long silence;
         long pingedAt;
