@@ -128,8 +128,10 @@ class ReportTest {
         assertTrue(text.contains("This table is incomplete"), text);
         String row = "\\| set, durable \\(ops/s\\) \\| [\\d,.]+ \\| [\\d,.]+ \\|.*";
         assertEquals(2, text.lines().filter(line -> line.matches(row)).count(), text);
-        long throughputRows =
-                text.lines().filter(line -> line.contains("(ops/s)")).count();
+        long throughputRows = text.lines()
+                        .filter(line -> line.contains("(ops/s)"))
+                        .count()
+                - prose().lines().filter(line -> line.contains("(ops/s)")).count();
         assertEquals(2 * throughputRows, barWidths().size());
     }
 
