@@ -57,7 +57,10 @@ class ShadedJarTest {
         assertEquals(Set.of(), used);
     }
 
-    /** The user's build chooses SLF4J. A method that only version 2 has would stop the server when it first logs that line. */
+    /**
+     * The user's build chooses SLF4J. A method that only version 2 has would stop the server when it first logs that
+     * line.
+     */
     @Test
     void everyCallOfSlf4jWorksWithItsOldestVersion() throws Exception {
         Set<Call> calls = new HashSet<>();

@@ -98,7 +98,10 @@ final class ReadStage implements Stage {
         return connection.leasedArrival == arrival;
     }
 
-    /** Answers a request whose turn has come. If it returns false, the connection will be resumed when it is worth retrying. */
+    /**
+     * Answers a request whose turn has come. If it returns false, the connection will be resumed when it is worth
+     * retrying.
+     */
     boolean tryAnswer(Request read) {
         if (read.isSuspended() || read.awaited != null && !read.awaited.isOver()) {
             return false;
@@ -174,7 +177,9 @@ final class ReadStage implements Stage {
         request.suspend(); // until the connection is closed, which held output may delay
     }
 
-    /** The read has met an ACL that only a provider can judge. That may take long, so its freshness is checked again. */
+    /**
+     * The read has met an ACL that only a provider can judge. That may take long, so its freshness is checked again.
+     */
     private void askProviders(Request read) {
         read.suspend();
         requireNonNull(providers).decideRead(read, () -> {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.function.Executable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/** A logging library that does not fit stops the servers. Maven shows only the exception's message, so that must say why. */
+/**
+ * A logging library that does not fit stops the servers. Maven shows only the exception's message, so that must say
+ * why.
+ */
 class StartFailureTest {
     private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.PeerAddress;
 
 /**
- * The address that a server states in its hello. A guest is authenticated for it, and dialed there if it cannot call back.
+ * The address that a server states in its hello. A guest is authenticated for it, and dialed there if it cannot call
+ * back.
  */
 @NullMarked
 final class AnnouncedAddress {

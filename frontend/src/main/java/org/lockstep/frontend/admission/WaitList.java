@@ -26,7 +26,9 @@ final class WaitList implements BackgroundTasks.Task {
         this.stepsPerRequest = stepsPerRequest;
     }
 
-    /** Whether the connection may take the resource now. If not, it joins the list and is resumed when its turn comes. */
+    /**
+     * Whether the connection may take the resource now. If not, it joins the list and is resumed when its turn comes.
+     */
     boolean tryPass(Connection connection) {
         if (connection == admitted) {
             admitted = null;

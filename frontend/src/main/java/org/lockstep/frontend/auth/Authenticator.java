@@ -20,7 +20,8 @@ import org.lockstep.wire.door.Refusal;
 
 /**
  * The stage that handles {@code auth} and SASL requests, turns away clients that have yet to authenticate, and gives
- * every other request its sender's identities. As in ZooKeeper, the reply to {@code auth} may overtake earlier requests.
+ * every other request its sender's identities. As in ZooKeeper, the reply to {@code auth} may overtake earlier
+ * requests.
  */
 @NullMarked
 public final class Authenticator implements Stage {
@@ -102,7 +103,10 @@ public final class Authenticator implements Stage {
         }
     }
 
-    /** Runs {@code next} once the provider named by {@code ssl.authProvider}, if any, has accepted the client's certificate. */
+    /**
+     * Runs {@code next} once the provider named by {@code ssl.authProvider}, if any, has accepted the client's
+     * certificate.
+     */
     public void checkCertificate(Connection connection, Runnable next) {
         String scheme = credentials.certificateScheme();
         if (scheme == null || connection.channel.certificates() == null) {

@@ -25,9 +25,9 @@ import org.lockstep.wire.door.Refusal;
 /**
  * The stage for writes whose ACL checks need an authentication provider.
  *
- * <p>The providers' decisions travel with the write. If an ACL changes meanwhile, the write comes back undecided and has
- * to be submitted again. To keep the order, the writes that a client has sent together form a batch that goes into one
- * slot: when one comes back undecided, so do those behind it. The connection's other requests wait for the batch.
+ * <p>The providers' decisions travel with the write. If an ACL changes meanwhile, the write comes back undecided and
+ * has to be submitted again. To keep the order, the writes that a client has sent together form a batch that goes into
+ * one slot: when one comes back undecided, so do those behind it. The connection's other requests wait for the batch.
  */
 @NullMarked
 public final class ProviderWrites implements Stage {

@@ -3,6 +3,8 @@ package org.lockstep.frontend.auth;
 import java.util.concurrent.Executor;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.stats.ServerStats;
@@ -12,9 +14,10 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.door.ClientLog;
 
 /**
- * Clients that prove by SASL who they are. Each token is looked at on a thread that may wait, as Kerberos keeps a file of those it
- * has seen; meanwhile the request is suspended.
+ * Clients that prove by SASL who they are. Each token is looked at on a thread that may wait, as Kerberos keeps a file
+ * of those it has seen; meanwhile the request is suspended.
  */
+@NullMarked
 final class SaslAuth {
     private static final ClientLog LOG = ClientLog.of(SaslAuth.class);
     private static final byte[] NOTHING = new byte[0];
@@ -27,7 +30,10 @@ final class SaslAuth {
     private final JuteWriter out = new JuteWriter();
 
     /** What a token came to: a name when that is proven, else the reason why it never will be, or neither. */
-    private record Result(byte[] answer, String name, String failure) {}
+    private record Result(
+            byte @Nullable [] answer,
+            @Nullable String name,
+            @Nullable String failure) {}
 
     SaslAuth(ServerStats stats, Credentials credentials, SaslServers servers, Executor helpers, Executor loop) {
         this.stats = stats;
@@ -37,8 +43,7 @@ final class SaslAuth {
         this.loop = loop;
     }
 
-    /** @param token may be null */
-    void receive(Request request, byte[] token) {
+    void receive(Request request, byte @Nullable [] token) {
         helpers.execute(() -> {
             Result result = evaluate(request.connection, token == null ? NOTHING : token);
             loop.execute(() -> answer(request, result));

@@ -1,5 +1,7 @@
 package org.lockstep.frontend.config;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * ZooKeeper's throttles. A limit of 0 is none.
  *
@@ -10,6 +12,7 @@ package org.lockstep.frontend.config;
  * @param largeBytes a longer request is a large one
  * @param largeBytesMax of all large ones that are not answered yet
  */
+@NullMarked
 public record ThrottleConfig(
         Bucket handshakes, int requestsMax, boolean dropsLate, int waitMillisMax, int largeBytes, long largeBytesMax) {
     public static final ThrottleConfig OFF =

@@ -16,8 +16,8 @@ import org.lockstep.wire.RequestType;
 /**
  * A client's request, from its arrival to its reply.
  *
- * <p>Its body stays in the listener's buffer while it is first processed, and is copied only if the request has to wait.
- * A request that is answered at once is reused for the connection's next one, so it costs no allocation.
+ * <p>Its body stays in the listener's buffer while it is first processed, and is copied only if the request has to
+ * wait. A request that is answered at once is reused for the connection's next one, so it costs no allocation.
  */
 @NullMarked
 public final class Request implements Pending {
@@ -106,7 +106,9 @@ public final class Request implements Pending {
         return type;
     }
 
-    /** Whether it goes through the replicated log. All other requests are answered locally, and are called reads here. */
+    /**
+     * Whether it goes through the replicated log. All other requests are answered locally, and are called reads here.
+     */
     public boolean isOrdered() {
         return type.isOrdered() && type.isFromClients();
     }
@@ -180,7 +182,10 @@ public final class Request implements Pending {
         return submitted;
     }
 
-    /** Keeps the pipeline away from this request while work for it is done elsewhere, until {@link #resume} or {@link #finish}. */
+    /**
+     * Keeps the pipeline away from this request while work for it is done elsewhere, until {@link #resume} or {@link
+     * #finish}.
+     */
     public Outcome suspend() {
         suspended = true;
         return Outcome.NOT_YET;

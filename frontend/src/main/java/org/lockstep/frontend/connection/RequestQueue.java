@@ -36,7 +36,9 @@ public final class RequestQueue {
         this.readBudget = readBudget;
     }
 
-    /** Appends a request that borrows {@code frame}. The caller must call {@link #returnFrame} before the frame changes. */
+    /**
+     * Appends a request that borrows {@code frame}. The caller must call {@link #returnFrame} before the frame changes.
+     */
     public Request add(int xid, int opcode, byte[] frame, int offset, int length, long nowNanos) {
         Request request = spare == null ? new Request(connection) : spare;
         spare = null;
@@ -124,7 +126,9 @@ public final class RequestQueue {
         }
     }
 
-    /** Guards against re-entry: writing a reply can make the socket call back. False if the queue is being worked on. */
+    /**
+     * Guards against re-entry: writing a reply can make the socket call back. False if the queue is being worked on.
+     */
     public boolean tryLock() {
         boolean wasFree = !locked;
         locked = true;

@@ -8,7 +8,9 @@ import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Message;
 
 class ResumeTest {
-    /** Servers ask with every heartbeat until they are answered. A copy for each answer would fill the sender's memory. */
+    /**
+     * Servers ask with every heartbeat until they are answered. A copy for each answer would fill the sender's memory.
+     */
     @Test
     void aSlowNewConnectionGetsEachLostSlotOnce() {
         Bench bench = new Bench(2);
