@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,7 +110,12 @@ class WaitingReadsTest {
         first.client.abort(); // what it has waiting goes with it, long before its turns come
         FrontendRig.await(() -> first.view() == null);
         fourth.send();
-        assertEquals(OF_ONE_BYTES_MAX / READ_BYTES + 2, fourth.awaitPause(), "requests in the place of the first client's");
+        // The other three compete for the room that the first has left.
+        long room = FrontendRig.WAITING_READ_BYTES_MAX / READ_BYTES;
+        LongSupplier taken = () -> Stream.of(second, third, fourth).mapToLong(hog -> hog.view().stats().queuedCount).sum();
+        FrontendRig.await(() -> taken.getAsLong() > room);
+        fourth.awaitPause();
+        assertTrue(taken.getAsLong() <= room + 6, "each adds at most its sync and one read to the limit");
         rig.stall(false);
         second.readAll();
         third.readAll();

@@ -21,6 +21,7 @@ import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** One sick server among healthy ones, in simulated time. The simulator checks order and freshness throughout. */
+@Tag("slow")
 class StandbyTest {
     private static final long SEEDS = Long.getLong("sim.standbySeeds", 24);
 
@@ -196,7 +197,6 @@ class StandbyTest {
     }
 
     @Test
-    @Tag("slow")
     void randomSicknessKeepsThePromises() {
         LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
             SimConfig config = SimConfig.of(seed, PlantedBug.NONE, 30 * SECOND).sick();

@@ -148,7 +148,7 @@ class EnsembleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
-    void whoStoodStillTooLongDropsItsClientsAndJoinsAgain(String policy) throws Exception {
+    void aServerThatWasPausedKeepsItsClientsAndJoinsAgain(String policy) throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3)) {
             ensemble.form();
             writeAndReadEverywhere(ensemble, "a", 20, 1, 2, 3);
@@ -162,7 +162,7 @@ class EnsembleTest {
                     return null;
                 });
                 ensemble.awaitView(3, 1, 2, 3);
-                assertTrue(sleeper.isClosed(), "a client of an excluded server is still connected");
+                assertEquals("x", read(sleeper, "/meanwhile-19"));
                 assertEquals(0, bystander.create("/afterwards", "x").err());
                 try (TestClient resumed = new TestClient(ensemble.clientPort(2), sleeper.sessionId, sleeper.password, 0)) {
                     assertEquals(sleeper.sessionId, resumed.sessionId);

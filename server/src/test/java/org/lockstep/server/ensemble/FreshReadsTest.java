@@ -1,10 +1,8 @@
 package org.lockstep.server.ensemble;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -119,7 +117,7 @@ class FreshReadsTest {
                     reader.flush();
                     return null;
                 });
-                assertThrows(IOException.class, reader::read, "it is out of the view, and drops its clients");
+                assertEquals("new", text(reader.read().body()), "it is standby now, and answers behind a marker");
             }
         }
     }
