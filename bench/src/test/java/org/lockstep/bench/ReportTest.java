@@ -95,8 +95,7 @@ class ReportTest {
 
     @Test
     void barsAreProportionalToTheMedians() throws Exception {
-        ReportFiles.open(docs)
-                .writeChart("performance.svg", BarChart.throughput(Map.of("A & <B>", List.of(throughput())), 2));
+        ReportFiles.open(docs).writeChart("performance.svg", BarChart.throughput(Map.of("A & <B>", List.of(throughput())), 2));
         List<Double> widths = barWidths();
         assertEquals(2, widths.size());
         assertEquals(4, widths.get(1) / widths.get(0), 0.01);
@@ -128,10 +127,8 @@ class ReportTest {
         assertTrue(text.contains("This table is incomplete"), text);
         String row = "\\| set, durable \\(ops/s\\) \\| [\\d,.]+ \\| [\\d,.]+ \\|.*";
         assertEquals(2, text.lines().filter(line -> line.matches(row)).count(), text);
-        long throughputRows = text.lines()
-                        .filter(line -> line.contains("(ops/s)"))
-                        .count()
-                - prose().lines().filter(line -> line.contains("(ops/s)")).count();
+        long throughputRows =
+                text.lines().filter(line -> line.contains("(ops/s)")).count();
         assertEquals(2 * throughputRows, barWidths().size());
     }
 
