@@ -95,7 +95,8 @@ class ReportTest {
 
     @Test
     void barsAreProportionalToTheMedians() throws Exception {
-        ReportFiles.open(docs).writeChart("performance.svg", BarChart.throughput(Map.of("A & <B>", List.of(throughput())), 2));
+        ReportFiles.open(docs)
+                .writeChart("performance.svg", BarChart.throughput(Map.of("A & <B>", List.of(throughput())), 2));
         List<Double> widths = barWidths();
         assertEquals(2, widths.size());
         assertEquals(4, widths.get(1) / widths.get(0), 0.01);
