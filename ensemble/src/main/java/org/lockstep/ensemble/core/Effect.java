@@ -53,7 +53,7 @@ public sealed interface Effect {
          * the driver finds it by its bytes, or will never be ordered: the driver submits that again, in order, before anything else.
          */
         public boolean keepsClients() {
-            return view.featureLevel() >= SharedSettings.LEVEL_REPLICATED;
+            return ViewRecord.allowsStandby(view);
         }
     }
 

@@ -56,6 +56,11 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
         return settings == null ? SharedSettings.LEVEL_MIN : settings.featureLevel();
     }
 
+    /** Whether voters can leave and join {@code view}, which may be null, without losing their clients. */
+    public static boolean allowsStandby(ViewRecord view) {
+        return view != null && view.featureLevel() >= SharedSettings.LEVEL_REPLICATED;
+    }
+
     /** The fsync policy of {@code view}, which may be null, on a server that started with {@code configured}. */
     public static FsyncPolicy policyOf(ViewRecord view, FsyncPolicy configured) {
         return view == null || view.settings == null ? configured : view.settings.fsyncPolicy();

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 
 /**
@@ -67,14 +66,9 @@ public final class LagMeter {
         own = new Server(context.options.failureTimeoutNanos() / TIMEOUT_PER_USUAL_DELAY);
     }
 
-    /** Whether members of this view can become standby without losing their clients. */
-    public static boolean allowsStandby(@Nullable ViewRecord view) {
-        return view != null && view.featureLevel() >= SharedSettings.LEVEL_REPLICATED;
-    }
-
     /** Whether this server looks for lagging members in this view. */
     public boolean isEnabledIn(@Nullable ViewRecord view) {
-        return context.options.lag().isEnabled() && allowsStandby(view);
+        return context.options.lag().isEnabled() && ViewRecord.allowsStandby(view);
     }
 
     /**

@@ -6,6 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.LagMeter;
 import org.lockstep.ensemble.core.steady.ActiveView;
@@ -37,7 +38,7 @@ final class LagWatch {
 
     /** Updates this member's report, and returns the ranks to demote besides those in {@code suspected}. */
     long check(long suspected) {
-        if (!LagMeter.allowsStandby(view.record())) {
+        if (!ViewRecord.allowsStandby(view.record())) {
             return 0;
         }
         report.clear();

@@ -11,7 +11,6 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.LagMeter;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.BackOff;
 
@@ -160,12 +159,12 @@ public final class Outside {
     }
 
     private boolean isOnProbation(ViewRecord decided) {
-        return LagMeter.allowsStandby(decided) && probation.keepsOut();
+        return ViewRecord.allowsStandby(decided) && probation.keepsOut();
     }
 
     private void reportStandby(ViewRecord decided) {
         StandbyReason reason = probation.reason() == null || links.isBroken() ? StandbyReason.UNREACHABLE : probation.reason();
-        boolean isStandby = serves && !onlyFollows() && LagMeter.allowsStandby(decided);
+        boolean isStandby = serves && !onlyFollows() && ViewRecord.allowsStandby(decided);
         context.lagReports.publish(isStandby ? Map.of(context.self.serverId(), reason) : Map.of());
     }
 

@@ -15,7 +15,6 @@ import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.LagMeter;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.DiskState;
 import org.lockstep.ensemble.core.election.Election;
@@ -190,7 +189,7 @@ final class Lifecycle {
 
     /** A member that is cut off has no clients to keep, and one that has lost its vote may have to change its role. */
     private boolean mayStandBy(ViewRecord view) {
-        return LagMeter.allowsStandby(view) && view.memberOn(context.self.serverId()) == null && !duties.isCutOff()
+        return ViewRecord.allowsStandby(view) && view.memberOn(context.self.serverId()) == null && !duties.isCutOff()
                 && view.listsDisk(context.self.serverId(), context.self.diskId());
     }
 
@@ -285,7 +284,7 @@ final class Lifecycle {
         duties = new MemberDuties(context, active, feeder, duties);
         feeder.viewBegan(active, !fromDisk);
         active.begin();
-        if (LagMeter.allowsStandby(decided)) {
+        if (ViewRecord.allowsStandby(decided)) {
             duties.greetOthers(status()); // a new standby needs a feeder
         }
     }
