@@ -60,12 +60,6 @@ public final class FreshReads {
         }
     }
 
-    /** Knows the turns that {@link RequestOrder#afterOwnWrites} gives. */
-    interface OwnPlaces {
-        /** Whether the turn of a read that is queued now comes behind everything up to {@code order} of the view {@code viewId}. */
-        boolean comeBehind(long viewId, long order);
-    }
-
     /** Says something of a read. */
     interface ReadTest {
         boolean test(int opcode, byte[] record, int offset, int length);
@@ -126,11 +120,10 @@ public final class FreshReads {
      * @param clock monotonic, in nanoseconds
      * @param local reads are answered from whatever is applied
      * @param lease whether this server is certainly in the view at this time of {@code clock}
-     * @param ownPlaces where this server's next read would have its turn among the slots
      * @param marker orders a request that does nothing, and runs what it is given when that is applied
      * @param hangsOnSessions whether the end of a session could change the answer to a read
      */
-    FreshReads(LongSupplier clock, boolean local, LongPredicate lease, OwnPlaces ownPlaces, Consumer<Runnable> marker,
+    FreshReads(LongSupplier clock, boolean local, LongPredicate lease, Consumer<Runnable> marker,
             ReadTest hangsOnSessions) {
         this.hangsOnSessions = hangsOnSessions;
         this.clock = clock;
@@ -141,7 +134,7 @@ public final class FreshReads {
 
     /** Reads that never wait. */
     public static FreshReads none() {
-        return new FreshReads(() -> 0, true, now -> true, (viewId, order) -> false, then -> { },
+        return new FreshReads(() -> 0, true, now -> true, then -> { },
                 (opcode, record, offset, length) -> true);
     }
 

@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.replica.loop.MainLoop;
@@ -144,21 +143,6 @@ final class OwnBatches {
             last.addLocalRead(read);
         }
         return last != null;
-    }
-
-    /**
-     * Whether a read that is added now has its turn behind everything that has come up to {@code order} of the view {@code viewId}.
-     * A batch that has no slot yet gets one behind all that has come: members send above what they have heard of.
-     */
-    boolean readsComeBehind(long viewId, long order) {
-        if (building != null || !full.isEmpty()) {
-            return true;
-        }
-        SlotInFlight last = inFlight.peekLast();
-        if (last == null || last.sentAs == null) {
-            return last != null;
-        }
-        return last.sentAs.viewId() == viewId && Order.of(last.sentAs.index(), last.sentAs.rank()) >= order;
     }
 
     /** True when something waits to be given to the core, and may be. */

@@ -125,7 +125,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
         this.log = new LogSide(loop, log, resources::openLog, options.policy().isLazy(), this, flushWatch, fatal);
         this.freshReads = new FreshReads(loop::nanoTime, options.localReads(), now -> incarnation.core().mayRead(now) && !incarnation.isInTransition(),
-                own::readsComeBehind, this::orderMarker, state::hangsOnSessions);
+                this::orderMarker, state::hangsOnSessions);
         this.view = new CurrentView(state, applier, barriers, lostWrites, this.log, freshReads, options.zxidsPerView());
         this.medium = new Medium(loop, state, store, this.log, options, resources.isObserver(), () -> followed.isAhead(),
                 () -> view.hasUnkeptLosses() || applier.isInSlot(), this::roomMade, fatal);

@@ -25,7 +25,7 @@ class FreshReadsTest {
     private static final ViewRecord ALONE = new ViewRecord(1, new UUID(4, 4), List.of(new MemberId(1, DISK, 1)),
             List.of(new Voter(1, DISK)), ViewRecord.Origin.BOOTSTRAP, null, null);
 
-    private final FreshReads reads = new FreshReads(System::nanoTime, false, now -> true, (viewId, order) -> false, then -> { },
+    private final FreshReads reads = new FreshReads(System::nanoTime, false, now -> true, then -> { },
             (opcode, record, offset, length) -> this.hangsOnSessions);
     private boolean hangsOnSessions;
 
