@@ -263,7 +263,15 @@ public final class LockstepServer implements AutoCloseable {
         }
         openDoor();
         keep(new ScrubbedStateFile(store, replica, loop, config.scrubIntervalMillis(), resources::scrubGrowthBytesMax, metrics));
+        keep(this::stopGracefully);
         startMillis = System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime();
+    }
+
+    /** A server that has failed, or that starts over, can answer nothing more. */
+    private void stopGracefully() {
+        if (closed && stoppedBy == null) {
+            PlannedStop.run(loop, replica, desk);
+        }
     }
 
     private StateMachine newStateMachine(LmdbState store) {
@@ -672,7 +680,7 @@ public final class LockstepServer implements AutoCloseable {
         return startMillis;
     }
 
-    /** Stops serving, puts everything on the medium, releases the data directory. Sessions stay. */
+    /** Leaves the view, answers the requests in flight, puts everything on disk and releases the data directory. Sessions stay. */
     @Override
     public synchronized void close() {
         closed = true;
