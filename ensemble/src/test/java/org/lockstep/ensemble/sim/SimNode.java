@@ -455,6 +455,9 @@ final class SimNode {
         } else if (effect instanceof Effect.Excluded excluded) {
             leave(excluded);
         } else if (effect instanceof Effect.Standby) {
+            if (core.serves() && core.standing().view() == null) {
+                throw new SimulationFailure(self + " serves as standby, but has no view to show in its status");
+            }
             servesOutside = true;
             reads.drop(); // they go through the log now, which the replica's simulator checks
         } else if (effect instanceof Effect.CutOff cut) {

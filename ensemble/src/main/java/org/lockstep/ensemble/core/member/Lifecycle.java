@@ -126,9 +126,12 @@ final class Lifecycle {
 
     Standing standing() {
         if (active == null) {
-            return outside == null ? new Standing(null, List.of(), List.of(), List.of(), Peers.NOBODY)
-                    : new Standing(outside.newestView(), List.of(), List.of(), List.of(), outside.feederId(),
-                            context.lagReports.standbys(true));
+            if (outside == null) {
+                return new Standing(null, List.of(), List.of(), List.of(), Peers.NOBODY);
+            }
+            // A new standby serves before its feeder has sent it a view.
+            ViewRecord view = outside.newestView() == null && outside.serves() ? decided : outside.newestView();
+            return new Standing(view, List.of(), List.of(), List.of(), outside.feederId(), context.lagReports.standbys(true));
         }
         List<MemberId> members = active.record().members();
         return new Standing(active.record(),
