@@ -11,6 +11,7 @@ import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.EnvInfo;
 import org.lmdbjava.LmdbException;
+import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 import org.lockstep.ensemble.core.LogFailedException;
@@ -110,7 +111,11 @@ public final class LmdbEnv implements AutoCloseable {
     }
 
     public Txn<ByteBuffer> read() {
-        return env.txnRead();
+        try {
+            return env.txnRead();
+        } catch (LmdbNativeException.PanicException e) {
+            throw failed("read", e); // a write on another thread has just failed, and may not have said so yet
+        }
     }
 
     /**

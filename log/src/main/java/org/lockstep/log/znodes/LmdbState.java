@@ -299,6 +299,9 @@ public final class LmdbState implements StateBase, AutoCloseable {
     }
 
     private RuntimeException told(Throwable failure) {
+        if (failure instanceof LmdbNativeException.PanicException) { // a write has failed, which is no damage
+            return env.failed("read", failure);
+        }
         // What the binding throws by itself, that the file is closed say, tells nothing about the file.
         boolean ofFile = failure instanceof LmdbNativeException && !(failure instanceof Env.ReadersFullException)
                 || failure instanceof InternalError; // the JVM's report of an access beyond the end of the mapped file
