@@ -13,7 +13,7 @@ fi
 . "$LOCKSTEP_HOME/bin/zkEnv.sh"
 
 readonly SEEN_MILLIS=1000    # as ZooKeeper's script: a server that lives so long counts as started
-readonly START_TENTHS=100    # but wait up to this long for it to answer
+readonly START_TENTHS=300    # but wait up to this long for it to answer
 readonly PREPARE_SECONDS=10
 readonly STOP_TENTHS=300
 readonly RELOAD_TENTHS=600

@@ -57,7 +57,7 @@ class ZkServerScriptTest {
         return runner.run(command, config.toString());
     }
 
-    /** The status once the server serves: after ten seconds {@code start} is content with a process that lives. */
+    /** The status once the server serves: after 30 seconds {@code start} is content with a process that lives. */
     private Run awaitStatus() throws Exception {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         Run status = script("status");
