@@ -328,6 +328,9 @@ final class Machine {
         world.trace(serverId, "is stopped", incarnations);
         SimProcess stopped = process;
         try {
+            if (simulation.config().hasStandby() && !frontend.drain(replica)) {
+                return;
+            }
             replica.stop();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

@@ -43,7 +43,7 @@ final class Nemesis {
             }
             case LOSE_DISK -> loseDisk(machine, true);
             case LOSE_STATE -> loseDisk(machine, false);
-            case PAUSE -> machine.standStill(span(20, 2000));
+            case PAUSE -> machine.standStill(span(20, config.hasStandby() ? 400 : 2000));
             case CUT -> cut(world.random().nextInt(1 << config.servers()));
             case CUT_ONE_WAY -> cutOneWay(victim);
             case BREAK_LINK -> breakLink(victim);

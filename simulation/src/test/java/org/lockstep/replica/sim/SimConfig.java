@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.ReplicaOptions;
 
@@ -25,6 +26,9 @@ import org.lockstep.replica.ReplicaOptions;
 record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<Fault> faults, long gapNanos, int crashPerStep,
         int slowServer, long flushNanos, long delayNanos, long thinkNanos, int clients, int registers, long logKeptBytes,
         long zxidsPerView, int pipeline, int window, int bootstrapExpect, Lasting lasting, long endNanos) {
+    /** From this seed on, servers have a lag timeout, pause often, and leave the view before they stop. */
+    static final long FIRST_STANDBY_SEED = 100_000_000;
+
     private static final long MILLI = World.MILLI;
 
     /** What goes wrong. */
@@ -45,6 +49,9 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
         int observers = random.nextInt(4) == 0 ? 1 : 0;
         FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
         List<Fault> faults = new ArrayList<>(List.of(Fault.CLIENT_GONE));
+        if (seed >= FIRST_STANDBY_SEED) {
+            faults.addAll(List.of(Fault.PAUSE, Fault.PAUSE, Fault.PAUSE, Fault.STOP_ONE));
+        }
         for (Fault fault : Fault.values()) {
             if (random.nextInt(3) == 0) {
                 faults.add(fault);
@@ -61,6 +68,10 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
                 random.nextBoolean() ? 4000 : 1 << 20, !busy && random.nextInt(4) == 0 ? 150 : ReplicaOptions.ZXIDS_PER_VIEW,
                 1 + random.nextInt(busy ? 8 : 2), 1 + random.nextInt(16), random.nextBoolean() ? voters : voters / 2 + 1, lasting,
                 endNanos);
+    }
+
+    boolean hasStandby() {
+        return seed >= FIRST_STANDBY_SEED;
     }
 
     /** Whether clients send multis, and requests take several turns. */
@@ -92,8 +103,9 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
             ids.add(id);
         }
         List<Integer> observerIds = observers == 0 ? List.of() : List.of(voters + 1);
-        return new EnsembleOptions(ids, policy, 50 * MILLI, 400 * MILLI, 1500 * MILLI, 1000 * MILLI, 100 * MILLI, 300 * MILLI,
+        EnsembleOptions options = new EnsembleOptions(ids, policy, 50 * MILLI, 400 * MILLI, 1500 * MILLI, 1000 * MILLI, 100 * MILLI, 300 * MILLI,
                 voters / 2 + 1, bootstrapExpect, window, 1 << 20, 1 << 20, new UUID(seed, 1)).withObservers(observerIds);
+        return hasStandby() ? options.withLag(new LagOptions(50 * MILLI, false)) : options;
     }
 
     ReplicaOptions replicaOptions() {

@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.lockstep.frontend.Frontend;
 import org.lockstep.frontend.SimFrontends;
+import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.ViewListener;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.wire.door.Reception;
 import org.lockstep.wire.door.Refusal;
@@ -17,6 +19,8 @@ final class SimFrontend {
     /** In one of so many runs there is next to no room for reads that wait. */
     private static final int TIGHT_SEEDS = 3;
 
+    private static final int DRAIN_MILLIS = 3_000;
+
     private final World world;
     private final SimProcess process;
     private final LostWrites lostWrites;
@@ -25,6 +29,8 @@ final class SimFrontend {
     private final Frontend frontend;
     private final SimDoor door;
     private final List<WireLine> lines = new ArrayList<>();
+    private boolean isMember;
+    private boolean draining;
 
     SimFrontend(Simulation simulation, Machine machine, SimProcess process, Replica replica, LostWrites lostWrites) {
         this.world = simulation.world();
@@ -38,7 +44,16 @@ final class SimFrontend {
         if (machine.isObserver()) {
             frontend.beginCutOff();
         }
-        replica.setViewListener(frontend);
+        replica.setViewListener(Proxies.of(ViewListener.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("viewBegan")) {
+                boolean wasMember = isMember && frontend.isServing();
+                isMember = ((EnsembleView) arguments[0]).isMember();
+                if (wasMember && !isMember) {
+                    simulation.noteDemotion();
+                }
+            }
+            return Proxies.pass(frontend, method, arguments);
+        }));
     }
 
     /** Of what the front end throws the door would only close one connection: here it fails the run. */
@@ -76,6 +91,16 @@ final class SimFrontend {
         process.execute(() -> loop.register(line.socket()));
         line.hello();
         return line;
+    }
+
+    /** The first steps of a planned stop. Returns false if another stop has already begun. */
+    boolean drain(Replica replica) {
+        if (draining) {
+            return false;
+        }
+        draining = true;
+        process.await(done -> process.execute(() -> replica.leave(() -> frontend.drain(DRAIN_MILLIS, done))));
+        return true;
     }
 
     boolean isServing() {

@@ -26,6 +26,7 @@ final class Simulation {
     private final SimSettings settings;
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
+    private long demotions;
 
     /** What a run came to. */
     record Result(long hash, long answered, long views, long barriers, long expiries, long copies) {}
@@ -254,5 +255,14 @@ final class Simulation {
         }
         clients.forEach(client -> out.append('\n').append(client));
         return out.toString();
+    }
+
+    void noteDemotion() {
+        demotions++;
+    }
+
+    /** How often a member has moved to standby. */
+    long demotions() {
+        return demotions;
     }
 }
