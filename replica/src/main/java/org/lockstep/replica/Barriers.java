@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Position;
@@ -13,7 +14,7 @@ import org.lockstep.state.BarrierPaths;
  * What waits until every member has fsynced the log under a non-durable policy: replies to a {@code sync} under write-barrier,
  * replies to writes at the barrier paths, and the count of writes that a power loss could lose.
  *
- * <p>Members with the same settings start an fsync at the same slot. Safety does not depend on that: a reply is released only by
+ * <p>Members with the same settings start an fsync at about the same slot. Safety does not depend on that: a reply is released only by
  * what the members report, and a member that knows of no barrier gets there with its background fsync.
  */
 final class Barriers {
@@ -22,10 +23,19 @@ final class Barriers {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final BarrierPaths paths;
     private final UnsyncedWrites unsynced;
+    private final LongSupplier nanoTime;
+    private final LongConsumer fsyncLater;
+    private final BarrierPacing pacing;
     private FsyncPolicy policy = FsyncPolicy.DURABLE;
+    private long pathWrites;
+    private boolean postponed;
 
-    Barriers(BarrierPaths paths, LongSupplier nanoTime) {
+    /** @param fsyncLater starts a barrier at the applied position after so many milliseconds */
+    Barriers(BarrierPaths paths, LongSupplier nanoTime, LongConsumer fsyncLater) {
         this.paths = paths;
+        this.nanoTime = nanoTime;
+        this.fsyncLater = fsyncLater;
+        this.pacing = new BarrierPacing(nanoTime.getAsLong());
         this.unsynced = new UnsyncedWrites(nanoTime);
     }
 
@@ -37,7 +47,25 @@ final class Barriers {
 
     /** Whether the slot just applied needs an fsync now. To be asked once for each slot. */
     boolean isDue(boolean hadSync) {
-        return paths.takeWritten() || hadSync && policy.syncFlushes();
+        int writes = paths.takeWriteCount();
+        pathWrites += writes;
+        if (hadSync && policy.syncFlushes()) {
+            return true;
+        }
+        if (writes == 0 || postponed) {
+            return false;
+        }
+        long delayMillis = pacing.delayMillis(nanoTime.getAsLong(), unsynced.added() - pathWrites);
+        postponed = delayMillis > 0;
+        if (postponed) {
+            fsyncLater.accept(delayMillis);
+        }
+        return !postponed;
+    }
+
+    /** The fsync that was postponed starts now, and covers everything applied so far. */
+    void postponedFsyncStarts() {
+        postponed = false;
     }
 
     /** These slots have reached this member. Those of a view that has not begun here may have another policy. */

@@ -109,7 +109,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.resources = resources;
         this.lostWrites = lostWrites;
         this.options = options;
-        this.barriers = new Barriers(state.barrierPaths(), loop::nanoTime);
+        this.barriers = new Barriers(state.barrierPaths(), loop::nanoTime,
+                millis -> loop.schedule(this::startPostponedBarrier, millis));
         this.settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()));
         this.outstandingBytesMax = Math.min(OUTSTANDING_BYTES_MAX, options.heapBytes() / OUTSTANDING_HEAP_PARTS);
         this.fatal = new FailStop(loop, end, this::abandon);
@@ -507,6 +508,14 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             applier.outputLeaves();
         }
         return whole;
+    }
+
+    private void startPostponedBarrier() {
+        barriers.postponedFsyncStarts();
+        if (!stopping && !incarnation.isOver()) {
+            incarnation.barrier(applier.applied());
+            incarnation.scheduleTurn();
+        }
     }
 
     private void delivered(Slot slot) {

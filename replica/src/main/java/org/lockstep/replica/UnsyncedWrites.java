@@ -33,6 +33,7 @@ final class UnsyncedWrites {
     private int oldest;
     private int size;
     private long total;
+    private long added;
 
     UnsyncedWrites(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -57,6 +58,12 @@ final class UnsyncedWrites {
         }
         counts[newest] += writes;
         total += writes;
+        added += writes;
+    }
+
+    /** How many writes were ever counted. */
+    long added() {
+        return added;
     }
 
     /** Every member has fsynced the log up to {@code position}. */

@@ -17,7 +17,7 @@ import org.lockstep.wire.OpCode;
 
 class BarriersTest {
     private long nowNanos;
-    private final Barriers barriers = new Barriers(new BarrierPaths(), () -> nowNanos);
+    private final Barriers barriers = new Barriers(new BarrierPaths(), () -> nowNanos, millis -> {});
     private final List<String> released = new ArrayList<>();
 
     private void add(long index) {

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 public final class BarrierPaths {
     private String[] roots = {};
     private boolean inRequest;
-    private boolean sinceAsked;
+    private int sinceAsked;
 
     /** Sets the paths. Each is absolute and, except for the root, has no trailing slash. */
     public void set(List<String> paths) {
         roots = paths.toArray(String[]::new);
     }
 
-    /** Whether any request since the last call wrote to one of the paths, or tried to. */
-    public boolean takeWritten() {
-        boolean written = sinceAsked;
-        sinceAsked = false;
+    /** How many requests since the last call wrote to one of the paths, or tried to. */
+    public int takeWriteCount() {
+        int written = sinceAsked;
+        sinceAsked = 0;
         return written;
     }
 
@@ -40,7 +40,7 @@ public final class BarrierPaths {
     boolean endRequest() {
         boolean written = inRequest;
         inRequest = false;
-        sinceAsked |= written;
+        sinceAsked += written ? 1 : 0;
         return written;
     }
 
