@@ -16,6 +16,7 @@ readonly SEEN_MILLIS=1000    # as ZooKeeper's script: a server that lives so lon
 readonly START_TENTHS=300    # but wait up to this long for it to answer
 readonly PREPARE_SECONDS=10
 readonly STOP_TENTHS=300
+readonly FEW_CPUS=4
 readonly RELOAD_TENTHS=600
 
 readonly COMMANDS=(start start-foreground stop restart reload status doctor recover prepare version print-cmd print-classpath)
@@ -102,6 +103,16 @@ has_ended() {
     ! kill -0 "$PID" 2>/dev/null || [[ $(cut -d ' ' -f 3 "/proc/$PID/stat" 2>/dev/null) == Z ]]
 }
 
+# Prints how many CPUs this process may use, counting a container's CPU limit.
+usable_cpus() {
+    local cpus quota period
+    cpus=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
+    if { read -r quota period </sys/fs/cgroup/cpu.max; } 2>/dev/null && [[ $quota != max ]] && ((quota < cpus * period)); then
+        cpus=$(((quota + period - 1) / period))
+    fi
+    echo "$cpus"
+}
+
 # Sets CMD, the server's whole command line.
 build_command() {
     local log_file=zookeeper-${USER:-$(id -un)}-server-${HOSTNAME:-$(uname -n)}.log
@@ -118,6 +129,11 @@ build_command() {
         # A first start waits for the processor, and half of that is code being optimised which hardly runs again: ten times later will do.
         flags+=(-XX:+IgnoreUnrecognizedVMOptions -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
             -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
+    fi
+    # On few CPUs, the optimizing compiler would delay a member's writes for a minute after each start. Less inlining cuts its
+    # work to a third, and costs some peak throughput.
+    if (($(usable_cpus) <= FEW_CPUS)) && grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
+        flags+=(-XX:+IgnoreUnrecognizedVMOptions -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5)
     fi
     if [[ -f $ZOOCFGDIR/logback.xml ]]; then
         flags+=("-Dlogback.configurationFile=$ZOOCFGDIR/logback.xml")

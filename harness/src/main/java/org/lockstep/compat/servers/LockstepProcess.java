@@ -1,10 +1,16 @@
 package org.lockstep.compat.servers;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
 /** Lockstep, from the classes on this JVM's class path or another build. {@code fsyncPolicy} is set as any other key of zoo.cfg. */
 public final class LockstepProcess extends ServerProcess {
+    /** What bin/zkServer.sh gives a member of an ensemble on a machine with few CPUs. */
+    private static final List<String> LESS_COMPILING = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=4",
+            "-XX:LoopOptsCount=5");
+    private static final int FEW_CPUS = 4;
+
     private final ServerOptions options;
 
     public LockstepProcess(ServerOptions options) {
@@ -24,10 +30,15 @@ public final class LockstepProcess extends ServerProcess {
 
     @Override
     protected List<String> requiredJvmFlags() {
-        return List.of(
+        List<String> flags = new ArrayList<>(List.of(
                 "--add-opens", "java.base/java.nio=ALL-UNNAMED",
                 "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
-                "-XX:G1HeapRegionSize=4m"); // as bin/zkServer.sh
+                "-XX:G1HeapRegionSize=4m")); // as bin/zkServer.sh
+        boolean isThisBuild = options.lockstepJars() == null;
+        if (isThisBuild && options.serverId() != 0 && Runtime.getRuntime().availableProcessors() <= FEW_CPUS) {
+            flags.addAll(LESS_COMPILING);
+        }
+        return flags;
     }
 
     @Override
