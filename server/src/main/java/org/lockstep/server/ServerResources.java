@@ -166,7 +166,9 @@ final class ServerResources implements ReplicaResources {
         if (membership.follows()) {
             LogFit.leaveBehind(log, applied);
         }
-        if (fitted.damaged() && fitted.staged().isEmpty()) {
+        if (fitted.damaged() && fitted.staged().isEmpty() && LogFit.hasFollowed(log, applied)) {
+            LOG.info("This server was outside the view when it stopped, at {}: it catches up from the other servers", applied);
+        } else if (fitted.damaged() && fitted.staged().isEmpty()) {
             LOG.warn("The state is at {}, and the log does not continue from there: this server rejoins by state transfer", applied);
         }
         return fitted;

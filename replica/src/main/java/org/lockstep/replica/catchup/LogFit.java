@@ -42,13 +42,18 @@ public final class LogFit {
         if (log.reachesBackTo(applied)) {
             return lazy && isBeyondMark(applied, found) ? upToState(log, applied, found) : found;
         }
-        Position copied = log.copyFrom();
-        boolean copyFits = copied != null && applied.compareTo(copied) >= 0;
+        boolean copyFits = hasFollowed(log, applied);
         boolean isOlder = !copyFits && found.installed() != null && applied.viewId() > found.installed().viewId();
         if (copyFits && endsBefore(applied, found)) {
             return found.withCopiedState(lazy);
         }
         return isOlder ? null : found.withoutBase(copyFits);
+    }
+
+    /** Whether the state came to {@code applied} by following another server, from outside the view. */
+    public static boolean hasFollowed(MemberLog log, Position applied) {
+        Position copied = log.copyFrom();
+        return copied != null && applied.compareTo(copied) >= 0;
     }
 
     /** A server's own state is written as far as the log is known to be whole; a copied one may stand further on. */
