@@ -10,6 +10,7 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 . rdma/guest/classpath.sh
 
 prepare_tests
+pack_classpath
 (($# > 0)) || set -- $(basename -a -s .java rdma/src/test/java/org/lockstep/rdma/guest/*InGuest.java)
 {
     echo 'set -e'

@@ -20,3 +20,21 @@ prepare_tests() {
         || { tail -n 40 "$OUT.maven.log" >&2; exit 1; }
     CLASSPATH=$PWD/$module/target/test-classes:$PWD/$module/target/classes:$(<"$module/target/guest.classpath")
 }
+
+# Replaces the directories in CLASSPATH with one jar. In the guest, every look into a directory is a slow call to the host.
+pack_classpath() {
+    local entry jars='' packed=$PWD/rdma/target/guest-classes
+    local -a entries
+    IFS=: read -ra entries <<<"$CLASSPATH"
+    rm -rf "$packed" "$packed.jar"
+    mkdir "$packed"
+    for entry in "${entries[@]}"; do
+        if [[ -d $entry ]]; then
+            tar -c -C "$entry" . | tar -x --skip-old-files -C "$packed"
+        elif [[ -f $entry && $jars: != *:"$entry":* ]]; then
+            jars+=:$entry
+        fi
+    done
+    "${JAVA_HOME:+$JAVA_HOME/bin/}jar" --create --no-compress --no-manifest --file "$packed.jar" -C "$packed" .
+    CLASSPATH=$packed.jar$jars
+}

@@ -13,6 +13,7 @@ readonly COUNTER=/sys/class/infiniband/rxe0/ports/1/hw_counters/sent_pkts
 readonly TRANSPORT=transport=rdma,rdma.device=rxe0,rdma.ringBytes=1m,rdma.polling=event
 readonly ARCHIVE=$OUT/classes
 CLASSPATH=$CLASSPATH:$PWD/rdma/target/test-classes:$(<rdma/target/guest.classpath)
+pack_classpath
 # Servers that start from an archive of their classes start in half the time; here it is made in a moment.
 rm -rf "$ARCHIVE"
 "${JAVA_COMMAND[@]}" "-Dservers.fastStart=$ARCHIVE" -cp "$CLASSPATH" org.lockstep.compat.servers.FastStart
@@ -26,7 +27,7 @@ faults=${SECONDS_OF_FAULTS:-60}
     printf '%q ' "${JAVA_COMMAND[@]}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dconsistency.seconds=$faults" \
         "-Dconsistency.seed=${SEED:-18}" "-Dconsistency.policy=${POLICY:-durable}" -Dconsistency.place=loopback \
         -Dconsistency.writes=2 -Dconsistency.pauseMillis=500 -Dconsistency.backSeconds=300 "-Dservers.fastStart=$ARCHIVE" \
-        "-Dconsistency.zooCfg=$TRANSPORT,tickTime=1000,failureTimeout=2500,lagTimeout=off" \
+        "-Dconsistency.zooCfg=$TRANSPORT,tickTime=1000,failureTimeout=2500,heartbeatMillis=300,lagTimeout=off" \
         "-Dconsistency.jvmFlags=-Dlockstep.rdma.bridge=$BRIDGE" "$TESTS.GuestTests" \
         org.lockstep.compat.consistency.ConsistencyTest
     echo

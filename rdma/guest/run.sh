@@ -53,10 +53,11 @@ rm -f "$out/output" "$out/exit" "$out/begun"
     echo
 } >"$out/command"
 
+# A processor without AVX, and libraries at the same address in every process, are cheaper to emulate.
 boot() {
-    qemu-system-x86_64 -accel tcg,thread=multi -cpu max -m "$megabytes" -smp 2 -display none -no-reboot -nodefaults \
+    qemu-system-x86_64 -accel tcg,thread=multi -cpu Nehalem -m "$megabytes" -smp 2 -display none -no-reboot -nodefaults \
         -kernel "$IMAGE/vmlinuz" -initrd "$IMAGE/initramfs.gz" \
-        -append "console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable clocksource=tsc${number:+ guest=$number}" "${network[@]}" \
+        -append "console=ttyS0 quiet norandmaps panic=-1 mitigations=off tsc=reliable clocksource=tsc${number:+ guest=$number}" "${network[@]}" \
         -serial "file:$work/console" \
         -virtfs local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap \
         -virtfs "local,path=$out,mount_tag=out,security_model=none,multidevs=remap" </dev/null &

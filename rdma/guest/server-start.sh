@@ -3,7 +3,7 @@
 
 # One processor or two, emulated, for three JVMs: so servers do not poll, and nobody is suspected for a second of silence.
 readonly SERVER_SETTINGS=(transport=rdma rdma.ringBytes=1m rdma.polling=event failureTimeout=4000 lagTimeout=off
-    admin.enableServer=false)
+    admin.enableServer=false heartbeatMillis=500 loneClientSpinMicros=0)
 SERVER_ENVIRONMENT=(${JAVA_HOME:+"JAVA_HOME=$JAVA_HOME"} ZK_SERVER_HEAP=256
     "SERVER_JVMFLAGS=-Dlockstep.rdma.bridge=$PWD/rdma/native/build/linux-$(uname -m)/liblockstep-rdma.so -XX:+UseSerialGC \
 -XX:TieredStopAtLevel=1")
@@ -39,12 +39,6 @@ start_server() {
     PIDS[$id]=$!
 }
 
-# kill_server ID: outright.
-kill_server() {
-    kill -9 "${PIDS[$1]}"
-    wait "${PIDS[$1]}" 2>/dev/null || true
-}
-
 # address ID: the host:port for clients in its line.
 address() {
     local line
@@ -62,16 +56,16 @@ metric() {
     exec 3<&- 3>&-
 }
 
-# await_lanes COUNT ID...: until each of these servers sends to COUNT others over RDMA.
-await_lanes() {
-    local count=$1 id tries
-    shift
-    for ((tries = 0; tries < 400; tries++)); do
-        sleep 1
-        for id in "$@"; do [[ $(metric "$id" lockstep_rdma_lanes) == "$count" ]] || continue 2; done
+# await_metric NAME VALUE ID...: until each of these servers reports that value. Each question costs the guest about a second.
+await_metric() {
+    local name=$1 value=$2 id tries
+    shift 2
+    for ((tries = 0; tries < 150; tries++)); do
+        sleep 3
+        for id in "$@"; do [[ $(metric "$id" "$name") == "$value" ]] || continue 2; done
         return
     done
-    fail "waited in vain for servers $* to have lanes to $count others"
+    fail "waited in vain for servers $* to report $name $value"
 }
 
 # begin_cli ID: starts the one zkCli of the run, at that server; each start of one takes seconds in the guest.

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Three servers in two guests that are wired together, with transport=rdma; one guest, with one of the servers, is killed
-# outright: no packet says good-bye. The others must go on. Takes the server and zkCli as they are built.
+# Three servers in two guests that are wired together, with transport=rdma; one server is restarted as a standby. Then the
+# other guest is killed outright: no packet says good-bye. The two servers that are left must go on. Takes the server and zkCli as
+# they are built.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 
