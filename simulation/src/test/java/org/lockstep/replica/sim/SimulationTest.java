@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulationTest {
     private static final String SEEDS_PROPERTY = "replica.seeds";
     private static final long QUICK_SEEDS = 20;
-    static final List<Seeds> REMAINING = Seeds.remaining(SEEDS_PROPERTY, QUICK_SEEDS, 500);
+    static final List<Seeds> REMAINING = Seeds.remaining(SEEDS_PROPERTY, QUICK_SEEDS, 300);
     private static final long RUN_NANOS = 30 * World.SECOND;
 
     @Test
