@@ -641,12 +641,12 @@ final class SimNode {
             servesOutside = false;
             applied = disk.base();
             adoptRoster();
-            reads.viewBegan(begin.view().viewId(), applied);
+            reads.viewBegan(begin.view(), applied);
             return;
         }
         applied = applied.append(begin.view());
         roster.apply(begin.view());
-        reads.viewBegan(begin.view().viewId(), applied);
+        reads.viewBegan(begin.view(), applied);
         if (applied.hash != disk.base().hash) {
             throw new SimulationFailure(self + " begins view " + begin.view().viewId() + " with " + applied.count
                     + " slots applied, its log has " + disk.base().count);

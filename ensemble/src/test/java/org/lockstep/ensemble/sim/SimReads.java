@@ -8,6 +8,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.UnappliedWrites;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.PlantedBug;
 
 /**
@@ -20,6 +21,7 @@ final class SimReads {
     private final UnappliedWrites writes = new UnappliedWrites(this::touch);
     private final Position[] lastWrites = new Position[Freshness.PATHS];
     private List<Read> held = new ArrayList<>();
+    private boolean alone;
 
     private record Read(int path, Position floor, long viewId, long order, long since) {}
 
@@ -37,6 +39,9 @@ final class SimReads {
 
     void received(Effect secure) {
         writes.received(List.of(secure));
+        if (alone) {
+            writes.toldAll();
+        }
     }
 
     void told(Row row) {
@@ -51,8 +56,12 @@ final class SimReads {
     }
 
     /** A view begins; {@code applied} is what the state holds. */
-    void viewBegan(long viewId, History applied) {
-        writes.viewBegan(viewId);
+    void viewBegan(ViewRecord view, History applied) {
+        writes.viewBegan(view.viewId());
+        alone = view.members().size() == 1; // no row goes out, yet the members of the next view may apply a slot first
+        if (alone) {
+            writes.toldAll();
+        }
         Arrays.fill(lastWrites, null);
         for (History at = applied; at.count > 0 && Arrays.asList(lastWrites).contains(null); at = at.before) {
             for (long request : at.slot == null ? new long[0] : Payload.decode(at.slot.payload())) {
