@@ -76,6 +76,25 @@ class PinnedStandbyTest {
 
     @Test
     @Tag("slow")
+    void aNewDiskJoinsTheViewOnceToGetItsVote() throws Exception {
+        try (EmbeddedEnsemble ensemble = withThirdPinned("durable")) {
+            ensemble.startAll();
+            ensemble.awaitView(2, 1, 2);
+            ensemble.stop(3);
+            ensemble.wipe(3);
+            ensemble.start(3);
+            ensemble.await("the standby", () -> ensemble.word(3, "srvr").contains("standby 3 pinned"));
+
+            ensemble.stop(2);
+
+            ensemble.awaitView(3, 1, 3);
+            ensemble.create(3, "/after");
+            assertEquals(List.of(), ensemble.failures);
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void itsLogStaysSmallAndIsEnoughToJoin() throws Exception {
         try (EmbeddedEnsemble ensemble = withThirdPinned("no-sync")
                 .with("logKeptBytes", "4m")

@@ -159,12 +159,17 @@ public final class Outside {
     }
 
     private boolean isOnProbation(ViewRecord decided) {
-        return ViewRecord.allowsStandby(decided) && probation.keepsOut();
+        return mayStandBy(decided) && probation.keepsOut();
+    }
+
+    /** A new disk gets its vote only by joining a view. Until then it could not replace a member. */
+    private boolean mayStandBy(ViewRecord decided) {
+        return ViewRecord.allowsStandby(decided) && decided.listsDisk(context.self.serverId(), context.self.diskId());
     }
 
     private void reportStandby(ViewRecord decided) {
         StandbyReason reason = probation.reason() == null || links.isBroken() ? StandbyReason.UNREACHABLE : probation.reason();
-        boolean isStandby = serves && !onlyFollows() && ViewRecord.allowsStandby(decided);
+        boolean isStandby = serves && !onlyFollows() && mayStandBy(decided);
         context.lagReports.publish(isStandby ? Map.of(context.self.serverId(), reason) : Map.of());
     }
 
