@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ServerSettings.Activation;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.Replica;
 import org.lockstep.server.admin.SettingsStatus;
@@ -93,6 +94,10 @@ final class SettingsWatch {
     }
 
     private void logChanges(SharedSettings inForce) {
+        ViewRecord newest = replica.decided();
+        if (newest == null || newest.featureLevel() != inForce.featureLevel()) {
+            return; // an empty or lagging server does not know yet what is in force
+        }
         SharedSettings before = logged;
         logged = inForce;
         if (before == null || before.featureLevel() != inForce.featureLevel()) {
