@@ -30,7 +30,7 @@ final class RecoveryReport {
             rows.add(row("Last known view", view.viewId() + ", members " + members + ", voters " + voters));
         }
         if (found.coverage() != Coverage.DAMAGED) {
-            rows.add(row("Member of that view", yesOrNo(found.coverage() != Coverage.NOT_A_MEMBER)));
+            rows.add(row("Member of that view", found.coverage() == Coverage.NOT_A_MEMBER ? "no, or it left" : "yes"));
         }
         rows.add(row("Feature level", found.featureLevel()));
         rows.add(row("Fsync policy", found.policy()));
