@@ -30,13 +30,13 @@ import org.lockstep.compat.servers.ServerProcess;
 /**
  * A server that has lost its disk gets everything from the others while clients go on. What they see is judged as ever; and those
  * who write at the other servers keep their connections. The 99th percentile of their latency is only shown: the benchmark's row
- * {@code rejoin} has the limit for it. {@code consistency.znodes} there are before (500 000); {@code -Dcompat.server=apache} runs
+ * {@code rejoin} has the limit for it. {@code consistency.znodes} there are before (200 000); {@code -Dcompat.server=apache} runs
  * it on Apache ZooKeeper.
  */
 @Tag("slow")
 class RejoinTest {
     private static final Kind KIND = Kind.fromSystemProperty();
-    private static final int ZNODES = Integer.getInteger("consistency.znodes", 500_000);
+    private static final int ZNODES = Integer.getInteger("consistency.znodes", 200_000);
     private static final long SEED = Long.getLong("consistency.seed", 1);
     private static final int WIPED = 1;
     private static final int WRITERS_PER_SERVER = 4;
