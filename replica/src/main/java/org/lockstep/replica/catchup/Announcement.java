@@ -6,10 +6,12 @@ import org.lockstep.ensemble.core.Transport;
 
 /** A bulk stream whose head says everything. */
 public final class Announcement implements BulkSender.Listener {
+    private final Runnable heard;
     private final Consumer<String> failed;
     private BulkSender sender;
 
-    private Announcement(Consumer<String> failed) {
+    private Announcement(Runnable heard, Consumer<String> failed) {
+        this.heard = heard;
         this.failed = failed;
     }
 
@@ -24,7 +26,12 @@ public final class Announcement implements BulkSender.Listener {
 
     /** As above. */
     static void say(Transport transport, int serverId, byte[] head, Consumer<String> failed) {
-        Announcement said = new Announcement(failed);
+        say(transport, serverId, head, () -> {}, failed);
+    }
+
+    /** As above; {@code heard} runs when the server has confirmed it. */
+    static void say(Transport transport, int serverId, byte[] head, Runnable heard, Consumer<String> failed) {
+        Announcement said = new Announcement(heard, failed);
         said.sender = transport.openBulk(serverId, head, said);
     }
 
@@ -37,7 +44,9 @@ public final class Announcement implements BulkSender.Listener {
     }
 
     @Override
-    public void onFinished() {}
+    public void onFinished() {
+        heard.run();
+    }
 
     @Override
     public void onFailed(String why) {

@@ -1,6 +1,8 @@
 package org.lockstep.replica.catchup;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.core.BulkReceiver;
@@ -42,9 +44,9 @@ public final class BaseTransfers {
     private final LeftOutRequests leftOut;
     private final Notes notes;
     private final Runnable turn;
+    private final Map<Integer, Offer> lastOffers = new HashMap<>();
     private Transport transport;
     private Effect.SendTransfer offered;
-    private long offeredAt;
     private Message.Transfer staging;
     private Message.Transfer newest;
     private long wantedAt;
@@ -104,24 +106,31 @@ public final class BaseTransfers {
 
     /** This server is the source of a joiner. */
     public void send(Effect.SendTransfer effect) {
-        boolean again = offered != null && effect.request().equals(offered.request());
-        if (again && loop.nanoTime() - offeredAt < PATIENCE_NANOS) {
+        Message.TransferRequest request = effect.request();
+        Offer last = lastOffers.get(request.joinerId());
+        if (last != null && last.request().equals(request) && !last.mayBeRepeated(loop.nanoTime())) {
             return;
         }
         offered = effect;
-        offeredAt = loop.nanoTime();
-        Message.TransferRequest request = effect.request();
+        Offer sent = new Offer(request, loop.nanoTime(), PATIENCE_NANOS);
+        lastOffers.put(request.joinerId(), sent);
         Message.Transfer offer = new Message.Transfer(request.ballot(), request.attempt(), request.value(), null);
-        say(request.joinerId(), new BulkHead(BulkHead.Kind.OFFER, Position.START, offer));
+        BulkHead head = new BulkHead(BulkHead.Kind.OFFER, Position.START, offer);
+        Announcement.say(transport, request.joinerId(), head.encode(), () -> sent.arrived(loop.nanoTime()), why -> {
+            sent.failed();
+            onNotHeard(request.joinerId(), head, why);
+        });
     }
 
     private void say(int serverId, BulkHead head) {
-        Announcement.say(transport, serverId, head, why -> {
-            LOG.info("Could not notify server {} ({}): {}", serverId, head.kind(), why);
-            if (head.kind() == BulkHead.Kind.WANTED && receiver == null) {
-                staging = null; // it will be offered again
-            }
-        });
+        Announcement.say(transport, serverId, head, why -> onNotHeard(serverId, head, why));
+    }
+
+    private void onNotHeard(int serverId, BulkHead head, String why) {
+        LOG.info("Could not notify server {} ({}): {}", serverId, head.kind(), why);
+        if (head.kind() == BulkHead.Kind.WANTED && receiver == null) {
+            staging = null; // it will be offered again
+        }
     }
 
     /** This server is the joiner: the base that was offered is wanted. It may be coming already, from one who does not go on. */
