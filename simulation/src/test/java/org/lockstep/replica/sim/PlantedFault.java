@@ -11,23 +11,25 @@ enum PlantedFault {
     EFFECT_BEFORE_ITS_RECORD("Incarnation", "if (send.afterRecord() <= storedUpTo) {\n                send(send);",
             "if (true) {\n send(send);", "and has (stored nothing|not stored it)", 1),
     REPLY_BEFORE_THE_APPLY("Applier", "if (!applyCommand(turn)) {\n                    return false;\n                }\n"
-            + "                commandApplied();", "commandApplied();\n applyCommand(Turn.ENDLESS);", "a reply cannot be read", 1),
-    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;", "has another state at", 364),
+            + "                commandApplied();",
+            "if (command.opcode == OpCode.SET_DATA && !state.isHalfApplied()) {\n commandApplied();\n applyCommand(Turn.ENDLESS);\n }"
+            + " else if (applyCommand(turn)) {\n commandApplied();\n } else {\n return false;\n }", "a reply cannot be read", 1),
+    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;", "has another state at", 399),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true",
             "a barrier at .* is over, and server \\d+ has not flushed", 1),
     TIE_TAKEN_FOR_A_MAJORITY("digest/Tally", "votes > 1 && 2 * votes > members", "2 * votes >= members",
             "discards a state that is not known to be wrong", 1),
-    STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", "", "uses a log that is closed", 4),
+    STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", "", "uses a log that is closed", 52),
     STATE_AHEAD_OF_ITS_LOG("disk/Checkpointer", "flushed.compareTo(currentPosition) >= 0", "true",
             "writes its state as of .*, and has not flushed its log", 1),
     READS_WAIT_FOR_NOTHING("FreshReads", "(wasLeased || isLeased()) ? NOTHING : awaited", "true ? NOTHING : NOTHING",
-            "is read as of .*, when .* was known", 18),
+            "is read as of .*, when .* was known", 28),
     REPLAY_ENDS_EARLY("Replay", "            if (part.slots().isEmpty()) {\n                finish();",
             "            if (true) {\n finish();", "has another state at", 304),
     OWN_SETTINGS_DECIDE_RESULTS("StateViews", "settings == null ? null : optionsOf(settings)", "null", "has another state at", 1),
     FAILED_FLUSH_TAKEN_FOR_DONE(true, "order/TailFile", "channel.force(false);",
             "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }", "keeps an I/O error to itself", 3),
-    PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 11);
+    PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 20);
 
     static final Path REPLICA = Path.of("../replica/src/main/java/org/lockstep/replica");
     private static final Path LOG = Path.of("../log/src/main/java/org/lockstep/log");

@@ -183,7 +183,12 @@ final class SimLog implements MemberLog {
 
     @Override
     public Position copyFrom() {
-        onFiles(log -> requireSame("copy's begin", disk.copy.from(), log.copyFrom()));
+        onFiles(log -> {
+            Position begin = log.copyFrom();
+            // The real log deletes with its next commit, so it may still have more.
+            boolean keepsMore = begin != null && disk.copy.from() != null && begin.compareTo(disk.copy.from()) < 0;
+            requireSame("copy's begin", disk.copy.from(), keepsMore ? disk.copy.from() : begin);
+        });
         return disk.copy.from();
     }
 
