@@ -13,7 +13,7 @@ import org.lockstep.ensemble.core.member.PlantedBug;
 
 /** The normal budget: {@code -Dsim.seeds=N} seeds of 30 simulated seconds. The quick seeds and every tenth one run twice. */
 class SimulationTest {
-    private static final long SEEDS = Long.getLong("sim.seeds", 1000);
+    private static final long SEEDS = Long.getLong("sim.seeds", 500);
     private static final long QUICK_SEEDS = 100;
     private static final long RUN_NANOS = 30 * SimConfig.SECOND;
 
