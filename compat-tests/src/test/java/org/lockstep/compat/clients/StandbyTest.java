@@ -32,7 +32,10 @@ class StandbyTest {
     /** Long enough that a busy machine rarely looks like a sick server. */
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(
-            0, options -> options.set("lagTimeout", "1000").set("failureTimeout", "5000").set("slowTimeout", "30000"));
+            0,
+            options -> options.set("lagTimeout", "1000")
+                    .set("failureTimeout", "5000")
+                    .set("slowTimeout", "30000"));
 
     @Test
     void aPausedServerKeepsItsClientsAndTheOrderOfTheirWrites() throws Exception {
@@ -67,7 +70,10 @@ class StandbyTest {
 
     private static String status() throws Exception {
         List<String> addresses = List.of(ENSEMBLE.processes().connectString().split(","));
-        return String.join("\n", StatusReport.query(ServerList.discover(addresses), warning -> {}).table());
+        return String.join(
+                "\n",
+                StatusReport.query(ServerList.discover(addresses), warning -> {})
+                        .table());
     }
 
     private static boolean isMember(String viewLine) {

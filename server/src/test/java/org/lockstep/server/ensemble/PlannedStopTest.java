@@ -83,8 +83,8 @@ class PlannedStopTest {
 
     private static int versionOf(EmbeddedEnsemble ensemble, int id, String path) throws Exception {
         try (TestClient client = ensemble.client(id)) {
-            TestClient.Frame stat =
-                    client.call(OpCode.EXISTS, new JuteWriter().writeString(path).writeBoolean(false));
+            TestClient.Frame stat = client.call(
+                    OpCode.EXISTS, new JuteWriter().writeString(path).writeBoolean(false));
             for (int field = 0; field < 4; field++) {
                 stat.body().readLong(); // czxid, mzxid, ctime and mtime
             }
