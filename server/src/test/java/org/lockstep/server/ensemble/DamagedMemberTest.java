@@ -263,6 +263,7 @@ class DamagedMemberTest {
             copy("server1", "older");
             for (int round = 0; round < 5; round++) {
                 write(ensemble, 2, "b" + round + "-", 10_000);
+                awaitQuiet("server2"); // the log is trimmed only after a checkpoint, by the next writes
             }
             ensemble.stop(1);
             ensemble.stop(2);
