@@ -311,6 +311,29 @@ public enum Setting {
         "Port of `/metrics`; behaves like `admin.serverPort`"),
     METRICS_ADDRESS(OPERATORS, "metricsProvider.httpHost", text("a local address"), "0.0.0.0", RESTART,
         "Listen address of `/metrics`"),
+    METRICS_HTTPS_PORT(OPERATORS, "metricsProvider.httpsPort", number(-1, 65_535), "-1", RESTART,
+        "Port of `/metrics` over [HTTPS](security.md#https-for-metrics); -1 for none. With it, plain HTTP is served only if"
+            + " `metricsProvider.httpPort` is set too"),
+    METRICS_KEY_STORE(OPERATORS, "metricsProvider.ssl.keyStore.location", text("a file"), "–", RESTART,
+        "Private key and certificate chain of `metricsProvider.httpsPort`"),
+    METRICS_KEY_STORE_TYPE(OPERATORS, "metricsProvider.ssl.keyStore.type", text("PEM, JKS, PKCS12, BCFKS"), "by extension",
+        RESTART, "Key store format"),
+    METRICS_KEY_STORE_PASSWORD(OPERATORS, "metricsProvider.ssl.keyStore.password", text("a password"), "–", RESTART,
+        "Key store password"),
+    METRICS_TRUST_STORE(OPERATORS, "metricsProvider.ssl.trustStore.location", text("a file"), "–", RESTART,
+        "CA certificates used to verify scrapers"),
+    METRICS_TRUST_STORE_TYPE(OPERATORS, "metricsProvider.ssl.trustStore.type", text("PEM, JKS, PKCS12, BCFKS"), "by extension",
+        RESTART, "Trust store format"),
+    METRICS_TRUST_STORE_PASSWORD(OPERATORS, "metricsProvider.ssl.trustStore.password", text("a password"), "–", RESTART,
+        "Trust store password, if any"),
+    METRICS_NEED_CLIENT_AUTH(OPERATORS, "metricsProvider.ssl.need.client.auth", isTrue(), "true", RESTART,
+        "Require a certificate from scrapers. Needs a trust store"),
+    METRICS_WANT_CLIENT_AUTH(OPERATORS, "metricsProvider.ssl.want.client.auth", isTrue(), "true", RESTART,
+        "Ask scrapers for a certificate when none is required"),
+    METRICS_PROTOCOLS(OPERATORS, "metricsProvider.ssl.enabledProtocols", text("comma-separated"), "TLSv1.3,TLSv1.2", RESTART,
+        "Allowed TLS versions"),
+    METRICS_CIPHERS(OPERATORS, "metricsProvider.ssl.ciphersuites", text("comma-separated"), "secure defaults", RESTART,
+        "Cipher suites, by their JDK names"),
     METRICS_OF_JVM(OPERATORS, "metricsProvider.exportJvmInfo", isTrue(), "true", RESTART, "Include JVM metrics"),
 
     SERVERS(ENSEMBLE, "server.N",
@@ -387,7 +410,7 @@ public enum Setting {
     QUORUM_KEY_STORE_PASSWORD(PEER_TLS, "ssl.quorum.keyStore.password", text("a password"), "–", AT_ONCE, "Key store password"),
     QUORUM_KEY_STORE_PASSWORD_PATH(PEER_TLS, "ssl.quorum.keyStore.passwordPath", text("a file"), "–", AT_ONCE,
         "File containing the key store password"),
-    QUORUM_TRUST_STORE(PEER_TLS, "ssl.quorum.trustStore.location", text("a file"), "required", AT_ONCE,
+    QUORUM_TRUST_STORE(PEER_TLS, "ssl.quorum.trustStore.location", text("a file"), "the JDK's", AT_ONCE,
         "CA certificates used to verify other servers"),
     QUORUM_TRUST_STORE_TYPE(PEER_TLS, "ssl.quorum.trustStore.type", text("PEM, JKS, PKCS12, BCFKS"), "by extension",
         AT_ONCE, "Trust store format"),
@@ -398,6 +421,9 @@ public enum Setting {
     QUORUM_HOSTNAME_VERIFICATION(PEER_TLS, "ssl.quorum.hostnameVerification", either("true", "false"), "true", RESTART,
         "Require a server's certificate to name the host in its `server.N` line. `false` lets any certificate holder act as"
             + " any server"),
+    QUORUM_CLIENT_AUTH(PEER_TLS, "ssl.quorum.clientAuth", text("need, want, none"), "need", RESTART,
+        "With `want` or `none`, a connecting server may present a certificate that is valid only for `serverAuth`. It must"
+            + " always present one"),
     QUORUM_PROTOCOLS(PEER_TLS, "ssl.quorum.enabledProtocols", text("comma-separated"), "TLSv1.3,TLSv1.2", AT_ONCE,
         "Allowed TLS versions. Overrides `ssl.quorum.protocol`"),
     QUORUM_PROTOCOL(PEER_TLS, "ssl.quorum.protocol", text("TLSv1.3, TLSv1.2"), "–", AT_ONCE, "Allow only this TLS version"),
@@ -485,7 +511,7 @@ public enum Setting {
     boolean isSecret() {
         return switch (this) {
             case SUPER_DIGEST, SASL_SUPER_PASSWORD, KEY_STORE_PASSWORD, TRUST_STORE_PASSWORD, QUORUM_KEY_STORE_PASSWORD,
-                    QUORUM_TRUST_STORE_PASSWORD -> true;
+                    QUORUM_TRUST_STORE_PASSWORD, METRICS_KEY_STORE_PASSWORD, METRICS_TRUST_STORE_PASSWORD -> true;
             default -> false;
         };
     }
