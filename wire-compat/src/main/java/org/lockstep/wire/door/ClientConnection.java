@@ -287,6 +287,16 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Whether the only output that is still held stands behind this {@linkplain #markOutput mark}. */
+    public boolean isSentUpTo(int mark) {
+        return phase != Phase.CLOSING && inDoubt.isAtStart(output, mark);
+    }
+
+    /** Sends a copy of {@code bytes} ahead of the held output. For a frame that is streamed at a mark, once {@link #isSentUpTo} it. */
+    public void sendAhead(JuteWriter bytes) {
+        context.writeAndFlush(context.alloc().directBuffer(bytes.length()).writeBytes(bytes.array(), 0, bytes.length()), context.voidPromise());
+    }
+
     /** Hands what was gathered to the socket. */
     public void flush() {
         if (output != null && !heldOutput && output.isReadable()) {

@@ -33,6 +33,11 @@ final class FramesInDoubt {
         return (frames.isEmpty() ? output.writerIndex() : frames.get(0).start) - output.readerIndex();
     }
 
+    /** Whether nothing stands before this frame, which must be in doubt. */
+    boolean isAtStart(ByteBuf output, int number) {
+        return frames.get(0).number == number && settledBytes(output) == 0;
+    }
+
     /** Takes these bytes off the beginning of {@code output}, which has been read from nowhere else. */
     void cut(ByteBuf output, int bytes, ByteBuf target) {
         target.writeBytes(output, bytes);
