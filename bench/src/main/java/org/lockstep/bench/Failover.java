@@ -100,7 +100,7 @@ final class Failover {
             throw new IOException("no server reports the mode leader:\n" + ensemble.logTails());
         }
         Outage.Kind kind = signal == Signal.KILL ? Outage.Kind.KILL : Outage.Kind.FREEZE;
-        Outage outage = Outage.measure(ensemble, victim, kind, round, BEFORE_AND_AFTER_MILLIS);
+        Outage outage = Outage.measure(ensemble, victim, kind, round, 0, BEFORE_AND_AFTER_MILLIS);
         lost.add(isBaseline, outage.connectionsLost());
         gap.add(isBaseline, outage.gapMillis());
         missing.add(isBaseline, outage.missing());

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -40,7 +41,7 @@ public final class FailoverWriter {
     private final Histogram latencies = histogram();
     private volatile boolean stopping;
     private volatile int connectionsLost;
-    private volatile long longestGapNanos;
+    private final AtomicLong longestGapNanos = new AtomicLong();
     private volatile long lastBegunNanos;
     private volatile Socket socket;
     private DataInputStream in;
@@ -89,9 +90,9 @@ public final class FailoverWriter {
         return connectionsLost;
     }
 
-    /** The longest time from one acknowledged write to the next. */
-    long longestGapNanos() {
-        return longestGapNanos;
+    /** The longest time from one acknowledged write to the next, since the last call. */
+    long takeLongestGapNanos() {
+        return longestGapNanos.getAndSet(0);
     }
 
     /** When the last write that was acknowledged had been sent. */
@@ -174,7 +175,7 @@ public final class FailoverWriter {
                 long now = System.nanoTime();
                 acknowledged.add(name);
                 note(now - begun);
-                longestGapNanos = Math.max(longestGapNanos, now - last);
+                longestGapNanos.accumulateAndGet(now - last, Math::max);
                 last = now;
                 lastBegunNanos = begun;
                 Thread.sleep(PACE_MILLIS);

@@ -13,11 +13,12 @@ import org.lockstep.compat.servers.ServerProcess;
  *
  * @param connectionsLost by the clients of the other servers
  * @param gapMillis the longest time that one of those clients waited from one acknowledged write to the next
+ * @param calmGapMillis the same just before the failure
  * @param missing acknowledged writes of any client that do not exist afterwards
  * @param unanswered writes that were applied, but that the failed server never answered
  */
 @NullMarked
-record Outage(int connectionsLost, double gapMillis, int acknowledged, int missing, int unanswered) {
+record Outage(int connectionsLost, double gapMillis, double calmGapMillis, int acknowledged, int missing, int unanswered) {
     private static final int POLL_MILLIS = 20;
     private static final long MAX_OUTAGE_NANOS = 60_000_000_000L;
 
@@ -31,17 +32,22 @@ record Outage(int connectionsLost, double gapMillis, int acknowledged, int missi
      * Takes one server away under load and then brings it back.
      *
      * @param round must differ for each call on one ensemble
-     * @param marginMillis how long the clients write before the failure, and after they have recovered
+     * @param warmupMillis how long the clients write before anything is measured
+     * @param marginMillis how long they are measured before the failure, and after they have recovered
      */
-    static Outage measure(EnsembleProcesses ensemble, int victim, Kind kind, int round, int marginMillis)
+    static Outage measure(EnsembleProcesses ensemble, int victim, Kind kind, int round, int warmupMillis, int marginMillis)
             throws IOException {
         ServerProcess server = ensemble.server(victim);
         List<FailoverWriter> writers = Failover.writers(ensemble, round);
         List<FailoverWriter> survivors =
                 writers.stream().filter(writer -> writer.server() != victim).toList();
+        double calmGapMillis;
         try {
             writers.forEach(FailoverWriter::start);
+            Failover.pause(warmupMillis);
+            takeGapMillis(survivors);
             Failover.pause(marginMillis);
+            calmGapMillis = takeGapMillis(survivors);
             switch (kind) {
                 case FREEZE -> server.freeze();
                 case KILL -> server.kill();
@@ -67,23 +73,23 @@ record Outage(int connectionsLost, double gapMillis, int acknowledged, int missi
         ensemble.awaitServing(ServerProcess.PATIENCE);
         return new Outage(
                 survivors.stream().mapToInt(FailoverWriter::connectionsLost).sum(),
-                survivors.stream()
-                                .mapToLong(FailoverWriter::longestGapNanos)
-                                .max()
-                                .orElse(0)
-                        / 1e6,
+                takeGapMillis(survivors),
+                calmGapMillis,
                 writers.stream().mapToInt(FailoverWriter::acknowledged).sum(),
                 missing,
                 unanswered);
     }
 
+    private static double takeGapMillis(List<FailoverWriter> writers) {
+        return writers.stream().mapToLong(FailoverWriter::takeLongestGapNanos).max().orElse(0) / 1e6;
+    }
+
     String describe() {
         return String.format(
                 Locale.ROOT,
-                "%d connections lost, longest gap %.0f ms, %d of %d writes missing, %d applied but unanswered",
+                "%d connections lost, longest gap %.0f ms (calm %.0f), %d of %d writes missing, %d applied but unanswered",
                 connectionsLost,
-                gapMillis,
-                missing,
+                gapMillis, calmGapMillis, missing,
                 acknowledged,
                 unanswered);
     }

@@ -30,6 +30,9 @@ final class ScenarioRunner {
     /** The rest of the warm-up is at the scenarios' own low rate, which takes other paths through the code. */
     private static final double SATURATED_WARMUP_SHARE = 0.7;
 
+    /** Before each outage, because the last one has restarted a server. */
+    private static final double OUTAGE_WARMUP_SHARE = 0.5;
+
     private final ComparisonOptions options;
     private final Path directory;
     private final PrintStream progress;
@@ -159,10 +162,13 @@ final class ScenarioRunner {
 
     private void outages(Subject subject, String name, Outage.Kind kind, int maxGapMillis) throws IOException {
         subject.awaitHealthy();
+        int warmupMillis = (int) (options.warmupSeconds() * OUTAGE_WARMUP_SHARE * 1000);
+        board.millis(name + ": " + GAP + ", calm");
         Score follower = board.row(name + ": " + GAP + ", follower", "ms", Target.valueAtMost(maxGapMillis));
         Score leader = board.row(name + ": " + GAP + ", leader", "ms", Target.valueAtMost(maxGapMillis));
         for (Turn turn : subject.turns(options.scenarios().turns())) {
-            Outage outage = Outage.measure(subject.ensemble(), turn.server(), kind, outages++, OUTAGE_MARGIN_MILLIS);
+            Outage outage = Outage.measure(subject.ensemble(), turn.server(), kind, outages++, warmupMillis, OUTAGE_MARGIN_MILLIS);
+            board.millis(name + ": " + GAP + ", calm").add(subject.isBaseline(), outage.calmGapMillis());
             subject.log(name + ", server " + (turn.server() + 1) + " (" + turn.role() + ")", "%s", outage.describe());
             (turn.isLeader() ? leader : follower).addWorst(subject.isBaseline(), outage.gapMillis());
             board.never(name + ": connections lost at the other servers", "connections")

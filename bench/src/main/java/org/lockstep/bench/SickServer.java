@@ -23,7 +23,9 @@ final class SickServer {
     private static final Duration DISTANCE = Duration.ofMillis(20);
     private static final double CALM_WARMUP_SECONDS = 0.5;
     /** Percentiles describe the lasting condition. Its onset shows in the longest wait. */
-    private static final double ONSET_SECONDS = 1.5;
+    private static final double ONSET_SECONDS = 3.3;
+    /** For a run with a short warm-up. */
+    private static final double MIN_ONSET_SECONDS = 1.5;
     /** Lets the clients connect before the first fault. */
     private static final int FAULT_DELAY_MILLIS = 300;
 
@@ -139,7 +141,7 @@ final class SickServer {
             return true;
         });
         try {
-            return measureOthers(subject, turn, ONSET_SECONDS);
+            return measureOthers(subject, turn, Math.min(ONSET_SECONDS, Math.max(MIN_ONSET_SECONDS, options.warmupSeconds())));
         } finally {
             end.countDown();
             sickness.join();
