@@ -1,30 +1,38 @@
 # Alert rules for Prometheus: rule_files: [alerts.yml]. A server exports its metrics when its zoo.cfg has
 #   metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
 # docs/metrics.md describes each metric. Use one job per ensemble.
+# The rules ignore other jobs: where a metric's name is not unique to Lockstep, they also require lockstep_serving.
 groups:
   - name: lockstep
     rules:
+      # The servers that accept writes; a read-only server has no view. Servers that are down export nothing, so a job
+      # stays at 0 for an hour after its last scrape, and from then on for as long as one of its targets is down.
+      - record: job:lockstep_serving:sum
+        expr: >-
+          sum by (job) (lockstep_serving unless lockstep_view_members == 0)
+          or 0 * max by (job) (max_over_time(lockstep_serving[1h]))
+          or (0 * max_over_time(job:lockstep_serving:sum[1d]) and on (job) up == 0)
       - alert: EnsembleServesNobody
-        expr: sum by (job) (lockstep_serving) < 1
+        expr: job:lockstep_serving:sum < 1
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "No server of {{ $labels.job }} is serving clients"
+          summary: "No server of {{ $labels.job }} accepts writes"
           description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
       - alert: ServerDown
-        expr: up < 1
+        expr: up < 1 and on (job) job:lockstep_serving:sum
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is not responding"
       - alert: ServerServesNobody
-        expr: lockstep_serving < 1
+        expr: lockstep_serving < 1 or lockstep_view_members < 1
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is running but has not joined a view"
       - alert: MemberMissing
-        expr: quorum_size - synced_followers - 1 > 0
+        expr: quorum_size - synced_followers - 1 > 0 and on (job, instance) lockstep_serving
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -44,7 +52,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} suspects that a member has failed, and no new view has formed"
       - alert: ViewsChangeOften
-        expr: increase(election_time_count[15m]) > 8
+        expr: increase(election_time_count[15m]) > 8 and on (job, instance) lockstep_serving
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has changed views {{ $value }} times in 15 minutes: check for pauses, a bad link or a slow disk"
@@ -60,34 +68,43 @@ groups:
         annotations:
           summary: "An fsync of the log on {{ $labels.instance }} took longer than fsync.warningthresholdms"
       - alert: SlowWrites
-        expr: updatelatency{quantile="0.99"} > 500
+        # The quantile covers the last 1024 writes, so it does not fall while there are none.
+        expr: >-
+          updatelatency{quantile="0.99"} > 500
+          and on (job, instance) increase(updatelatency_count[5m]) > 0
+          and on (job, instance) lockstep_serving
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The p99 write latency on {{ $labels.instance }} is {{ $value }} ms"
       - alert: RequestsPileUp
-        expr: outstanding_requests > 800
+        expr: outstanding_requests > 800 and on (job, instance) lockstep_serving
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} requests are queued on {{ $labels.instance }}; above globalOutstandingLimit it stops reading from clients"
       - alert: ConnectionsRejected
-        expr: increase(connection_rejected[5m]) > 0
+        expr: increase(connection_rejected[5m]) > 0 and on (job, instance) lockstep_serving
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has rejected connections because of maxClientCnxns, maxCnxns or connection_throttle_tokens"
       - alert: FewFilesLeft
-        expr: open_file_descriptor_count / max_file_descriptor_count > 0.85
+        expr: open_file_descriptor_count / max_file_descriptor_count > 0.85 and on (job, instance) lockstep_serving
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is close to its limit of open files (ulimit -n)"
       - alert: HeapNearlyFull
-        expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.95
+        expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.95 and on (job, instance) lockstep_serving
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The heap of {{ $labels.instance }} is nearly full; raise ZK_SERVER_HEAP"
+      - alert: DiskNearlyFull
+        expr: lockstep_disk_low > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full, so writes that add data are rejected"
       - alert: DamagedFilesSetAside
         expr: lockstep_storage_set_aside > 0
         labels: {severity: warning}

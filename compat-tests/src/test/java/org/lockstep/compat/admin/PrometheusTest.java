@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +35,8 @@ class PrometheusTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final int WAIT_SECONDS_MAX = 180;
+    /** A metric's name and labels; not a function's name. */
+    private static final Pattern SELECTOR = Pattern.compile("\\b[a-z][\\w:]*+(?!\\()(\\{.*?})?");
     /** What ZooKeeper's own alert rules ask for. */
     private static final List<String> OF_ZOOKEEPERS_RULES = List.of("znode_count", "num_alive_connections", "approximate_data_size",
             "watch_count", "increase(election_time_count[5m])", "open_file_descriptor_count", "rate(fsynctime_sum[1m])",
@@ -152,9 +156,13 @@ class PrometheusTest {
         }));
         assertTrue(rules.size() >= 15, rules.toString());
         for (String rule : rules) {
-            String measured = rule.replaceFirst(" [<>] [\\d.]+$", ""); // a rule itself has no value as long as all is well
-            assertTrue(!measured.equals(rule), rule);
-            assertHasValue(measured);
+            // A rule itself has no value as long as all is well. AlertRulesTest checks its logic.
+            List<String> selectors = SELECTOR.matcher(rule.replaceAll("\\b(by|on) ?\\(.*?\\)|(?<![\\w:])(and|or|unless|sum|max) ", " "))
+                    .results().map(MatchResult::group).toList();
+            assertTrue(!selectors.isEmpty(), rule);
+            for (String selector : selectors) {
+                assertHasValue(selector);
+            }
         }
     }
 

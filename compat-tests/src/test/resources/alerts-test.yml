@@ -1,0 +1,401 @@
+# Unit tests of the alert rules: promtool test rules alerts-test.yml. AlertRulesTest runs them.
+# The job zk is Lockstep. The job other exports the same names with bad values, and must never raise an alert.
+# In most cases server a is healthy for ten minutes and then goes wrong.
+rule_files: [../../../../conf/alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: all servers go down and stay down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk", instance="a"}', values: 1x9 0x200}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x9 stale}
+      - {series: 'up{job="zk", instance="b"}', values: 1x9 0x200}
+      - {series: 'lockstep_serving{job="zk", instance="b"}', values: 1x9 stale}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: EnsembleServesNobody, exp_alerts: []}
+      - eval_time: 11m
+        alertname: EnsembleServesNobody
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk}
+            exp_annotations:
+              summary: "No server of zk accepts writes"
+              description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
+      - eval_time: 3h
+        alertname: EnsembleServesNobody
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk}
+            exp_annotations:
+              summary: "No server of zk accepts writes"
+              description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
+      - {eval_time: 9m, alertname: ServerDown, exp_alerts: []}
+      - eval_time: 3h
+        alertname: ServerDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a is not responding"
+          - exp_labels: {severity: warning, job: zk, instance: b}
+            exp_annotations:
+              summary: "b is not responding"
+  - name: all targets disappear, as pods do
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk", instance="a"}', values: 1x9 stale}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x9 stale}
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: EnsembleServesNobody
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk}
+            exp_annotations:
+              summary: "No server of zk accepts writes"
+              description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
+      - eval_time: 65m
+        alertname: EnsembleServesNobody
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk}
+            exp_annotations:
+              summary: "No server of zk accepts writes"
+              description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
+      - {eval_time: 75m, alertname: EnsembleServesNobody, exp_alerts: []}
+  - name: all servers go down and one comes back
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk", instance="a"}', values: 1x9 0x9 1x9}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x9 stale _x9 1x9}
+    alert_rule_test:
+      - eval_time: 19m
+        alertname: EnsembleServesNobody
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk}
+            exp_annotations:
+              summary: "No server of zk accepts writes"
+              description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
+      - {eval_time: 20m, alertname: EnsembleServesNobody, exp_alerts: []}
+      - {eval_time: 20m, alertname: ServerDown, exp_alerts: []}
+  - name: one server is down and another never came up
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk", instance="a"}', values: 1x9 0x9}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x9 stale}
+      - {series: 'up{job="zk", instance="b"}', values: 1x19}
+      - {series: 'lockstep_serving{job="zk", instance="b"}', values: 1x19}
+      - {series: 'up{job="zk", instance="c"}', values: 0x19}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: EnsembleServesNobody, exp_alerts: []}
+      - eval_time: 15m
+        alertname: ServerDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a is not responding"
+          - exp_labels: {severity: warning, job: zk, instance: c}
+            exp_annotations:
+              summary: "c is not responding"
+  - name: only a foreign job is down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk", instance="a"}', values: 1x19}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x19}
+      - {series: 'up{job="other", instance="x"}', values: 1x4 0x14}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: EnsembleServesNobody, exp_alerts: []}
+      - {eval_time: 15m, alertname: ServerDown, exp_alerts: []}
+  - name: the job goes back to ZooKeeper
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk", instance="a"}', values: 1x99}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x9 stale}
+    alert_rule_test:
+      - {eval_time: 75m, alertname: EnsembleServesNobody, exp_alerts: []}
+  - name: a server runs without a majority
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x9 0x9}
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: EnsembleServesNobody
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk}
+            exp_annotations:
+              summary: "No server of zk accepts writes"
+              description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
+      - {eval_time: 11m, alertname: ServerServesNobody, exp_alerts: []}
+      - eval_time: 12m
+        alertname: ServerServesNobody
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a is running but has not joined a view"
+  - name: a server is read-only
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x19}
+      - {series: 'lockstep_view_members{job="zk", instance="a"}', values: 3x9 0x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: EnsembleServesNobody, exp_alerts: []}
+      - eval_time: 11m
+        alertname: EnsembleServesNobody
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk}
+            exp_annotations:
+              summary: "No server of zk accepts writes"
+              description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
+      - {eval_time: 9m, alertname: ServerServesNobody, exp_alerts: []}
+      - eval_time: 12m
+        alertname: ServerServesNobody
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a is running but has not joined a view"
+  - name: a voter is missing
+    interval: 1m
+    input_series:
+      - {series: 'quorum_size{job="zk", instance="a"}', values: 3x29}
+      - {series: 'synced_followers{job="zk", instance="a"}', values: 2x9 1x19}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x60}
+      - {series: 'quorum_size{job="other", instance="x"}', values: 3x29}
+      - {series: 'synced_followers{job="other", instance="x"}', values: 2x9 1x19}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: MemberMissing, exp_alerts: []}
+      - {eval_time: 11m, alertname: MemberMissing, exp_alerts: []}
+      - eval_time: 12m
+        alertname: MemberMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "1 voters of zk are neither in the view nor on standby"
+              description: "Writes have fewer copies than usual. Do not restart another server now."
+  - name: a is slow, b is pinned and c is distant
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_standby{job="zk", instance="a"}', values: 0x9 1x19}
+      - {series: 'lockstep_standby_pinned{job="zk", instance="a"}', values: 0x29}
+      - {series: 'lockstep_standby_distant{job="zk", instance="a"}', values: 0x29}
+      - {series: 'lockstep_standby{job="zk", instance="b"}', values: 0x9 1x19}
+      - {series: 'lockstep_standby_pinned{job="zk", instance="b"}', values: 0x9 1x19}
+      - {series: 'lockstep_standby_distant{job="zk", instance="b"}', values: 0x29}
+      - {series: 'lockstep_standby{job="zk", instance="c"}', values: 0x9 1x19}
+      - {series: 'lockstep_standby_pinned{job="zk", instance="c"}', values: 0x29}
+      - {series: 'lockstep_standby_distant{job="zk", instance="c"}', values: 0x9 1x19}
+    alert_rule_test:
+      - {eval_time: 19m, alertname: ServerStaysOnStandby, exp_alerts: []}
+      - eval_time: 20m
+        alertname: ServerStaysOnStandby
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a has been on standby for 10 minutes because it cannot keep up"
+              description: "Writes would wait for it if a member failed. `lockstep status` gives the reason. Check its CPU, heap, disk and network."
+  - name: a member stays suspected
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_suspected_members{job="zk", instance="a"}', values: 0x9 1x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: MemberSuspected, exp_alerts: []}
+      - {eval_time: 10m, alertname: MemberSuspected, exp_alerts: []}
+      - eval_time: 11m
+        alertname: MemberSuspected
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a suspects that a member has failed, and no new view has formed"
+  - name: views change often
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x60}
+      - {series: 'election_time_count{job="zk", instance="a"}', values: 1x9 3x19 13x19}
+      - {series: 'election_time_count{job="other", instance="x"}', values: 1x9 3x19 13x19}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: ViewsChangeOften, exp_alerts: []}
+      - eval_time: 35m
+        alertname: ViewsChangeOften
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a has changed views 10 times in 15 minutes: check for pauses, a bad link or a slow disk"
+      - {eval_time: 49m, alertname: ViewsChangeOften, exp_alerts: []}
+  - name: fsyncs become slow
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_log_flush_seconds_bucket{job="zk", instance="a", le="0.125"}', values: 0+60x9 540x29}
+      - {series: 'lockstep_log_flush_seconds_bucket{job="zk", instance="a", le="1"}', values: 0+60x9 540x29}
+      - {series: 'lockstep_log_flush_seconds_bucket{job="zk", instance="a", le="+Inf"}', values: 0+60x39}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: SlowFlushes, exp_alerts: []}
+      - eval_time: 25m
+        alertname: SlowFlushes
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "The p99 fsync latency on a is 1 s, which delays writes"
+  - name: one fsync exceeds the threshold
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_fsync_threshold_exceed_total{job="zk", instance="a"}', values: 0x9 1x19}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: CommitsBeyondThreshold, exp_alerts: []}
+      - eval_time: 10m
+        alertname: CommitsBeyondThreshold
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "An fsync of the log on a took longer than fsync.warningthresholdms"
+      - {eval_time: 20m, alertname: CommitsBeyondThreshold, exp_alerts: []}
+  - name: writes become slow and then stop
+    interval: 1m
+    input_series:
+      - {series: 'updatelatency{job="zk", instance="a", quantile="0.99"}', values: 5x9 900x29}
+      - {series: 'updatelatency_count{job="zk", instance="a"}', values: 0+10x19 190x19}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x60}
+      - {series: 'updatelatency{job="other", instance="x", quantile="0.99"}', values: 5x9 900x29}
+      - {series: 'updatelatency_count{job="other", instance="x"}', values: 0+10x19 190x19}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: SlowWrites, exp_alerts: []}
+      - {eval_time: 14m, alertname: SlowWrites, exp_alerts: []}
+      - eval_time: 15m
+        alertname: SlowWrites
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a, quantile: "0.99"}
+            exp_annotations:
+              summary: "The p99 write latency on a is 900 ms"
+      - {eval_time: 30m, alertname: SlowWrites, exp_alerts: []}
+  - name: requests pile up
+    interval: 1m
+    input_series:
+      - {series: 'outstanding_requests{job="zk", instance="a"}', values: 800x9 900x9}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x60}
+      - {series: 'outstanding_requests{job="other", instance="x"}', values: 800x9 900x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: RequestsPileUp, exp_alerts: []}
+      - {eval_time: 10m, alertname: RequestsPileUp, exp_alerts: []}
+      - eval_time: 11m
+        alertname: RequestsPileUp
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "900 requests are queued on a; above globalOutstandingLimit it stops reading from clients"
+  - name: a connection is rejected
+    interval: 1m
+    input_series:
+      - {series: 'connection_rejected{job="zk", instance="a"}', values: 3x9 4x19}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x60}
+      - {series: 'connection_rejected{job="other", instance="x"}', values: 3x9 4x19}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ConnectionsRejected, exp_alerts: []}
+      - eval_time: 10m
+        alertname: ConnectionsRejected
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a has rejected connections because of maxClientCnxns, maxCnxns or connection_throttle_tokens"
+      - {eval_time: 20m, alertname: ConnectionsRejected, exp_alerts: []}
+  - name: file descriptors run out
+    interval: 1m
+    input_series:
+      - {series: 'open_file_descriptor_count{job="zk", instance="a"}', values: 800x9 900x9}
+      - {series: 'max_file_descriptor_count{job="zk", instance="a"}', values: 1000x19}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x60}
+      - {series: 'open_file_descriptor_count{job="other", instance="x"}', values: 800x9 900x9}
+      - {series: 'max_file_descriptor_count{job="other", instance="x"}', values: 1000x19}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FewFilesLeft, exp_alerts: []}
+      - {eval_time: 14m, alertname: FewFilesLeft, exp_alerts: []}
+      - eval_time: 15m
+        alertname: FewFilesLeft
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a is close to its limit of open files (ulimit -n)"
+  - name: the heap fills
+    interval: 1m
+    input_series:
+      - {series: 'jvm_memory_bytes_used{job="zk", instance="a", area="heap"}', values: 90x9 99x19}
+      - {series: 'jvm_memory_bytes_max{job="zk", instance="a", area="heap"}', values: 100x29}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x60}
+      - {series: 'jvm_memory_bytes_used{job="other", instance="x", area="heap"}', values: 90x9 99x19}
+      - {series: 'jvm_memory_bytes_max{job="other", instance="x", area="heap"}', values: 100x29}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: HeapNearlyFull, exp_alerts: []}
+      - {eval_time: 19m, alertname: HeapNearlyFull, exp_alerts: []}
+      - eval_time: 20m
+        alertname: HeapNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a, area: heap}
+            exp_annotations:
+              summary: "The heap of a is nearly full; raise ZK_SERVER_HEAP"
+  - name: the disk fills
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_disk_low{job="zk", instance="a"}', values: 0x9 1x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: DiskNearlyFull, exp_alerts: []}
+      - eval_time: 10m
+        alertname: DiskNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk, instance: a}
+            exp_annotations:
+              summary: "The disk of a is nearly full, so writes that add data are rejected"
+  - name: files are quarantined
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_storage_set_aside{job="zk", instance="a"}', values: 0x9 1x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: DamagedFilesSetAside, exp_alerts: []}
+      - eval_time: 10m
+        alertname: DamagedFilesSetAside
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a has quarantined damaged files; replace its disk"
+  - name: the fsync policy becomes unsafe
+    interval: 1m
+    input_series:
+      - {series: 'unsafe_fsync_policy{job="zk", instance="a"}', values: 0x9 1x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: WritesNotFlushed, exp_alerts: []}
+      - eval_time: 10m
+        alertname: WritesNotFlushed
+        exp_alerts:
+          - exp_labels: {severity: info, job: zk, instance: a}
+            exp_annotations:
+              summary: "a acknowledges writes before they are fsynced (fsyncPolicy)"
+  - name: fsyncs fall behind
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_unsynced_age_ms{job="zk", instance="a"}', values: 1000x9 6000x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: WritesStayUnsynced, exp_alerts: []}
+      - {eval_time: 10m, alertname: WritesStayUnsynced, exp_alerts: []}
+      - eval_time: 11m
+        alertname: WritesStayUnsynced
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a reports acknowledged writes that are not fsynced after 6000 ms"
+              description: "A power loss of all servers could lose them. Look for a slow disk on any member, and check maxUnsyncedMillis."
+  - name: clients have seen lost writes
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_refused_lost_writes_total{job="zk", instance="a"}', values: 0x9 2x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: AcknowledgedWritesLost, exp_alerts: []}
+      - eval_time: 10m
+        alertname: AcknowledgedWritesLost
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a has expired 2 sessions that saw writes which no longer exist"
+              description: "All servers lost power, or their volumes lost data. The alert lasts until this server restarts."
+  - name: a state is disputed
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_state_disputed{job="zk", instance="a"}', values: 0x9 1x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: StatesDiffer, exp_alerts: []}
+      - eval_time: 10m
+        alertname: StatesDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a may hold wrong data and cannot repair itself; see its log"
