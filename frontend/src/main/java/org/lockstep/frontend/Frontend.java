@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import io.netty.channel.EventLoop;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,6 +52,7 @@ import org.lockstep.state.AclQuestion;
 import org.lockstep.state.Reply;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.TimedTurns;
+import org.lockstep.state.Turn;
 import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.ClientConnection.Pause;
@@ -71,6 +73,10 @@ public final class Frontend implements Reception, ViewListener {
     private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
     /** As in ZooKeeper, or a tick if that is longer: an ensemble that is only starting grants no read-only sessions. */
     private static final int READ_ONLY_AFTER_MILLIS_MIN = 2_000;
+    /** The length prefix, xid and opcode. */
+    private static final int REQUEST_FRAMING_BYTES = 3 * Integer.BYTES;
+
+    private static final int STEPS_PER_CLOSE = 20;
 
     /** Answers four-letter words. */
     public interface AdminWords {
@@ -140,7 +146,7 @@ public final class Frontend implements Reception, ViewListener {
         this.clock = clock;
         state = order.state();
         tasks = new BackgroundTasks(host::runLater, new TimedTurns(clock::exactNanos));
-        dropEndedWatches = state::dropEndedWatches;
+        dropEndedWatches = this::dropEndedWatches;
         unservedSinceMillis = clock.nowMillis();
 
         activity = new ClientActivity(clock.nanos());
@@ -370,6 +376,11 @@ public final class Frontend implements Reception, ViewListener {
         return connections.size();
     }
 
+    /** The probability that the connection throttle refuses a handshake at random. */
+    public double connectionDropChance() {
+        return limits.dropChance();
+    }
+
     /** Describes the open connections, oldest first. */
     public void forEachConnection(Consumer<ConnectionFacts> consumer) {
         connections.forEach(connection -> consumer.accept(describe(connection)));
@@ -392,6 +403,22 @@ public final class Frontend implements Reception, ViewListener {
     /** Closes the connection that a session has to this server, if any. Its client may reconnect. */
     public void endConnection(long sessionId) {
         sessions.dismiss(sessionId);
+    }
+
+    /** Closes the connections that {@code chosen} picks, in time slices, and returns their number. Sessions stay. */
+    public int shedConnections(BooleanSupplier chosen) {
+        List<Connection> shed = connections.stream().filter(connection -> chosen.getAsBoolean()).toList();
+        Iterator<Connection> left = shed.iterator();
+        tasks.add(turn -> {
+            while (left.hasNext()) {
+                left.next().channel.close();
+                if (turn.isOver(STEPS_PER_CLOSE)) {
+                    break;
+                }
+            }
+            return !left.hasNext();
+        });
+        return shed.size();
     }
 
     /** Expires a session now, even if its client is alive. */
@@ -422,6 +449,9 @@ public final class Frontend implements Reception, ViewListener {
     @Override
     public void onConnect(ClientConnection channel, ConnectRequest request) {
         stats.received();
+        stats.pipeline().receivedBytes += request.frameBytes();
+        stats.pipeline().handshakes++;
+        stats.pipeline().resumeAttempts += request.sessionId() == 0 ? 0 : 1;
         Connection connection = connectionOf(channel);
         authenticator.checkCertificate(connection, () -> connect(connection, request));
     }
@@ -442,6 +472,7 @@ public final class Frontend implements Reception, ViewListener {
     @Override
     public void onRequest(ClientConnection channel, int xid, int opcode, byte[] frame, int offset, int length) {
         stats.received();
+        stats.pipeline().receivedBytes += REQUEST_FRAMING_BYTES + length;
         Connection connection = connectionOf(channel);
         if (!inBurst) {
             inBurst = true;
@@ -461,7 +492,10 @@ public final class Frontend implements Reception, ViewListener {
         Connection connection = connectionOf(channel);
         if (burstHasWrites) {
             decodeTime.update(clock.exactNanos() - clock.nanos(), TimeUnit.NANOSECONDS);
+        } else if (inBurst) {
+            stats.pipeline().readBurstNanos.update(clock.exactNanos() - clock.nanos());
         }
+        stats.pipeline().burstEnded(connection.queue.size(), connection.queue.bytes());
         if (inBurst) {
             slow.burstEnds(channel.remoteAddress(), connection.sessionId(), clock.nanos());
         }
@@ -478,6 +512,7 @@ public final class Frontend implements Reception, ViewListener {
         String answer = adminWords.answer(word);
         if (answer != null) {
             stats.received();
+            stats.pipeline().receivedBytes += word.length();
             stats.sent();
         }
         return answer;
@@ -507,6 +542,7 @@ public final class Frontend implements Reception, ViewListener {
         activity.closed(connection);
         pipeline.closed(connection);
         if (!state.removeWatcher(connection)) {
+            stats.pipeline().watches.cleanupQueued(clock.exactNanos());
             tasks.add(dropEndedWatches);
         }
         if (connection.hasSession()) {
@@ -515,6 +551,14 @@ public final class Frontend implements Reception, ViewListener {
         if (drain != null) {
             drain.closed(connection);
         }
+    }
+
+    private boolean dropEndedWatches(Turn turn) {
+        boolean finished = state.dropEndedWatches(turn);
+        if (finished) {
+            stats.pipeline().watches.cleanupFinished(clock.exactNanos());
+        }
+        return finished;
     }
 
     private static Connection connectionOf(ClientConnection channel) {
@@ -551,7 +595,10 @@ public final class Frontend implements Reception, ViewListener {
     }
 
     private void afterDelivery() {
-        flushes.afterDelivery();
+        int answered = flushes.afterDelivery();
+        if (answered > 0) {
+            stats.pipeline().connectionsPerDelivery.update(answered);
+        }
         backpressure.resumeAll();
         if (drain != null) {
             drain.closeAnswered();

@@ -205,7 +205,9 @@ final class Pipeline {
         RequestQueue queue = connection.queue;
         if (queue.waitingReads() > 0 && queue.tryLock()) {
             try {
+                int waiting = queue.waitingReads();
                 answerInOrder(connection);
+                connection.pipelineStats().readsAfterWrite.update(waiting - queue.waitingReads());
                 replies.flushAfterDelivery(connection);
             } catch (RuntimeException e) {
                 connection.channel.closeAfterError(e); // a failed read concerns only its own client
@@ -239,6 +241,11 @@ final class Pipeline {
             providerWrites.closed(connection);
         }
         for (Request request; (request = connection.queue.first()) != null; ) {
+            if (request.isSubmitted()) {
+                connection.pipelineStats().staleReplies++;
+            } else {
+                connection.pipelineStats().staleRequests++;
+            }
             request.stopWaiting();
             connection.queue.remove(request);
         }

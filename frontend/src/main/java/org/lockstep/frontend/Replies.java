@@ -21,6 +21,8 @@ import org.lockstep.wire.door.Refusal;
 /** The last step of every request: sends the replies to writes, takes requests out of their queue, and records them. */
 @NullMarked
 final class Replies {
+    private static final int REPLY_HEADER_BYTES = 16;
+
     private final RequestOrder order;
     private final Admission admission;
     private final Flushes flushes;
@@ -64,6 +66,7 @@ final class Replies {
                     connection.channel.remoteAddress(), order.appliedRequest(), write.receivedNanos(), clock.nanos());
         }
         if (write.opcode() == OpCode.CLOSE_SESSION) {
+            stats.pipeline().closeSessionMillis.update((clock.nanos() - write.receivedNanos()) / 1_000_000);
             connection.closeAfterOutput();
         }
     }
@@ -121,6 +124,11 @@ final class Replies {
     /** The reply to a read has been written. */
     void readAnswered(Request read, long zxid) {
         record(read, zxid);
+        stats.pipeline().readAnswered();
+        int bodyBytes = read.connection.channel.stats().lastReplyBytes - REPLY_HEADER_BYTES;
+        if (bodyBytes > 0) { // a failed read has no body, and may name any path
+            stats.pipeline().readBytes.add(read.opcode(), read.buffer(), read.offset(), read.length(), bodyBytes);
+        }
         if (read.receivedNanos() != clock.nanos()) { // it has waited
             Connection connection = read.connection;
             slow.begins(read.opcode(), read.buffer(), read.offset(), read.length());

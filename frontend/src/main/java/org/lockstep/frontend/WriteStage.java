@@ -9,6 +9,7 @@ import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.RequestQueue;
 import org.lockstep.frontend.connection.Stage;
+import org.lockstep.frontend.stats.NamespaceBytes;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.Identities;
 import org.lockstep.wire.OpCode;
@@ -73,6 +74,10 @@ final class WriteStage implements Stage {
         }
         connection.lastWait = null;
         audit.begin(write);
+        if (write.opcode() != OpCode.SYNC) {
+            NamespaceBytes written = connection.pipelineStats().writtenBytes;
+            written.add(write.opcode(), write.buffer(), write.offset(), write.length(), write.length());
+        }
         if (write.opcode() == OpCode.CLOSE_SESSION) {
             connection.beginClosingSession();
         }

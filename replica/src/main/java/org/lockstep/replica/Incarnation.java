@@ -193,6 +193,9 @@ final class Incarnation implements TransportListener {
         if (!over && message instanceof Message.Feed feed && (isInTransition() || !host.takesFeeds())) {
             core.skip(from, feed);
         } else if (!over) {
+            if (message instanceof Message.Follow && transfers != null && isLive()) {
+                transfers.followRequested();
+            }
             hear(from, message);
             scheduleTurn();
         }

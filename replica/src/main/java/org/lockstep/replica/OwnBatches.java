@@ -132,6 +132,7 @@ final class OwnBatches {
         building.multiBytes += opcode == OpCode.MULTI ? length : opcode == OpCode.MIGRATE ? length / MIGRATION_PARTS : 0;
         batch.add(opcode, sessionId, attach, cxid, ids, body, offset, length);
         outstandingCount++;
+        metrics.stats.ownSubmitted++;
         outstandingBytes += ids.length + length;
     }
 
@@ -161,6 +162,9 @@ final class OwnBatches {
         next.sealedNanos = clock.nanoTime();
         metrics.queue.update(next.sealedNanos - next.openedNanos, TimeUnit.NANOSECONDS);
         inFlight.add(next);
+        metrics.stats.ownSent += next.commandCount();
+        metrics.stats.outstandingAtSend.update(outstandingCount);
+        metrics.stats.batchesInFlight.update(inFlight.size());
         inFlightCount += next.commandCount();
         inFlightMultiBytes += next.multiBytes;
         return next.payload;
@@ -183,14 +187,15 @@ final class OwnBatches {
         }
     }
 
-    /** The core has sent an own batch as {@code slot}. */
-    void sent(Slot slot) {
+    /** The core has sent an own batch as {@code slot}, unless this returns false. */
+    boolean sent(Slot slot) {
         for (SlotInFlight own : inFlight) {
             if (own.payload == slot.payload()) {
                 own.sentAs = slot.position();
-                return;
+                return true;
             }
         }
+        return false;
     }
 
     /** The own slot that is delivered as {@code slot}: the first in flight. */
@@ -200,8 +205,10 @@ final class OwnBatches {
             throw new IllegalStateException("slot " + slot.position() + " of this server was delivered out of order");
         }
         inFlightMultiBytes -= own.multiBytes;
+        long now = clock.nanoTime();
+        metrics.stats.acknowledgeNanos.update(now - own.sealedNanos);
         if (own.securedNanos != 0) {
-            metrics.stable.update(clock.nanoTime() - own.securedNanos, TimeUnit.NANOSECONDS);
+            metrics.stable.update(now - own.securedNanos, TimeUnit.NANOSECONDS);
         }
         return own;
     }
@@ -213,6 +220,7 @@ final class OwnBatches {
 
     /** A request of the slot being delivered is applied; {@code bytes} are those of its identities and of its body. */
     void applied(int bytes) {
+        metrics.stats.ownApplied++;
         outstandingCount--;
         inFlightCount--;
         outstandingBytes -= bytes;

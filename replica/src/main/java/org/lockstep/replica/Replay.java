@@ -9,6 +9,7 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.state.BatchReader;
 import org.lockstep.state.StateMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,9 @@ final class Replay {
     private final Clients clients;
     private final Runnable stateForgotten;
     private final FatalHandler fatal;
+    private final ReplicaStats stats;
+    private long startNanos;
+    private long requestCount;
     private LogRange waiting;
     private ViewRecord base;
     private Position readUpTo;
@@ -50,7 +54,8 @@ final class Replay {
 
     /** @param stateForgotten runs when the state holds what the base lacks, after a restart that lost a tail */
     Replay(MainLoop loop, LogSide log, StateMachine state, Applier applier, Medium medium, HeldRequest held,
-            Clients clients, Runnable stateForgotten, FatalHandler fatal) {
+            Clients clients, Runnable stateForgotten, ReplicaStats stats, FatalHandler fatal) {
+        this.stats = stats;
         this.clients = clients;
         this.loop = loop;
         this.stateForgotten = stateForgotten;
@@ -70,6 +75,8 @@ final class Replay {
     boolean isDone(ViewRecord view, Runnable then) {
         if (base != view) {
             base = view;
+            startNanos = loop.nanoTime();
+            requestCount = 0;
             readUpTo = applier.applied();
             done = then;
             goOn();
@@ -150,6 +157,7 @@ final class Replay {
         clients.answerAfter(() -> part.forEach(applier::view, slot -> {
             applier.slot(slot, clients.awaiting(slot));
             medium.applied(slot.payload().length);
+            requestCount += BatchReader.countOf(slot.payload());
         }));
         readUpTo = part.last();
     }
@@ -157,6 +165,8 @@ final class Replay {
     private void finish() {
         LOG.info("Recovered {} znodes; replayed {} slots of the log, up to {}", state.nodeCount(), applier.takeReplayCount(),
                 applier.applied());
+        stats.replayedRequests.update(requestCount);
+        stats.replayNanos.update(loop.nanoTime() - startNanos);
         Runnable then = done;
         done = null;
         log.takeHeldBack();

@@ -91,6 +91,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private boolean stopping;
     private boolean comparisonDue;
     private long deliveryNanos;
+    private long deliveryMillis;
     private Runnable beforeDelivery = () -> {};
     private Runnable afterDelivery = () -> {};
     private Runnable roomMade = () -> {};
@@ -122,6 +123,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.applier = new Applier(state, applied, lostWrites, this::keepLostWrites, digests::onSlotApplied, own::applied,
                 resources.deadlyRequests());
         registry.gauge("state.digests_compared", () -> digests::matchedCount);
+        registry.gauge("state.digest_mismatches", () -> digests::mismatchCount);
         registry.gauge("state.disputed", () -> () -> digests.isUnsettled() ? 1L : 0L);
         this.flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
         this.log = new LogSide(loop, log, resources::openLog, options.policy().isLazy(), this, flushWatch, fatal);
@@ -135,7 +137,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.held = new HeldRequest(loop, resources.deadlyRequests(), this.log, applier, medium, resources::otherServerIds,
                 this::goOn);
         this.replay = new Replay(loop, this.log, state, applier, medium, held,
-                new JoiningClients(own, view, () -> beforeDelivery.run(), this::answerClients), this::startOver, fatal);
+                new JoiningClients(own, view, () -> beforeDelivery.run(), this::answerClients), this::startOver, metrics.stats,
+                fatal);
         this.log.holdBackWhile(() -> medium.isBehind() || replay.isUnderWay() || incarnation.isBehind());
     }
 
@@ -179,7 +182,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             begun.scheduleTurn();
         });
         begun.start(connections, new BaseTransfers(loop, begun.core(), log, followed::readyToStage, options.slotBytesMax(),
-                options.policy(), states, held, notes, begun::scheduleTurn));
+                options.policy(), states, held, notes, metrics.logSyncs, metrics.stateSyncs, begun::scheduleTurn));
     }
 
     // ---- for those who serve clients
@@ -273,6 +276,10 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     /** To be looked at from outside the event loop. */
     public FlushWatch flushWatch() {
         return flushWatch;
+    }
+
+    public ReplicaStats stats() {
+        return metrics.stats;
     }
 
     /** Compares this server's state with the others'. */
@@ -473,6 +480,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         long applied = loop.nanoTime();
         if (delivering) {
             delivering = false;
+            metrics.stats.deliveryEnded();
             metrics.apply.update(applied - deliveryNanos, TimeUnit.NANOSECONDS);
         }
         serveAwaitingWhole();
@@ -496,6 +504,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             delivering = true;
             beforeDelivery.run();
             deliveryNanos = loop.nanoTime();
+            deliveryMillis = loop.timeMillis();
         }
         if (!applier.isInSlot()) {
             applier.begin(slot, isOwn ? own.delivered(slot) : null);
@@ -503,6 +512,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         boolean whole = applier.goOn(turn);
         own.interrupted(applier.ownSlot());
         if (whole) {
+            metrics.stats.applied(slot.payload(), isOwn, view.record() != null, deliveryMillis);
             delivered(slot);
         } else {
             applier.outputLeaves();
@@ -601,7 +611,10 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     @Override
     public boolean secure(List<Effect> slots) {
         for (int i = 0; i < slots.size(); i++) {
-            own.sent(((Effect.Secure) slots.get(i)).slot());
+            Slot slot = ((Effect.Secure) slots.get(i)).slot();
+            if (!own.sent(slot)) {
+                metrics.stats.received(slot.payload(), loop.timeMillis());
+            }
         }
         freshReads.received(slots);
         barriers.received(slots, view.record() == null ? 0 : view.record().viewId());

@@ -1,5 +1,6 @@
 package org.lockstep.replica;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
@@ -24,6 +25,11 @@ final class ReplicaMetrics {
     final Histogram batchSize;
     /** Payload bytes per slot. */
     final Histogram batchBytes;
+    /** Other servers that have caught up from this server's log. */
+    final Counter logSyncs;
+    /** State transfers that this server has begun to send. */
+    final Counter stateSyncs;
+    final ReplicaStats stats = new ReplicaStats();
 
     ReplicaMetrics(MetricRegistry registry) {
         queue = Meters.timer(registry, "write.queue");
@@ -33,5 +39,7 @@ final class ReplicaMetrics {
         reply = Meters.timer(registry, "write.reply");
         batchSize = Meters.histogram(registry, "write.batch_size");
         batchBytes = Meters.histogram(registry, "write.batch_bytes");
+        logSyncs = registry.counter("catchup.log");
+        stateSyncs = registry.counter("catchup.state");
     }
 }

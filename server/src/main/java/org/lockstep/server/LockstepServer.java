@@ -222,6 +222,7 @@ public final class LockstepServer implements AutoCloseable {
         membershipWatch = new MembershipWatch(loop, membership, resources::core, () -> started.complete(null), () -> startOver(0),
                 this::failed);
         DiskOwnership ownership = new DiskOwnership(config, configured, directory);
+        Timer.Context opening = Meters.timer(metrics, "storage.open").time();
         MemberLog log = resources.openOwnLog(ownership);
         LostWrites lostWrites = LostWrites.decode(log.record(LostWrites.RECORD));
         Recovered found;
@@ -229,10 +230,12 @@ public final class LockstepServer implements AutoCloseable {
         int formerId;
         try {
             takeImport(directory, log);
+            Timer.Context openingState = Meters.timer(metrics, "state.open").time();
             store = keep(resources.openState());
             room = keep(new DiskRoom(directory, () -> config.diskReserveBytes(), store::freeBytes, metrics));
             resources.setState(store, room);
             state = newStateMachine(store);
+            openingState.stop();
             membership.restore(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
             Position applied = Positions.ofMark(state.mark());
             resources.requireStart(log.recovered(), applied);
@@ -250,6 +253,7 @@ public final class LockstepServer implements AutoCloseable {
             }
             throw e;
         }
+        opening.stop();
         Consumer<Throwable> stateFailed = failing(replica, loop, "the state cannot be read");
         room.setFlushWatch(replica.flushWatch());
         store.onDamage(stateFailed::accept);
@@ -473,8 +477,7 @@ public final class LockstepServer implements AutoCloseable {
     /** Tells the desk of views, and who waits for the start of the first. */
     private final class Views implements ViewListener {
         private final ViewListener served;
-        private final Timer change = Meters.timer(metrics, "view.change");
-        private long unservedSinceNanos = System.nanoTime();
+        private final ViewMetrics measured = new ViewMetrics(metrics, config.ensemble().standalone(), System::nanoTime);
 
         Views(ViewListener served) {
             this.served = served;
@@ -484,25 +487,20 @@ public final class LockstepServer implements AutoCloseable {
         public void viewBegan(EnsembleView view) {
             membershipWatch.checkView();
             served.viewBegan(view);
-            change.update(unservedSinceNanos == 0 ? 0 : System.nanoTime() - unservedSinceNanos, TimeUnit.NANOSECONDS);
-            unservedSinceNanos = 0;
+            measured.viewBegan(view);
             started.complete(null);
         }
 
         @Override
         public void cutOff(boolean value) {
-            noteUnserved();
+            measured.cutOff(value);
             served.cutOff(value);
         }
 
         @Override
         public void excluded() {
-            noteUnserved();
+            measured.excluded();
             served.excluded();
-        }
-
-        private void noteUnserved() {
-            unservedSinceNanos = unservedSinceNanos == 0 ? System.nanoTime() : unservedSinceNanos;
         }
     }
 

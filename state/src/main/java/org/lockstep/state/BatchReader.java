@@ -1,11 +1,16 @@
 package org.lockstep.state;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
 
 /** Walks the commands of a batch written by {@link BatchWriter}. Reusable; not thread-safe. */
 public final class BatchReader {
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private final JuteReader in = new JuteReader();
     private Object batch;
     private long timeMillis;
@@ -37,7 +42,12 @@ public final class BatchReader {
 
     /** How many commands a whole batch holds, without reading it otherwise. */
     public static int countOf(byte[] batch) {
-        return ByteBuffer.wrap(batch).getInt(BatchWriter.COUNT_AT);
+        return (int) INT.get(batch, BatchWriter.COUNT_AT);
+    }
+
+    /** The {@link #timeMillis} of a whole batch, without reading it otherwise. */
+    public static long timeMillisOf(byte[] batch) {
+        return (long) LONG.get(batch, 0);
     }
 
     /** Fills {@code command} with the next one; false at the end. */

@@ -62,8 +62,17 @@ public final class ConnectionLimits {
         if (connection.isAboveLimit && !returns) {
             return reject(remote, "maxCnxns=" + options.get().maxCnxns() + " connections are open");
         }
-        return (returns ? returningSessions : newSessions).take(clock.nowMillis())
-                || reject(remote, "the connection rate exceeds connection_throttle_tokens");
+        TokenBucket bucket = returns ? returningSessions : newSessions;
+        if (!bucket.take(clock.nowMillis())) {
+            return reject(remote, "the connection rate exceeds connection_throttle_tokens");
+        }
+        connection.pipelineStats().tokenDeficit.update(bucket.deficit());
+        return true;
+    }
+
+    /** The probability that a handshake is refused although a token is available. */
+    public double dropChance() {
+        return Math.max(newSessions.dropChance(), returningSessions.dropChance());
     }
 
     private boolean reject(InetSocketAddress remote, String why) {

@@ -35,7 +35,9 @@ final class RequestThrottle implements Stage {
         Connection connection = request.connection;
         // A client that closes its session may hang up at once, which would drop a waiting request.
         if (request.opcode() != OpCode.CLOSE_SESSION) {
+            boolean wasWaiting = waitList.contains(connection);
             if (!waitList.tryPass(connection)) {
+                connection.pipelineStats().throttledRequests += wasWaiting ? 0 : 1;
                 return Outcome.NOT_YET;
             }
             if (config.dropsLate() && isOlderThan(request, connection.session().timeoutMillis())) {

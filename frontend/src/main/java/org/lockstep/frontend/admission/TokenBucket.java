@@ -48,6 +48,15 @@ final class TokenBucket {
         return true;
     }
 
+    /** The tokens that were missing after the last handshake. */
+    long deficit() {
+        return Math.round(capacity - level);
+    }
+
+    double dropChance() {
+        return dropChance;
+    }
+
     private void adjustChance() {
         if (level < cost) {
             dropChance = Math.min(1, dropChance + rules.dropIncrease());

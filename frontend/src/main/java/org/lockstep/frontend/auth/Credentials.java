@@ -70,9 +70,15 @@ final class Credentials {
     /** A client at the wrong ensemble gets no answer: told that it has failed, it would give up, and not try its next server. */
     private int ensemble(Connection connection, String wanted) {
         Set<String> names = options.get().rules().ensembleNames();
-        if (wanted.isEmpty() || names.isEmpty() || names.contains(wanted)) {
+        if (wanted.isEmpty() || names.isEmpty()) {
+            connection.pipelineStats().ensembleAuthSkips++;
             return ErrorCode.OK;
         }
+        if (names.contains(wanted)) {
+            connection.pipelineStats().ensembleAuthSuccesses++;
+            return ErrorCode.OK;
+        }
+        connection.pipelineStats().ensembleAuthFailures++;
         LOG.warn("Closing {}: it expects the ensemble '{}', but this is {} (ensembleAuthName)", connection.channel.remoteAddress(),
                 ClientText.shown(wanted), names);
         connection.channel.close();

@@ -12,6 +12,7 @@ import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.auth.AuthClient;
+import org.lockstep.frontend.stats.PipelineStats;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.replica.FreshReads;
 import org.lockstep.state.AclQuestion;
@@ -110,6 +111,11 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         return channel.isOpen();
     }
 
+    /** The statistics of the whole server. */
+    public PipelineStats pipelineStats() {
+        return host.stats().pipeline();
+    }
+
     // ---- who the client is
 
     @Override
@@ -196,6 +202,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     @Override
     public void onEvent(int type, String path, long zxid) {
         channel.event(type, path, zxid);
+        pipelineStats().watches.fired(type, path, zxid);
         countSent();
         host.flushes().notified(this);
         host.unreadOutput().check(this); // memory could run out before the delivery ends
@@ -206,6 +213,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     public void onEventInDoubt(int type, String path, long zxid, List<AclQuestion> questions) {
         addHold();
         int place = channel.eventInDoubt(type, path, zxid);
+        pipelineStats().watches.fired(type, path, zxid);
         countSent();
         host.checkEvent(this, questions, allowed -> {
             channel.settleEvent(place, allowed);

@@ -37,7 +37,8 @@ public final class Flushes implements BackgroundTasks.Task {
         }
     }
 
-    public void afterDelivery() {
+    /** Returns the number of connections that had replies. */
+    public int afterDelivery() {
         for (int i = 0; i < EVENTS_AT_ONCE_MAX && !notified.isEmpty(); i++) {
             flushFirstNotified();
         }
@@ -45,10 +46,12 @@ public final class Flushes implements BackgroundTasks.Task {
             replied.get(i).awaitsFlush = false;
             flush(replied.get(i));
         }
+        int answered = replied.size();
         replied.clear();
         if (!notified.isEmpty()) {
             tasks.add(this);
         }
+        return answered;
     }
 
     @Override

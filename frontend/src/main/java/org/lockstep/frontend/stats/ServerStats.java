@@ -20,6 +20,11 @@ public final class ServerStats {
     private int maxReplyBytes = -1;
     private final Summary reads = new Summary();
     private final Summary updates = new Summary();
+    private final PipelineStats pipeline = new PipelineStats();
+
+    public PipelineStats pipeline() {
+        return pipeline;
+    }
 
     public void received() {
         received++;

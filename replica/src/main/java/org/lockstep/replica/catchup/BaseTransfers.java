@@ -1,5 +1,6 @@
 package org.lockstep.replica.catchup;
 
+import com.codahale.metrics.Counter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,8 @@ public final class BaseTransfers {
     private final StateTransfers states;
     private final LeftOutRequests leftOut;
     private final Notes notes;
+    private final Counter logSyncs;
+    private final Counter stateSyncs;
     private final Runnable turn;
     private final Map<Integer, Offer> lastOffers = new HashMap<>();
     private Transport transport;
@@ -64,7 +67,10 @@ public final class BaseTransfers {
      * @param turn to be called when the core was told something
      */
     public BaseTransfers(MainLoop loop, EnsembleMember core, LogSide log, Supplier<Position> durableState, int slotBytesMax,
-            FsyncPolicy configured, StateTransfers states, LeftOutRequests leftOut, Notes notes, Runnable turn) {
+            FsyncPolicy configured, StateTransfers states, LeftOutRequests leftOut, Notes notes, Counter logSyncs, Counter stateSyncs,
+            Runnable turn) {
+        this.logSyncs = logSyncs;
+        this.stateSyncs = stateSyncs;
         this.loop = loop;
         this.core = core;
         this.log = log;
@@ -169,6 +175,11 @@ public final class BaseTransfers {
         states.stop();
     }
 
+    /** A server outside the view asks this member for the log after its own position. */
+    public void followRequested() {
+        logSyncs.inc();
+    }
+
     /** A follower is to be fed from the log of this member. */
     public void read(Effect.ReadLog effect) {
         log.execute(held -> {
@@ -222,7 +233,7 @@ public final class BaseTransfers {
             });
             case WANTED -> heard(() -> sendBase(from, head));
             case BASE -> receiveBase(head, stream);
-            case STATE_WANTED -> heard(() -> states.send(from, head));
+            case STATE_WANTED -> heard(() -> stateSyncs.inc(states.send(from, head) ? 1 : 0));
             case STATE -> states.receive(from, head, stream);
             case STATE_NEEDED -> heard(() -> copyState(from, head.transfer()));
             case REQUEST_HELD, REQUEST_PASSED, REQUEST_LEFT_OUT, REQUEST_IN_DOUBT -> heard(() -> leftOut.hear(from, head));
@@ -235,6 +246,7 @@ public final class BaseTransfers {
         if (over || !isOffered) {
             return;
         }
+        logSyncs.inc();
         BaseSender sender = new BaseSender(loop, log, leftOut, joiner.serverId(), wanted.transfer(), wanted.from(),
                 () -> say(joiner.serverId(), new BulkHead(BulkHead.Kind.STATE_NEEDED, wanted.from(), wanted.transfer())));
         BulkHead head = new BulkHead(BulkHead.Kind.BASE, wanted.from(), wanted.transfer());

@@ -142,13 +142,13 @@ public final class StateTransfers {
         }, RETRY_MILLIS);
     }
 
-    /** A follower wants the state of this server. */
-    void send(MemberId follower, BulkHead wanted) {
+    /** A follower wants the state of this server. Returns whether a transfer has begun. */
+    boolean send(MemberId follower, BulkHead wanted) {
         OutgoingState export = over ? null : copies.exportState(CHUNK_BYTES, GROWTH_BYTES_MAX);
         BulkHead head = new BulkHead(BulkHead.Kind.STATE, Position.START, wanted.about());
         if (export == null) {
             LOG.info("Server {} requested the state, but there is no checkpoint yet", follower.serverId());
-            return;
+            return false;
         }
         Position at = Positions.ofMark(export.mark());
         LOG.info("Starting a state transfer to server {}, as of {}", follower.serverId(), at);
@@ -159,6 +159,7 @@ public final class StateTransfers {
         });
         senders.add(sender);
         sender.start(transport.openBulk(follower.serverId(), head.encode(), sender), lostWrites);
+        return true;
     }
 
     /** A server sends its state; null refuses it. */

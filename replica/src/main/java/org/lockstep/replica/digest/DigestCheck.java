@@ -56,6 +56,8 @@ public final class DigestCheck {
     private int mismatchTicks;
     private int unsettledTicks;
     private volatile long matchedCount;
+    private long lastMismatchedKey;
+    private volatile long mismatchCount;
     private volatile boolean unsettled;
 
     /** The replica and its ensemble. */
@@ -198,6 +200,10 @@ public final class DigestCheck {
             lastMatchedKey = tally.sample().key();
             matchedCount++;
         }
+        if (!tally.differing().isEmpty() && tally.sample().key() != lastMismatchedKey) {
+            lastMismatchedKey = tally.sample().key();
+            mismatchCount++;
+        }
     }
 
     private void logOutvoted(Tally tally) {
@@ -282,6 +288,11 @@ public final class DigestCheck {
     /** At how many positions the other servers' digests have matched this server's. Any thread. */
     public long matchedCount() {
         return matchedCount;
+    }
+
+    /** How often another server's digest has differed from this server's. Any thread. */
+    public long mismatchCount() {
+        return mismatchCount;
     }
 
     /** Whether this server's state may be wrong and cannot be repaired without an operator. Any thread. */

@@ -126,8 +126,8 @@ public final class ClientDoor implements AutoCloseable {
      */
     public InetSocketAddress listen(InetSocketAddress address, EventLoopGroup io, TlsTerms terms, int handshakeTimeoutMillis,
             boolean plainToo) throws IOException {
-        TlsEntrance.Common common = new TlsEntrance.Common(loop, connections, terms, new HandshakeRoom(terms.handshakesMax()),
-                handshakeTimeoutMillis, plainToo, refusals);
+        TlsEntrance.Common common = new TlsEntrance.Common(loop, connections, terms,
+                new HandshakeRoom(terms.handshakesMax(), refusals.tlsHandshakes()), handshakeTimeoutMillis, plainToo, refusals);
         return listen(address, io, () -> new TlsEntrance(common));
     }
 

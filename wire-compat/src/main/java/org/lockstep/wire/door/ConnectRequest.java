@@ -16,6 +16,11 @@ import org.lockstep.wire.MalformedRecordException;
 public record ConnectRequest(
         long lastZxidSeen, int timeoutMillis, long sessionId, byte[] password, boolean readOnly, boolean knowsReadOnly) {
 
+    /** Its size on the wire, with the length prefix. */
+    public int frameBytes() {
+        return 4 * Integer.BYTES + 2 * Long.BYTES + (password == null ? 0 : password.length) + (knowsReadOnly ? 1 : 0);
+    }
+
     static ConnectRequest decode(JuteReader in) throws MalformedRecordException {
         in.readInt(); // protocol version: every server ignores it
         long lastZxidSeen = in.readLong();

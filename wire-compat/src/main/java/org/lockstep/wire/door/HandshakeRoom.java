@@ -15,6 +15,7 @@ final class HandshakeRoom {
     /** The address whose turn it is comes first. */
     private final Map<InetAddress, Set<Arrival>> waiting = new LinkedHashMap<>();
     private final Map<InetAddress, Integer> arrivalCounts = new HashMap<>();
+    private final TlsHandshakeCounts counts;
     private int free;
 
     /** A connection from its acceptance until it is let in or closed. */
@@ -22,6 +23,7 @@ final class HandshakeRoom {
         private final InetAddress address;
         private final Runnable begin;
         private boolean hasPlace;
+        private boolean isHandshaking;
         private boolean gone;
 
         private Arrival(InetAddress address, Runnable begin) {
@@ -30,7 +32,8 @@ final class HandshakeRoom {
         }
     }
 
-    HandshakeRoom(int places) {
+    HandshakeRoom(int places, TlsHandshakeCounts counts) {
+        this.counts = counts;
         free = places;
     }
 
@@ -42,6 +45,7 @@ final class HandshakeRoom {
      */
     synchronized Arrival arrive(InetAddress address, int ofAddressMax, Runnable begin) {
         if (ofAddressMax > 0 && arrivalCounts.getOrDefault(address, 0) >= ofAddressMax) {
+            counts.rejected.incrementAndGet();
             return null;
         }
         arrivalCounts.merge(address, 1, Integer::sum);
@@ -50,6 +54,10 @@ final class HandshakeRoom {
 
     void askForPlace(Arrival arrival) {
         synchronized (this) {
+            if (!arrival.isHandshaking && !arrival.gone) {
+                arrival.isHandshaking = true;
+                counts.outstanding.incrementAndGet();
+            }
             waiting.computeIfAbsent(arrival.address, address -> new LinkedHashSet<>()).add(arrival);
         }
         beginNext();
@@ -71,6 +79,9 @@ final class HandshakeRoom {
                 return;
             }
             arrival.gone = true;
+            if (arrival.isHandshaking) {
+                counts.outstanding.decrementAndGet();
+            }
             arrivalCounts.computeIfPresent(arrival.address, (address, count) -> count == 1 ? null : count - 1);
             waiting.computeIfPresent(arrival.address, (address, line) -> line.remove(arrival) && line.isEmpty() ? null : line);
         }

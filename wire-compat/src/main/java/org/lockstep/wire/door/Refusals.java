@@ -5,6 +5,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /** How often one server has refused its clients since its start, by kind. For any thread. */
 public final class Refusals {
     private final AtomicLongArray counts = new AtomicLongArray(Refusal.values().length);
+    private final TlsHandshakeCounts tlsHandshakes = new TlsHandshakeCounts();
+
+    public TlsHandshakeCounts tlsHandshakes() {
+        return tlsHandshakes;
+    }
 
     /** Counts one; returns {@code kind}, for the line in the {@link ClientLog}. */
     public Refusal add(Refusal kind) {

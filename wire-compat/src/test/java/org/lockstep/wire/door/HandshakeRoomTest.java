@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.wire.door.HandshakeRoom.Arrival;
 
 class HandshakeRoomTest {
-    private final HandshakeRoom room = new HandshakeRoom(1);
+    private final TlsHandshakeCounts counts = new TlsHandshakeCounts();
+    private final HandshakeRoom room = new HandshakeRoom(1, counts);
     private final List<String> begun = new ArrayList<>();
 
     /** Its first letter is its address, of which four may be there. */
@@ -23,6 +24,16 @@ class HandshakeRoomTest {
             room.askForPlace(arrival);
         }
         return arrival;
+    }
+
+    @Test
+    void countsOutstandingAndRejectedHandshakes() throws IOException {
+        List<Arrival> admitted = List.of(ask("a1"), ask("a2"), ask("a3"), ask("a4"));
+        assertNull(ask("a5"));
+        room.leave(admitted.get(0));
+        room.leave(admitted.get(0));
+        assertEquals(3, counts.outstanding());
+        assertEquals(1, counts.rejected());
     }
 
     @Test
