@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -21,6 +22,7 @@ import org.lockstep.log.DataDirectory;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.replica.Exposure;
 import org.lockstep.replica.Replica;
+import org.lockstep.replica.ReplicaStats;
 import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Following;
@@ -33,9 +35,9 @@ import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
-import org.lockstep.wire.Perms;
 import org.lockstep.wire.RecordTooLargeException;
 import org.lockstep.wire.door.Refusal;
+import org.lockstep.wire.door.TlsHandshakeCounts;
 
 /** The running server as the admin surface sees it. Asked on the main event loop, which owns all that it reads. */
 final class LiveServerFacts implements ServerFacts {
@@ -188,6 +190,31 @@ final class LiveServerFacts implements ServerFacts {
     }
 
     @Override
+    public int shedConnections(int percentage) {
+        return desk.shedConnections(() -> ThreadLocalRandom.current().nextInt(100) < percentage);
+    }
+
+    @Override
+    public double connectionDropProbability() {
+        return desk.connectionDropChance();
+    }
+
+    @Override
+    public TlsHandshakeCounts tlsHandshakes() {
+        return desk.refusals().tlsHandshakes();
+    }
+
+    @Override
+    public long expiredSessionCount() {
+        return desk.sessions().expiredCount();
+    }
+
+    @Override
+    public ReplicaStats replicaStats() {
+        return replica.stats();
+    }
+
+    @Override
     public long refusedCount(Refusal kind) {
         return desk.refusals().count(kind);
     }
@@ -224,8 +251,8 @@ final class LiveServerFacts implements ServerFacts {
     }
 
     @Override
-    public boolean mayAdminister(Identities identities) {
-        return state.allows("/", Perms.ADMIN, identities);
+    public boolean rootAllows(int permission, Identities identities) {
+        return state.allows("/", permission, identities);
     }
 
     @Override

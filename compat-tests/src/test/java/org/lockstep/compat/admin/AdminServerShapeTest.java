@@ -86,7 +86,7 @@ class AdminServerShapeTest {
     @Test
     void sameListOfCommands() throws Exception {
         String own = get(1, "/commands").body();
-        for (String command : List.of("ensemble", "top")) {
+        for (String command : List.of("ensemble", "shed_connections", "top")) {
             String line = "<a href=\"/commands/" + command + "\">" + command + "</a>\n<br/>\n";
             assertTrue(own.contains(line), own);
             own = own.replace(line, "");

@@ -49,6 +49,8 @@ final class AskedFigures {
                     leader(status -> status.servingVoters() - 1)),
             gauge("synced_observers", "servers", "Leader only: observers in sync",
                     leader(status -> status.observers().size())),
+            gauge("synced_non_voting_followers", "servers", "Leader only: guests, which are in sync but not in the membership",
+                    leader(status -> status.guests().size())),
             gauge("pending_syncs", "servers", "Leader only: servers catching up", leader(status -> status.learners().size())),
             gauge("observer_master_id", "", "Observer only: id of the server it follows",
                     ensemble(status -> status.role() == EnsembleStatus.Role.OBSERVER ? status.followsId() : null)),

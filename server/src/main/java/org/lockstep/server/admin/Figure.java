@@ -16,9 +16,10 @@ import java.util.function.Function;
  * @param meaning for operators: one line, without a full stop
  * @param metric the name of the meter that the value comes from; null for what the server is asked for
  * @param source asks the server, on the thread that owns it; null as an answer: does not apply. Null where {@code metric} is set
+ * @param isAlias whether it shows a meter under ZooKeeper's name
  */
 public record Figure(String name, Kind kind, String unit, double perUnit, String meaning, String metric,
-        Function<ServerFacts, Object> source) {
+        Function<ServerFacts, Object> source, boolean isAlias) {
     /** What a value is, and which of its parts are shown. */
     public enum Kind {
         /** One of a few words. */
@@ -32,25 +33,37 @@ public record Figure(String name, Kind kind, String unit, double perUnit, String
         /** The same, with percentiles of the last 1024 values. */
         DETAILED_SUMMARY,
         /** Lockstep's own: number and sum since the start; average, extremes and percentiles of the last 1024 values. */
-        DISTRIBUTION
+        DISTRIBUTION,
+        /** Number and sum of the values for each top-level znode: {@link NamespaceTotals}. */
+        PER_NAMESPACE
     }
 
     static Figure asked(String name, Kind kind, String unit, String meaning, Function<ServerFacts, Object> source) {
-        return new Figure(name, kind, unit, 1, meaning, null, source);
+        return new Figure(name, kind, unit, 1, meaning, null, source, false);
+    }
+
+    /** A summary of nanoseconds; shown in milliseconds. */
+    static Figure askedNanos(String name, Kind kind, String meaning, Function<ServerFacts, Object> source) {
+        return new Figure(name, kind, "ms", 1e6, meaning, null, source, false);
     }
 
     /** What ZooKeeper times as well, under its name and in its form. */
     static Figure alias(String name, Kind kind, String metric, String meaning) {
-        return new Figure(name, kind, "ms", 1e6, meaning, metric, null);
+        return new Figure(name, kind, "ms", 1e6, meaning, metric, null, true);
+    }
+
+    /** A meter that is no timer, under ZooKeeper's name. */
+    static Figure alias(String name, Kind kind, String unit, String metric, String meaning) {
+        return new Figure(name, kind, unit, 1, meaning, metric, null, true);
     }
 
     /** A timer; shown in microseconds. */
     static Figure timer(String metric, String meaning) {
-        return new Figure(plain(metric) + "_us", Kind.DISTRIBUTION, "µs", 1e3, meaning, metric, null);
+        return new Figure(plain(metric) + "_us", Kind.DISTRIBUTION, "µs", 1e3, meaning, metric, null, false);
     }
 
     static Figure metric(String metric, Kind kind, String unit, String meaning) {
-        return new Figure(plain(metric), kind, unit, 1, meaning, metric, null);
+        return new Figure(plain(metric), kind, unit, 1, meaning, metric, null, false);
     }
 
     /** For a meter that the catalogue does not know. */
@@ -64,7 +77,7 @@ public record Figure(String name, Kind kind, String unit, double perUnit, String
 
     /** What Prometheus calls it: ZooKeeper's name, or one that begins with {@code lockstep_}; times are seconds there. */
     public String prometheusName() {
-        if (metric == null || kind == Kind.SUMMARY || kind == Kind.DETAILED_SUMMARY) {
+        if (metric == null || isAlias) {
             return name;
         }
         String own = plain(metric) + (isTimer() ? "_seconds" : "");

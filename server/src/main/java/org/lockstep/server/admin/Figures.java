@@ -3,9 +3,13 @@ package org.lockstep.server.admin;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.lockstep.server.admin.Figure.Kind;
 
 /**
@@ -14,7 +18,7 @@ import org.lockstep.server.admin.Figure.Kind;
  */
 public final class Figures {
     /** ZooKeeper's summaries of what is timed here under another name: for one request it is the same, whatever it is called. */
-    private static final List<Figure> ALIASES = List.of(
+    private static final List<Figure> ALIASES = Stream.concat(Stream.of(
             Figure.alias("fsynctime", Kind.SUMMARY, "log.flush", "Duration of log fsyncs"),
             Figure.alias("snapshottime", Kind.SUMMARY, "state.checkpoint",
                     "Duration of checkpoints, which replace ZooKeeper's snapshots"),
@@ -23,7 +27,11 @@ public final class Figures {
                     "Time to write a batch to this server's log"),
             Figure.alias("write_commitproc_time_ms", Kind.DETAILED_SUMMARY, "write.stable",
                     "Time a batch waits for the other members"),
-            Figure.alias("election_time", Kind.SUMMARY, "view.change", "Time without service before each new view"));
+            Figure.alias("election_time", Kind.SUMMARY, "view.change", "Time without service before each new view")),
+            ReplicationMetrics.ALIASES.stream()).toList();
+    private static final Set<String> ALIASED = ALIASES.stream().map(Figure::metric).collect(Collectors.toSet());
+    private static final List<Figure> ASKED = Stream.of(AskedFigures.ALL, PipelineMetrics.ALL, ReplicationMetrics.ASKED, ZeroMetrics.ALL)
+            .flatMap(List::stream).toList();
 
     private static final Map<String, Figure> METERS = meters(
             Figure.timer("write.decode", "Write stage 1: reading and validating a burst of requests"),
@@ -81,7 +89,7 @@ public final class Figures {
 
     /** All figures there are, in the order in which they are shown. */
     public static List<Figure> all() {
-        List<Figure> all = new ArrayList<>(AskedFigures.ALL);
+        List<Figure> all = new ArrayList<>(ASKED);
         all.addAll(ALIASES);
         all.addAll(METERS.values());
         return all;
@@ -89,8 +97,8 @@ public final class Figures {
 
     /** What the server itself must be asked for, on the thread that owns it. Numbers are copied, nothing is sorted or formatted. */
     public static List<Reading> asked(ServerFacts server) {
-        List<Reading> readings = new ArrayList<>(AskedFigures.ALL.size());
-        for (Figure figure : AskedFigures.ALL) {
+        List<Reading> readings = new ArrayList<>(ASKED.size());
+        for (Figure figure : ASKED) {
             add(readings, figure, figure.source().apply(server));
         }
         return readings;
@@ -99,13 +107,17 @@ public final class Figures {
     /** What the meters say, on any thread. */
     public static List<Reading> metered(MetricRegistry registry) {
         Map<String, Metric> meters = new TreeMap<>(registry.getMetrics());
+        Map<String, Object> values = new HashMap<>(); // aliases share a snapshot, which is then sorted only once
+        meters.forEach((name, meter) -> values.put(name, Figure.valueOf(meter)));
         List<Reading> readings = new ArrayList<>(ALIASES.size() + meters.size());
         for (Figure alias : ALIASES) {
-            add(readings, alias, Figure.valueOf(meters.get(alias.metric())));
+            add(readings, alias, values.get(alias.metric()));
         }
         meters.forEach((name, meter) -> {
             Figure known = METERS.get(name);
-            add(readings, known == null ? Figure.unknown(name, meter) : known, Figure.valueOf(meter));
+            if (known != null || !ALIASED.contains(name)) {
+                add(readings, known == null ? Figure.unknown(name, meter) : known, values.get(name));
+            }
         });
         return readings;
     }

@@ -8,10 +8,12 @@ import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.replica.Exposure;
+import org.lockstep.replica.ReplicaStats;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.Identities;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.door.Refusal;
+import org.lockstep.wire.door.TlsHandshakeCounts;
 
 /**
  * What the four-letter words need to know of a server. The words are answered on whatever thread asks; the implementation sees to
@@ -83,11 +85,23 @@ public interface ServerFacts {
     /** Closes that connection, if there is one; its client may come back. Returns null, as commands do that have no answer. */
     Void endConnection(long sessionId);
 
+    /** Closes each connection with this probability, and returns how many that are. Their sessions stay. */
+    int shedConnections(int percentage);
+
     /** Has a session expire now, whatever its client says; likewise. */
     Void endSession(long sessionId);
 
     /** How often clients were refused or cut off in this way since the start. */
     long refusedCount(Refusal kind);
+
+    /** The probability that the connection throttle refuses a handshake at random. */
+    double connectionDropProbability();
+
+    TlsHandshakeCounts tlsHandshakes();
+
+    long expiredSessionCount();
+
+    ReplicaStats replicaStats();
 
     void forEachConnection(Consumer<ConnectionFacts> consumer);
 
@@ -106,8 +120,8 @@ public interface ServerFacts {
     /** Zeroes the counters of every connection. */
     void resetConnectionStats();
 
-    /** Whether a client with these identities may administer the root znode, and so everything. */
-    boolean mayAdminister(Identities identities);
+    /** Whether a client with these identities has one of the {@link org.lockstep.wire.Perms} on the root znode. */
+    boolean rootAllows(int permission, Identities identities);
 
     /**
      * Answers a read as for a client, with no watch set; see {@link org.lockstep.state.StateMachine#read}.

@@ -25,6 +25,7 @@ final class ClientCommands {
                 server.resetConnectionStats();
                 return Map.of();
             }, "connection_stat_reset", "crst"),
+            new Command(List.of("shed_connections", "shed"), Command.Need.ALL_PERMISSIONS, new ShedConnectionsCommand()),
             new Command(List.of("dump"), SERVING, ClientCommands::dump),
             new Command(List.of("watches", "wchc"), SERVING, (facts, query) -> watches(facts, query, "session_id_to_watched_paths", false)),
             new Command(List.of("watches_by_path", "wchp"), SERVING, (facts, query) -> watches(facts, query, "path_to_session_ids", true)),

@@ -19,7 +19,9 @@ record Command(List<String> names, Need needs, Work work) {
         /** A server that serves clients. */
         SERVING,
         /** The same, and somebody who may administer the root znode. */
-        ADMINISTRATOR
+        ADMINISTRATOR,
+        /** The same, with every permission on the root znode. */
+        ALL_PERMISSIONS
     }
 
     /** What a command does. */

@@ -4,9 +4,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.wire.Perms;
 
 /** {@code /commands} and what is below it, as ZooKeeper's admin server has it: most failures are a status of 200 and an error. */
 final class CommandPages {
@@ -50,7 +52,11 @@ final class CommandPages {
         if (command.needs() != Command.Need.NOTHING && !Boolean.TRUE.equals(facts.ask(server -> server.isServing()))) {
             return failed(200, command.name(), NOT_SERVING);
         }
-        Failure refusal = command.needs() == Command.Need.ADMINISTRATOR ? refusal(query) : null;
+        Failure refusal = switch (command.needs()) {
+            case NOTHING, SERVING -> null;
+            case ADMINISTRATOR -> refusal(query, "the ADMIN permission", Perms.ADMIN);
+            case ALL_PERMISSIONS -> refusal(query, "all permissions", Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN);
+        };
         if (refusal != null) {
             return failed(refusal.status(), command.name(), refusal.message());
         }
@@ -72,7 +78,7 @@ final class CommandPages {
     }
 
     /** Why who asks may not administer; null when he may. Clients take 401 and 403 for final, so only a server that answers says them. */
-    private Failure refusal(Query query) {
+    private Failure refusal(Query query, String required, int... permissions) {
         if (query.authorization() == null) {
             return new Failure(401, "Auth info is missing for the command");
         }
@@ -84,11 +90,11 @@ final class CommandPages {
         if (who == null) {
             return new Failure(401, "Failed to authenticate: Authorization must be: digest user:password");
         }
-        Boolean may = facts.ask(server -> server.mayAdminister(who.identities()));
+        Boolean may = facts.ask(server -> IntStream.of(permissions).allMatch(each -> server.rootAllows(each, who.identities())));
         if (may == null) {
             return new Failure(200, NOT_SERVING);
         }
-        return may ? null : new Failure(403, "Not allowed: this command requires the ADMIN permission on the znode /");
+        return may ? null : new Failure(403, "Not allowed: this command requires " + required + " on the znode /");
     }
 
     /** An error that has a status of its own. */

@@ -1,5 +1,6 @@
 package org.lockstep.server.http;
 
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -19,7 +20,9 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -164,10 +167,17 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
             Map<String, String> parameters = new HashMap<>();
             uri.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
             return new Query(request.method().name(), uri.path(), parameters, request.headers().get(HttpHeaderNames.AUTHORIZATION),
-                    ((InetSocketAddress) context.channel().remoteAddress()).getAddress(), context.channel().attr(Upload.KEY).get());
+                    ((InetSocketAddress) context.channel().remoteAddress()).getAddress(), body(context, request));
         } catch (IllegalArgumentException e) {
             return null;
         }
+    }
+
+    private static InputStream body(ChannelHandlerContext context, FullHttpRequest request) {
+        if (request.method().equals(HttpMethod.POST) && request.content().isReadable()) {
+            return new ByteArrayInputStream(ByteBufUtil.getBytes(request.content()));
+        }
+        return context.channel().attr(Upload.KEY).get();
     }
 
     private Answer answer(Query query) {

@@ -5,6 +5,8 @@ import java.util.List;
 import org.lockstep.metrics.SummarySnapshot;
 import org.lockstep.server.admin.Figure;
 import org.lockstep.server.admin.Figures.Reading;
+import org.lockstep.server.admin.JvmMetrics;
+import org.lockstep.server.admin.NamespaceTotals;
 
 /**
  * The text that Prometheus scrapes. ZooKeeper's figures have its names and types; Lockstep's own distributions are histograms, which
@@ -35,6 +37,12 @@ final class PrometheusText {
             } else {
                 summary(name, figure, summary);
             }
+        } else if (reading.value() instanceof NamespaceTotals namespaces) {
+            head(name, "summary", help(figure));
+            namespaces.totals().forEach(total -> {
+                String key = JvmMetrics.label("key", total.namespace());
+                line(name + "_count", key, total.requests()).line(name + "_sum", key, total.bytes());
+            });
         } else if (reading.value() instanceof Number number) {
             head(name, figure.kind() == Figure.Kind.COUNTER ? "counter" : "gauge", help(figure));
             line(name, "", number.doubleValue());

@@ -12,7 +12,7 @@ import java.util.Map;
  * @param parameters the first value of each
  * @param authorization the header of that name; null when there is none
  * @param from who asks
- * @param body of a command that takes something large, to be read once; null for all others
+ * @param body of a POST, to be read once; null when there is none
  */
 record Query(String method, String path, Map<String, String> parameters, String authorization, InetAddress from, InputStream body) {
     boolean isPost() {

@@ -83,12 +83,13 @@ final class ServerCommands {
     private static Map<String, Object> monitor(Facts facts, Query query) {
         List<Reading> readings = facts.ask(Figures::asked);
         MetricRegistry meters = readings == null ? null : facts.ask(ServerFacts::metrics);
-        if (meters == null) {
+        ServerConfig config = meters == null ? null : facts.ask(ServerFacts::config);
+        if (config == null) {
             return null;
         }
         List<Reading> all = new ArrayList<>(readings);
         all.addAll(Figures.metered(meters));
-        return MntrText.lines(all);
+        return MntrText.lines(all, config.admin());
     }
 
     private static Map<String, Object> directories(Facts facts, Query query) {

@@ -12,12 +12,14 @@ import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.replica.Exposure;
+import org.lockstep.replica.ReplicaStats;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.Identities;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.door.Refusal;
+import org.lockstep.wire.door.TlsHandshakeCounts;
 
 /** A server that only exists as the numbers a test gives it. */
 public final class FakeServer implements ServerFacts {
@@ -130,7 +132,7 @@ public final class FakeServer implements ServerFacts {
     }
 
     @Override
-    public boolean mayAdminister(Identities identities) {
+    public boolean rootAllows(int permission, Identities identities) {
         return mayAdminister;
     }
 
@@ -152,6 +154,31 @@ public final class FakeServer implements ServerFacts {
     @Override
     public Void endSession(long sessionId) {
         return null;
+    }
+
+    @Override
+    public int shedConnections(int percentage) {
+        return 0;
+    }
+
+    @Override
+    public double connectionDropProbability() {
+        return 0;
+    }
+
+    @Override
+    public TlsHandshakeCounts tlsHandshakes() {
+        return new TlsHandshakeCounts();
+    }
+
+    @Override
+    public long expiredSessionCount() {
+        return 0;
+    }
+
+    @Override
+    public ReplicaStats replicaStats() {
+        return new ReplicaStats();
     }
 
     @Override

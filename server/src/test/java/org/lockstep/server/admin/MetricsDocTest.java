@@ -42,6 +42,7 @@ class MetricsDocTest {
             case SUMMARY -> "summary";
             case DETAILED_SUMMARY -> "summary+";
             case DISTRIBUTION -> "distribution";
+            case PER_NAMESPACE -> "per namespace";
         };
         String prometheus = figure.prometheusName().equals(figure.name()) ? "" : "<br>`" + figure.prometheusName() + "`";
         String unit = figure.unit().isEmpty() ? "" : ", " + figure.unit();

@@ -133,6 +133,7 @@ class DivergedServerTest {
                     "the alarm",
                     () -> gauge(ensemble, 1, "state.disputed") + gauge(ensemble, 2, "state.disputed") == 2);
             assertTrue(log.has("All keep their state"));
+            assertTrue(gauge(ensemble, 2, "state.digest_mismatches") > 0);
             assertEquals(List.of(1L, 0L), quarantined(ensemble, 1, 2));
 
             ensemble.start(3); // it may copy either state, and then votes for that one
