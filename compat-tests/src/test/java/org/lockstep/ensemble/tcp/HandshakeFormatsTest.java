@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.lockstep.compat.formats.GoldenFile;
@@ -67,6 +68,9 @@ class HandshakeFormatsTest {
                 "hello CALLBACK",
                 new Hello(Hello.Kind.CALLBACK, Samples.FIRST, 2, Samples.ENSEMBLE, null, null, 2, 3, address).encode());
         golden.add("callback frame types " + List.of(Frames.CALLBACK_REQUEST, Frames.CALLBACK_FAILED));
+        Frames frames = new Frames(UnpooledByteBufAllocator.DEFAULT, 1024, false);
+        new AddressHint(2, InetAddress.getByName("127.0.0.9")).encode(frames.begin(Frames.ADDRESS_HINT));
+        golden.add("frame ADDRESS_HINT", release(frames.frame()));
         golden.verify();
         assertEquals(hello, Hello.decode(golden.stored("hello")));
     }

@@ -27,12 +27,19 @@ final class Dial {
         void onFailed(String why);
     }
 
+    /** Decides whether an attempt at a hinted address goes on. If not, the attempt ends without an outcome. */
+    interface Gate {
+        /** @param reached whether the TCP connection is up; if not, the answer must be false */
+        boolean admits(boolean reached);
+    }
+
     private final TcpTransport transport;
     private final PeerAddress address;
     private final Hello.Kind kind;
     private final Outcome outcome;
     private final int attempt;
     private Channel channel;
+    private Gate gate;
     private int version;
     private InetAddress dialed;
     private boolean connected;
@@ -64,6 +71,12 @@ final class Dial {
         Thread thread = new Thread(this::lookUp, "lockstep-lookup-" + address.serverId());
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Connects to {@code ip} instead of looking the name up, and asks {@code gate} before it sends anything. */
+    void startAt(InetAddress ip, Gate gate) {
+        this.gate = gate;
+        connect(ip);
     }
 
     private static InetAddress of(byte[] literal) {
@@ -118,7 +131,11 @@ final class Dial {
         ChannelFuture connected = bootstrap.connect(new InetSocketAddress(host, address.port()));
         channel = connected.channel();
         connected.addListener(done -> {
-            if (done.isSuccess()) {
+            Gate pending = gate;
+            gate = null;
+            if (pending != null && !pending.admits(done.isSuccess())) {
+                abandon();
+            } else if (done.isSuccess()) {
                 sayHello();
             } else {
                 fail(String.valueOf(done.cause().getMessage()));
@@ -139,6 +156,11 @@ final class Dial {
             channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(kind, address.serverId(), version).encode()))
                     .addListener(sent -> helloSent = sent.isSuccess());
         }
+    }
+
+    /** Whether the TCP connection is up. */
+    boolean isConnected() {
+        return connected;
     }
 
     /** Whether the other end may have the hello by now. */

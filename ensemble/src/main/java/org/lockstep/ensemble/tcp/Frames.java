@@ -27,6 +27,8 @@ final class Frames {
     static final int CALLBACK_REQUEST = START + 5;
     /** The peer could not do so; the reason follows. */
     static final int CALLBACK_FAILED = START + 6;
+    /** The IP address of a third server; see {@link AddressHint}. */
+    static final int ADDRESS_HINT = START + 7;
     static final int BULK_HEAD = START + 8;
     static final int BULK_CHUNK = START + 9;
     static final int BULK_ACK = START + 10;

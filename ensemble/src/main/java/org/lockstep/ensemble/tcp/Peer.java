@@ -3,6 +3,7 @@ package org.lockstep.ensemble.tcp;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class Peer implements Dial.Outcome {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
     private static final long BACK_OFF_MILLIS = 50;
     private static final long BACK_OFF_MILLIS_MAX = 1000;
+    private static final long NAME_HEAD_START_MILLIS = 100;
     private static final int DOUBLINGS_MAX = 5;
     private static final int SHORT_LIVED_DOUBLINGS_MAX = 2;
     private static final int LIFELINES_MAX = 4;
@@ -53,6 +55,8 @@ final class Peer implements Dial.Outcome {
     private PeerAddress dialedAt;
     private PeerConnection current;
     private Dial dial;
+    /** Runs beside {@link #dial} until its TCP connection is up, and then replaces it. */
+    private Dial hintedDial;
     private Waiting waiting;
     private ScheduledFuture<?> retry;
     private int failures;
@@ -174,6 +178,41 @@ final class Peer implements Dial.Outcome {
             dial = new Dial(transport, address, Hello.Kind.ORDER, attempts++, this);
             dial.start();
         }
+    }
+
+    /** Another server is connected to this one at {@code ip}. That address is tried once, unless the name gets there first. */
+    void onHint(InetAddress ip) {
+        if (hintedDial != null || !needsHint() || NetUtil.createByteArrayFromIpAddressString(address.host()) != null) {
+            return;
+        }
+        PeerAddress target = address;
+        Dial hinted = new Dial(transport, target, Hello.Kind.ORDER, 0, this);
+        hintedDial = hinted;
+        transport.loop().schedule(() -> {
+            if (needsHint()) {
+                hinted.startAt(ip, reached -> adoptHintedDial(reached && target.equals(address)));
+            } else {
+                hintedDial = null;
+            }
+        }, NAME_HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private boolean needsHint() {
+        return !transport.isClosed() && !guest && current == null;
+    }
+
+    private boolean adoptHintedDial(boolean usable) {
+        Dial hinted = hintedDial;
+        hintedDial = null;
+        if (!usable || !needsHint() || dial != null && dial.isConnected()) {
+            return false;
+        }
+        if (dial != null) {
+            dial.abandon();
+        }
+        cancelRetry();
+        dial = hinted;
+        return true;
     }
 
     private void cancelRetry() {
@@ -328,6 +367,7 @@ final class Peer implements Dial.Outcome {
         LOG.info("Connected to server {} at {} (disk {}, incarnation {}){}", serverId(), connection.remote(), lastMember.diskId(),
                 Long.toHexString(lastMember.incarnation()), guest ? ", which is not in this server's list of servers" : "");
         transport.tellEnsemble(connection);
+        transport.introduce(connection);
         transport.listener().onConnection(serverId(), true);
         keepLifeline();
     }

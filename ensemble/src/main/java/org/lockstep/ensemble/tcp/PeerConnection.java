@@ -218,6 +218,7 @@ final class PeerConnection extends FrameReader {
                 in.end("a failed callback");
                 peer.streamAwaitingCallback().ifPresent(stream -> stream.onCallbackFailed(why));
             }
+            case Frames.ADDRESS_HINT -> AddressHint.decode(frame).deliver(transport, peer);
             default -> throw new MalformedMessageException("unknown frame " + type);
         }
     }

@@ -277,6 +277,17 @@ public final class TcpTransport implements Transport {
         }
     }
 
+    /** Tells a newly connected server where the other connected ones are, and tells them where it is. */
+    void introduce(PeerConnection newcomer) {
+        for (Peer peer : peerList) {
+            PeerConnection other = peer.connection();
+            if (other != null && other != newcomer) {
+                AddressHint.send(frames, newcomer, other);
+                AddressHint.send(frames, other, newcomer);
+            }
+        }
+    }
+
     void checkEnsemble(PeerConnection connection) {
         if (isForeign(connection.peerEnsembleId())) {
             connection.end("it belongs to another ensemble, " + connection.peerEnsembleId());
