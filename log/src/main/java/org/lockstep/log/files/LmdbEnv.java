@@ -74,7 +74,7 @@ public final class LmdbEnv implements AutoCloseable {
     }
 
     private static LmdbEnv openChecked(Path file, long mapBytes) {
-        NativeLibrary.load();
+        NativeLibrary.load(file.toAbsolutePath().getParent());
         try {
             Env<ByteBuffer> env = Env.create().setMapSize(mapBytes).setMaxDbs(TABLES_MAX).setMaxReaders(READERS_MAX)
                     .open(file.toFile(), EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOTLS);

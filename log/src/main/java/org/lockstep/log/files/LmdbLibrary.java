@@ -19,10 +19,20 @@ public final class LmdbLibrary {
     public static void load() {
         try {
             selectBuild();
-            NativeLibrary.load();
-        } catch (LinkageError e) {
+            NativeLibrary.loadIfPossible();
+        } catch (DataDirectoryException e) {
             return;
         }
+    }
+
+    /**
+     * Loads it now. It is unpacked in {@code fallback} if the temporary directory is read-only or mounted noexec.
+     *
+     * @throws DataDirectoryException if it cannot be loaded
+     */
+    public static void require(Path fallback) {
+        selectBuild();
+        NativeLibrary.load(fallback);
     }
 
     /**

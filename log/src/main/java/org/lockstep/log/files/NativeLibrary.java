@@ -1,49 +1,44 @@
 package org.lockstep.log.files;
 
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.lmdbjava.Meta;
-import org.slf4j.LoggerFactory;
+import org.lmdbjava.TargetName;
 
 /**
  * The native part of LMDB. lmdbjava unpacks it into the temporary directory and deletes it when the process ends; one that is
  * killed would leave it there, and each start another. Once it is loaded nobody needs the file.
  */
 final class NativeLibrary {
-    private static final String DIRECTORY_PROPERTY = "lmdbjava.extract.dir";
+    private static final List<String> DIRECTORY_PROPERTIES = List.of("lmdbjava.extract.dir", "jffi.extract.dir");
     private static boolean loaded;
 
     private NativeLibrary() {}
 
-    /** Loads it, if this JVM has not done so yet. */
-    static synchronized void load() {
-        if (loaded) {
-            return;
-        }
-        loaded = true;
-        if (System.getProperty(DIRECTORY_PROPERTY) != null) {
-            return; // somebody wants it there
-        }
-        try {
-            Path directory = Files.createTempDirectory("lockstep-lmdb-");
-            System.setProperty(DIRECTORY_PROPERTY, directory.toString());
-            Meta.version();
-            System.clearProperty(DIRECTORY_PROPERTY);
-            delete(directory);
-        } catch (IOException e) {
-            // Asked for only now: this runs beside the setting up of the logging.
-            LoggerFactory.getLogger(NativeLibrary.class).debug("Leaving it to lmdbjava to unpack the LMDB library", e);
+    /** Loads it, unless that needs a directory and the temporary one is unusable: a JVM has only one attempt. */
+    static synchronized void loadIfPossible() {
+        if (!loaded && (NativeDirectory.installed(NativeDirectory.LMDB).isPresent() || NativeDirectory.isTemporaryUsable())) {
+            load(NativeDirectory.temporary());
         }
     }
 
-    private static void delete(Path directory) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            for (Path file : files) {
-                Files.delete(file);
-            }
+    /** Loads it, if this JVM has not done so yet. It is unpacked in {@code fallback} if the temporary directory is unusable. */
+    static synchronized void load(Path fallback) {
+        if (loaded) {
+            return;
         }
-        Files.delete(directory);
+        Optional<Path> installed = NativeDirectory.installed(NativeDirectory.LMDB);
+        installed.ifPresent(file -> System.getProperties().putIfAbsent(TargetName.LMDB_NATIVE_LIB_PROP, file.toString()));
+        List<Path> parents = Stream.of(NativeDirectory.temporary(), fallback).distinct().toList();
+        try {
+            if (installed.isPresent() || !NativeDirectory.withFirstUsable(parents, DIRECTORY_PROPERTIES, directory -> Meta.version())) {
+                Meta.version();
+            }
+        } catch (LinkageError e) {
+            throw new DataDirectoryException(DataDirectoryException.Kind.UNUSABLE, NativeDirectory.explain("LMDB", parents, e), e);
+        }
+        loaded = true;
     }
 }
