@@ -575,6 +575,7 @@ public final class Frontend implements Reception, ViewListener {
         sessions.tick();
         readOnlySessions.tick();
         admission.tick();
+        pipeline.tick();
         if (reconfigurations != null) {
             reconfigurations.tick();
         }

@@ -44,6 +44,7 @@ final class Pipeline {
     private final Admission admission;
     private final LongReads longReads;
     private final Replies replies;
+    private final ReplyStreams streams;
     private final ReadStage reads;
     private final WriteStage writes;
     private Stage[] readStages = {};
@@ -62,7 +63,8 @@ final class Pipeline {
         this.admission = admission;
         this.replies = replies;
         this.longReads = new LongReads(order.state(), tasks);
-        this.reads = new ReadStage(order, replies, tasks, clock);
+        this.streams = new ReplyStreams(tasks, clock);
+        this.reads = new ReadStage(order, replies, streams, tasks, clock);
         this.writes = new WriteStage(order, audit, this::answerReads);
         listStages();
     }
@@ -220,6 +222,10 @@ final class Pipeline {
         }
     }
 
+    void tick() {
+        streams.tick();
+    }
+
     /** Drops the requests that are still in the stages. */
     void dropUndispatched(Connection connection) {
         longReads.cancel(connection);
@@ -236,6 +242,7 @@ final class Pipeline {
     /** Forgets the requests of a closed connection. Those that were submitted are still applied. */
     void closed(Connection connection) {
         longReads.cancel(connection);
+        streams.closed(connection);
         admission.closed(connection);
         if (providerWrites != null) {
             providerWrites.closed(connection);

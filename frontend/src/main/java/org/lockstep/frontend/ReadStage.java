@@ -15,7 +15,9 @@ import org.lockstep.frontend.connection.UnreadOutput;
 import org.lockstep.replica.FreshReads;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.Identities;
+import org.lockstep.state.LargeReplies;
 import org.lockstep.state.StateMachine;
+import org.lockstep.state.StreamedReply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -35,25 +37,35 @@ final class ReadStage implements Stage {
     private static final long ZXID_OF_UNKNOWN_OPCODE = -1;
     /** The xid of the reply to a ping, whatever the request's was. */
     private static final int PING_XID = -2;
-    /** One reply may take this fraction of the heap. */
-    private static final int REPLY_HEAP_PARTS = 16;
+    /** The limit on a reply that is built in one piece. */
+    private static final int REPLY_BYTES_MAX =
+            (int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
+
+    /** Listings and data above this size are streamed. */
+    static final int INLINE_BYTES_MAX = Math.min(8 << 20, REPLY_BYTES_MAX / 2);
+
+    /** All streamed replies together may keep this fraction of the heap alive. */
+    private static final int STREAMS_HEAP_PARTS = 4;
 
     private final RequestOrder order;
     private final StateMachine state;
     private final FreshReads fresh;
     private final Replies replies;
+    private final ReplyStreams streams;
     private final FrontendClock clock;
     private final Executor watchSetting;
     private final JuteReader in = new JuteReader();
-    private final JuteWriter out = new JuteWriter().limit((int)
-            Math.min(UnreadOutput.OF_ONE_BYTES_MAX, Runtime.getRuntime().maxMemory() / REPLY_HEAP_PARTS));
+    private final JuteWriter out = new JuteWriter().limit(REPLY_BYTES_MAX);
+    private final LargeReplies large =
+            new LargeReplies(INLINE_BYTES_MAX, Runtime.getRuntime().maxMemory() / STREAMS_HEAP_PARTS);
     private @Nullable ProviderAuth providers;
 
-    ReadStage(RequestOrder order, Replies replies, BackgroundTasks tasks, FrontendClock clock) {
+    ReadStage(RequestOrder order, Replies replies, ReplyStreams streams, BackgroundTasks tasks, FrontendClock clock) {
         this.order = order;
         this.state = order.state();
         this.fresh = order.freshReads();
         this.replies = replies;
+        this.streams = streams;
         this.clock = clock;
         this.watchSetting = new WatchSetting(tasks, order::whenWhole);
     }
@@ -133,7 +145,12 @@ final class ReadStage implements Stage {
             askProviders(read);
             return false;
         }
-        read.connection.channel.reply(read.xid(), zxid, error, out);
+        StreamedReply streamed = large.take(out);
+        if (streamed == null) {
+            read.connection.channel.reply(read.xid(), zxid, error, out);
+        } else if (!streams.send(read.connection, read.xid(), zxid, streamed)) {
+            return false;
+        }
         finish(read, zxid, state.refusedWatchCount() != refusedWatches);
         return true;
     }
@@ -148,7 +165,8 @@ final class ReadStage implements Stage {
                     identities,
                     in.wrap(body, offset, length),
                     connection,
-                    out.reset());
+                    out.reset(),
+                    large);
         } catch (MalformedRecordException e) {
             return ErrorCode.MARSHALLING_ERROR;
         } catch (RecordTooLargeException e) {

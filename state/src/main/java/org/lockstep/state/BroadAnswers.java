@@ -3,6 +3,7 @@ package org.lockstep.state;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The {@link Survey surveys} that are kept, within bounds: whoever asks for the same again and again must not have it done again
@@ -17,6 +18,8 @@ final class BroadAnswers {
     /** The one not asked for longest first, as in {@link #counts}. */
     private final Map<String, Listing> listings = new LinkedHashMap<>();
     private final Map<String, SubtreeCount> counts = new LinkedHashMap<>();
+    /** Replaced instead of changed, because a stream may be closed while they follow a change. */
+    private List<ChildStream> streams = List.of();
     private long listingBytes;
 
     BroadAnswers(Overlay overlay, long listingBytesMax) {
@@ -80,8 +83,23 @@ final class BroadAnswers {
         return listing.isDone();
     }
 
+    void addStream(ChildStream stream) {
+        streams = Stream.concat(streams.stream(), Stream.of(stream)).toList();
+    }
+
+    void removeStream(ChildStream stream) {
+        streams = streams.stream().filter(other -> other != stream).toList();
+    }
+
     /** {@code child} has come or gone. */
     void follow(Entry parent, Entry child) {
+        if (!streams.isEmpty()) {
+            for (ChildStream stream : streams) {
+                if (stream.path().equals(parent.path)) {
+                    stream.follow(child);
+                }
+            }
+        }
         if (!counts.isEmpty()) {
             counts.values().removeIf(count -> !count.follow(parent.path, child.node() != null));
         }

@@ -35,6 +35,11 @@ final class ChildNames {
         return 1 + name.length() / BYTES_PER_NAME;
     }
 
+    /** A guess of the heap that {@code name} takes in a hash table. */
+    static int costBytes(String name) {
+        return BYTES_PER_NAME + name.length();
+    }
+
     /** What all names take, in names of the usual length. */
     int units() {
         return units;

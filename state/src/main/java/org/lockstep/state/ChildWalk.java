@@ -16,6 +16,7 @@ final class ChildWalk {
     private final String prefix;
     /** The base may or may not hold the generation that is being written: the heap has the last word on what changed. */
     private final Set<String> touched = new HashSet<>();
+    private long touchedBytes;
     private int generation;
     private Entry next;
     private Entry firstOfOlder;
@@ -42,6 +43,16 @@ final class ChildWalk {
         return prefix + name;
     }
 
+    /** Whether an unfinished walk has handed out this child, which has been there from its beginning until now. */
+    boolean hasPassed(String name) {
+        return touched.contains(name) || nextInBase != null && overlay.base().compareNames(name, nextInBase) < 0;
+    }
+
+    /** A guess of the heap this takes. */
+    long costBytes() {
+        return touchedBytes;
+    }
+
     /** True when the last name was handed out; not to be called again then. */
     boolean goOn(Turn turn, Consumer<String> visitor) {
         if (!interrupted) {
@@ -63,8 +74,11 @@ final class ChildWalk {
             Entry child = next;
             next = child.nextTouched(generation);
             String name = Paths.nameOf(child.path);
-            if (touched.add(name) && child.node() != null) {
-                visitor.accept(name);
+            if (touched.add(name)) {
+                touchedBytes += ChildNames.costBytes(name);
+                if (child.node() != null) {
+                    visitor.accept(name);
+                }
             }
             if (turn.isOver(stepsOf(name))) {
                 return false;

@@ -27,6 +27,10 @@ final class EncodedNames {
         return count;
     }
 
+    long encodedBytes() {
+        return bytes;
+    }
+
     /** What the names take, or the pages where that is more: those outlast the names that they were made for. */
     long costBytes() {
         return Math.max(bytes, keyBytes + (long) pages.size() * PAGE_COST_BYTES);

@@ -35,9 +35,9 @@ final class LocalRequests {
 
     /**
      * Answers many reads at once. A request of a megabyte could ask for a large node ten thousand times over, so there is a
-     * limit to the answer; what is above it is refused as a whole.
+     * limit to the answer; what is above it is refused as a whole. Listings that are streamed do not count.
      */
-    int multiRead(Identities identities, JuteReader in, JuteWriter out) throws MalformedRecordException {
+    int multiRead(Identities identities, JuteReader in, JuteWriter out, LargeReplies large) throws MalformedRecordException {
         int start = out.length();
         for (int part = 0;; part++) {
             access.plugged().beginPart(part);
@@ -53,19 +53,19 @@ final class LocalRequests {
             }
             String path = reads.readPath(in);
             in.readBoolean();
-            readOne(type, path, identities, out);
+            readOne(type, path, identities, out, large);
             if (out.length() - start > ANSWER_BYTES_MAX) {
                 throw new MalformedRecordException("the response to a multiRead exceeds " + ANSWER_BYTES_MAX + " bytes");
             }
         }
     }
 
-    private void readOne(int type, String path, Identities identities, JuteWriter out) {
+    private void readOne(int type, String path, Identities identities, JuteWriter out, LargeReplies large) {
         int start = out.length();
         MultiWrites.writeHeader(out, type, false, ErrorCode.OK);
         int err = type == OpCode.GET_DATA
-                ? reads.getData(path, identities, null, out)
-                : reads.getChildren(path, identities, null, false, out);
+                ? reads.getData(path, identities, null, out, null)
+                : reads.getChildren(path, identities, null, false, out, large);
         if (err != ErrorCode.OK) {
             out.truncate(start);
             MultiWrites.writeHeader(out, RESULT_ERROR, false, err);

@@ -89,6 +89,11 @@ final class Overlay {
         return inconsistency("node " + path + " is referenced but missing");
     }
 
+    /** As {@link #inconsistency}, for a node that does not have as many children as it says. */
+    InconsistentStateException wrongChildCount(String path, int count, int found) {
+        return inconsistency("node " + path + " has a child count of " + count + ", but " + found + " children were found");
+    }
+
     /** Reports a contradiction to the base, which may be damaged, and returns what to throw. */
     InconsistentStateException inconsistency(String what) {
         InconsistentStateException found = new InconsistentStateException(what);
@@ -165,11 +170,7 @@ final class Overlay {
         long unitsMax = Math.min(ChildNames.CHILDREN_MAX, keptNamesMax - keptNames);
         if (parent.names == null && !parent.hasLongNames && count <= unitsMax) {
             ChildNames names = new ChildNames();
-            scan(parent, name -> {
-                if (names.units() <= unitsMax) {
-                    names.add(name);
-                }
-            });
+            new ChildWalk(this, parent.path).goOn(steps -> names.units() > unitsMax, names::add);
             if (names.units() > unitsMax) {
                 parent.hasLongNames = true;
                 return null;

@@ -17,6 +17,9 @@ final class Reads {
     /** Of the codes that every client library knows, the one that is not answered by trying again. */
     static final int NO_ROOM_FOR_WATCH = ErrorCode.BAD_ARGUMENTS;
 
+    /** How much of a listing that is not cached is read from the base in one go, before it is streamed instead. */
+    private static final int WALKED_BYTES_MAX = 64 << 10;
+
     private static final Pattern DIGEST_SECRET = Pattern.compile(":.*");
 
     private final NodeStore store;
@@ -49,14 +52,14 @@ final class Reads {
     }
 
     /** As {@link StateMachine#read}, but what it leaves in {@code out} after an error is the caller's to take back. */
-    int execute(int opcode, Identities identities, JuteReader in, Watcher watcher, JuteWriter out)
+    int execute(int opcode, Identities identities, JuteReader in, Watcher watcher, JuteWriter out, LargeReplies large)
             throws MalformedRecordException {
         String path = readPath(in);
         return switch (opcode) {
-            case OpCode.GET_DATA -> getData(path, identities, in.readBoolean() ? watcher : null, out);
+            case OpCode.GET_DATA -> getData(path, identities, in.readBoolean() ? watcher : null, out, large);
             case OpCode.EXISTS -> exists(path, identities, in.readBoolean() ? watcher : null, out);
-            case OpCode.GET_CHILDREN -> getChildren(path, identities, in.readBoolean() ? watcher : null, false, out);
-            case OpCode.GET_CHILDREN2 -> getChildren(path, identities, in.readBoolean() ? watcher : null, true, out);
+            case OpCode.GET_CHILDREN -> getChildren(path, identities, in.readBoolean() ? watcher : null, false, out, large);
+            case OpCode.GET_CHILDREN2 -> getChildren(path, identities, in.readBoolean() ? watcher : null, true, out, large);
             case OpCode.GET_ACL -> getAcl(path, identities, out);
             case OpCode.GET_ALL_CHILDREN_NUMBER -> getAllChildrenNumber(path, identities, out);
             default -> ErrorCode.UNIMPLEMENTED;
@@ -118,7 +121,8 @@ final class Reads {
         return path == null || entry != null && (entry.node().childCount > 0 || Owner.isSession(entry.node().owner));
     }
 
-    int getData(String path, Identities identities, Watcher watcher, JuteWriter out) {
+    /** @param large null to write data of any size in place */
+    int getData(String path, Identities identities, Watcher watcher, JuteWriter out, LargeReplies large) {
         Entry entry = store.find(path);
         if (entry == null) {
             return ErrorCode.NO_NODE;
@@ -130,7 +134,11 @@ final class Reads {
             return NO_ROOM_FOR_WATCH;
         }
         Node node = shown(entry);
-        out.writeBuffer(node.data);
+        if (large != null && large.shouldStream(node.dataLength())) {
+            large.addData(out, node.data);
+        } else {
+            out.writeBuffer(node.data);
+        }
         Stats.write(out, node);
         return ErrorCode.OK;
     }
@@ -153,7 +161,7 @@ final class Reads {
         return ErrorCode.OK;
     }
 
-    int getChildren(String path, Identities identities, Watcher watcher, boolean withStat, JuteWriter out) {
+    int getChildren(String path, Identities identities, Watcher watcher, boolean withStat, JuteWriter out, LargeReplies large) {
         Entry entry = store.find(path);
         if (entry == null) {
             return ErrorCode.NO_NODE;
@@ -164,14 +172,14 @@ final class Reads {
         if (watcher != null && !watches.addChild(path, watcher)) {
             return NO_ROOM_FOR_WATCH;
         }
-        writeChildren(entry, out);
+        writeChildren(entry, out, large);
         if (withStat) {
             Stats.write(out, shown(entry));
         }
         return ErrorCode.OK;
     }
 
-    private void writeChildren(Entry entry, JuteWriter out) {
+    private void writeChildren(Entry entry, JuteWriter out, LargeReplies large) {
         if (entry.node().childCount == 0) {
             out.writeInt(0);
             return;
@@ -181,31 +189,42 @@ final class Reads {
             // A live migration that is clearing the tree does not keep the counts.
             if (names.names().size() != entry.node().childCount && store.sourceDigest == null) {
                 store.overlay.dropNames(entry);
-                throw wrongChildCount(entry, names.names().size());
+                throw store.overlay.wrongChildCount(entry.path, entry.node().childCount, names.names().size());
             }
             names.writeTo(out);
             return;
         }
         Listing listing = store.overlay.answers.listing(entry.path);
         store.overlay.answers.goOn(listing, Turn.ENDLESS);
-        if (listing.count() == entry.node().childCount) {
+        boolean isCached = listing.count() == entry.node().childCount;
+        if (isCached && !large.shouldStream(listing.names().encodedBytes())) {
             listing.names().writeTo(out);
-            return;
-        }
-        out.writeInt(entry.node().childCount);
-        int[] written = new int[1];
-        store.overlay.forEachChild(entry, name -> {
-            out.writeString(name);
-            written[0]++;
-        });
-        if (written[0] != entry.node().childCount) {
-            throw wrongChildCount(entry, written[0]);
+        } else if (isCached || !writeByWalking(entry, out, large.canStream() ? WALKED_BYTES_MAX : Long.MAX_VALUE)) {
+            large.addChildren(out, store.overlay, entry);
         }
     }
 
-    private InconsistentStateException wrongChildCount(Entry entry, int found) {
-        return store.overlay.inconsistency("node " + entry.path + " has a child count of " + entry.node().childCount + ", but " + found
-                + " children were found");
+    /** Returns false, and leaves nothing in {@code out}, if the names take more than about {@code bytesMax}. */
+    private boolean writeByWalking(Entry entry, JuteWriter out, long bytesMax) {
+        int start = out.length();
+        out.writeInt(entry.node().childCount);
+        int[] found = new int[1];
+        long[] bytes = new long[1];
+        new ChildWalk(store.overlay, entry.path).goOn(steps -> bytes[0] > bytesMax, name -> {
+            found[0]++;
+            bytes[0] += Integer.BYTES + name.length();
+            if (bytes[0] <= bytesMax) {
+                out.writeString(name);
+            }
+        });
+        if (bytes[0] > bytesMax) {
+            out.truncate(start);
+            return false;
+        }
+        if (found[0] != entry.node().childCount) {
+            throw store.overlay.wrongChildCount(entry.path, entry.node().childCount, found[0]);
+        }
+        return true;
     }
 
     private int getAcl(String path, Identities identities, JuteWriter out) {

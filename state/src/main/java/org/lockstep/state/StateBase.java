@@ -36,6 +36,11 @@ public interface StateBase {
         return null;
     }
 
+    /** Compares the names of two siblings in the order of {@link #someChildren}. */
+    default int compareNames(String one, String other) {
+        return one.compareTo(other);
+    }
+
     /** Every entry of a small table, read once when the state machine opens. */
     void forEach(Table table, EntryVisitor visitor);
 

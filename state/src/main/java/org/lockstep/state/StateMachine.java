@@ -37,6 +37,7 @@ public final class StateMachine {
     private final OrderedRequests ordered;
     private final Reads reads;
     private final LocalRequests local;
+    private final LargeReplies neverStreamed = LargeReplies.never();
     private final ReapCandidates reapCandidates;
     private final Migration migration;
     private final MembershipWrites membership;
@@ -261,13 +262,19 @@ public final class StateMachine {
      */
     public int read(int opcode, long sessionId, Identities identities, JuteReader body, Watcher watcher, JuteWriter out)
             throws MalformedRecordException {
+        return read(opcode, sessionId, identities, body, watcher, out, neverStreamed);
+    }
+
+    /** As the other, but leaves parts that are too large out of {@code out}, for {@link LargeReplies#take}. */
+    public int read(int opcode, long sessionId, Identities identities, JuteReader body, Watcher watcher, JuteWriter out,
+            LargeReplies large) throws MalformedRecordException {
         overlay.settleDebt();
         int start = out.length();
         plugged.begin(false);
         int err = ErrorCode.MARSHALLING_ERROR;
         try {
             err = switch (RequestType.of(opcode)) {
-                case MULTI_READ -> local.multiRead(identities, body, out);
+                case MULTI_READ -> local.multiRead(identities, body, out, large);
                 case CHECK_WATCHES -> local.checkWatches(body, watcher);
                 case REMOVE_WATCHES -> local.removeWatches(body, watcher);
                 case ADD_WATCH -> local.addWatch(body, watcher, out);
@@ -276,7 +283,7 @@ public final class StateMachine {
                 case GET_EPHEMERALS -> local.getEphemerals(sessionId, body, out);
                 case WHO_AM_I -> local.whoAmI(identities, out);
                 case EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER ->
-                        reads.execute(opcode, identities, body, watcher, out);
+                        reads.execute(opcode, identities, body, watcher, out, large);
                 case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, DELETE_CONTAINER, SET_DATA, SET_ACL, MULTI, SYNC,
                         RECONFIG, CLOSE_SESSION, MIGRATE, CREATE_SESSION, ATTACH_SESSION, EXPIRE_SESSION, REAP_NODE, MARKER,
                         SESSIONS_HEARD, COMPARE_DIGEST, DISK_ROOM, CHANGE_MEMBERSHIP, PING, AUTH, SASL,
@@ -287,6 +294,7 @@ public final class StateMachine {
         } finally {
             if (err != ErrorCode.OK) {
                 out.truncate(start);
+                large.discard();
             }
         }
     }

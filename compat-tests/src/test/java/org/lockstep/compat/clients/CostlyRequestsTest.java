@@ -4,16 +4,22 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.AuthPacket;
@@ -202,7 +208,7 @@ class CostlyRequestsTest {
 
     /** Together the names are nearly as large as the server's memory. */
     @Test
-    void aListingThatIsTooLarge() throws Exception {
+    void aListingAsLargeAsTheHeap() throws Exception {
         RawClient client = session();
         client.send(0, OpCode.create, new CreateRequest("/large", null, OPEN_ACL_UNSAFE, 0));
         assertEquals(0, client.readReply().getErr());
@@ -211,7 +217,53 @@ class CostlyRequestsTest {
             assertEquals(0, client.readReply().getErr());
         }
         client.send(251, OpCode.getChildren, new GetChildrenRequest("/large", false));
-        assertEquals(Code.MARSHALLINGERROR.intValue(), client.readReply().getErr());
+        assertEquals(250, countNames(client));
+    }
+
+    @Test
+    void aListingOfManyChildrenWhileSomeAreDeleted() throws Exception {
+        RawClient writer = session();
+        Set<String> names = new HashSet<>();
+        writer.send(0, OpCode.create, new CreateRequest("/wide", null, OPEN_ACL_UNSAFE, 0));
+        assertEquals(0, writer.readReply().getErr());
+        while (names.size() < 40_000) {
+            for (int i = 0; i < 500; i++) {
+                String name = names.size() + "n".repeat(names.size() % 2 == 0 ? 400 : 600); // only the shorter ones fit into a key
+                names.add(name);
+                writer.send(i, OpCode.create, new CreateRequest("/wide/" + name, null, OPEN_ACL_UNSAFE, 0));
+            }
+            for (int i = 0; i < 500; i++) {
+                assertEquals(0, writer.readReply().getErr());
+            }
+        }
+        ZKClientConfig config = new ZKClientConfig();
+        config.setProperty("jute.maxbuffer", Integer.toString(32 << 20));
+        ZooKeeper zk = SERVER.closeLater(new ZooKeeper(SERVER.connectString(), SESSION_TIMEOUT_MILLIS, event -> { }, config));
+        assertTrue(names.equals(new HashSet<>(zk.getChildren("/wide", false))));
+
+        RawClient slow = session();
+        slow.send(1, OpCode.getChildren, new GetChildrenRequest("/wide", false));
+        Await.until("the listing has begun", () -> slow.socket().getInputStream().available() > 0);
+        for (String name : List.copyOf(names).subList(0, 200)) {
+            writer.send(1, OpCode.delete, new DeleteRequest("/wide/" + name, -1));
+            assertEquals(0, writer.readReply().getErr());
+        }
+        assertEquals(40_000, countNames(slow), "as of the moment of the read");
+    }
+
+    /** Reads a listing without keeping it. */
+    private static int countNames(RawClient client) throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(client.socket().getInputStream()));
+        long left = in.readInt();
+        in.skipNBytes(Integer.BYTES + Long.BYTES);
+        assertEquals(0, in.readInt(), "the error code");
+        int count = in.readInt();
+        left -= 3 * Integer.BYTES + Long.BYTES;
+        for (int i = 0; i < count; i++) {
+            left -= Integer.BYTES + in.readNBytes(in.readInt()).length;
+        }
+        assertEquals(0, left);
+        return count;
     }
 
     /** Where they stayed where they were made, no room in one piece was left between them, with half of the heap free. */
@@ -232,7 +284,7 @@ class CostlyRequestsTest {
             assertEquals(0, lister.readReply().getErr());
             if (i % 10 == 0) {
                 lister.send(3, OpCode.getChildren, new GetChildrenRequest("/between", false));
-                assertEquals((i < 20 ? Code.OK : Code.MARSHALLINGERROR).intValue(), lister.readReply().getErr());
+                assertEquals(i, countNames(lister));
             }
         }
         for (RawClient holder : holders) {

@@ -84,6 +84,8 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     /** The marks in the held output at which replies wait for an fsync barrier, oldest first. */
     private final Deque<Integer> barrierMarks = new ArrayDeque<>(1);
 
+    private int streamedReplies;
+    private Runnable wakeStreams = () -> {};
     private Identities identities;
     private @Nullable ClientSession session;
     private boolean closesSession;
@@ -164,6 +166,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
 
     /** As {@link #resume}, for callers that are in the middle of something else, such as applying a slot. */
     public void resumeLater() {
+        if (streamedReplies > 0) {
+            wakeStreams.run();
+        }
         if (!resumeScheduled && queue.size() > 0) {
             resumeScheduled = true;
             host.runLater(() -> {
@@ -185,7 +190,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
 
     /** Whether so much output is pending that no more should be produced unless it has to be. */
     public boolean isBackedUp() {
-        return !channel.isWritable() || channel.isPaused(Pause.HELD_OUTPUT);
+        return !channel.isWritable() || channel.isPaused(Pause.HELD_OUTPUT) || streamedReplies > 0;
     }
 
     /** Whether the socket is not being read for a reason that is not the client's fault. */
@@ -219,6 +224,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
             channel.settleEvent(place, allowed);
             removeHold();
             channel.sendSettled(); // there may always be another hold, and the client needs its replies
+            if (streamedReplies > 0) {
+                wakeStreams.run();
+            }
         });
         host.unreadOutput().check(this);
     }
@@ -242,6 +250,33 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         }
         removeHold();
         host.flushes().replied(this);
+    }
+
+    /**
+     * Holds all further output until {@link #releaseStream}, and returns the mark at which a streamed reply belongs.
+     *
+     * @param wake called when it may have become possible to send more of that reply
+     */
+    public int holdForStream(Runnable wake) {
+        streamedReplies++;
+        wakeStreams = wake;
+        addHold();
+        return channel.markOutput();
+    }
+
+    /** Records the size of a streamed reply, which was not known when its read was answered. */
+    public void countStreamed(int frameBytes) {
+        channel.stats().sentCount++;
+        host.stats().replied(frameBytes);
+    }
+
+    /** The streamed reply at this mark is complete. */
+    public void releaseStream(int mark) {
+        streamedReplies--;
+        channel.settleEvent(mark, true);
+        removeHold();
+        channel.sendSettled();
+        resumeLater();
     }
 
     private void addHold() {

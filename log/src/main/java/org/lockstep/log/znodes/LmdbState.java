@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private final EntryTable system;
     private final Map<Table, EntryTable> tables = new EnumMap<>(Table.class);
     private final StateReader reader;
+    /** Of the state machine's thread. */
+    private final NodeKeys comparedKeys = new NodeKeys();
     private final CheckpointWriter writer;
     private final Timer checkpointTime;
     private final Histogram checkpointNodes;
@@ -352,6 +355,12 @@ public final class LmdbState implements StateBase, AutoCloseable {
     @Override
     public String someChildren(String path, String from, Predicate<String> visitor) {
         return read(() -> reader.someChildren(activeTxn(), path, from, visitor));
+    }
+
+    @Override
+    public int compareNames(String one, String other) {
+        byte[] otherKey = Arrays.copyOf(comparedKeys.set("/" + other).bytes(), comparedKeys.length());
+        return comparedKeys.set("/" + one).compareTo(otherKey);
     }
 
     @Override

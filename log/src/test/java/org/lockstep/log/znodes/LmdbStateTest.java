@@ -175,6 +175,9 @@ class LmdbStateTest {
                 assertEquals(names, Set.copyOf(all));
                 for (int i = 0; i < all.size(); i++) {
                     String from = all.get(i);
+                    for (int k = 0; k < all.size(); k++) {
+                        assertEquals(Integer.compare(i, k), Integer.signum(state.compareNames(from, all.get(k))));
+                    }
                     assertEquals(i + 1 < all.size() ? all.get(i + 1) : null, state.someChildren(parent, from, name -> false));
                 }
                 for (int i = all.size() - 2; i >= 0; i--) {

@@ -1,0 +1,188 @@
+package org.lockstep.frontend;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.frontend.connection.BackgroundTasks;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.state.StreamedReply;
+import org.lockstep.state.Turn;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.door.Refusal;
+
+/**
+ * Sends {@linkplain StreamedReply streamed replies}, one chunk per time slice and no faster than their clients read.
+ * The oldest reply that can go on gets the slice. A connection's later output is held until its reply is complete.
+ */
+@NullMarked
+final class ReplyStreams implements BackgroundTasks.Task {
+    /** Each open listing slows down the writes to its znode, so further reads wait. */
+    static final int OPEN_MAX = 64;
+
+    /** A read cannot wait if its connection has a later write in flight. */
+    private static final int OPEN_MAX_BEFORE_WRITES = 4 * OPEN_MAX;
+
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int HEADER_BYTES = 2 * Integer.BYTES + Long.BYTES;
+
+    private final BackgroundTasks tasks;
+    private final FrontendClock clock;
+    private final List<Stream> streams = new ArrayList<>();
+    private final Set<Connection> waiting = new LinkedHashSet<>();
+    private final JuteWriter chunk = new JuteWriter();
+
+    ReplyStreams(BackgroundTasks tasks, FrontendClock clock) {
+        this.tasks = tasks;
+        this.clock = clock;
+    }
+
+    /** Takes over {@code reply}. If it returns false, the read is to be repeated when the connection is resumed. */
+    boolean send(Connection connection, int xid, long zxid, StreamedReply reply) {
+        if (streams.size() >= OPEN_MAX && connection.queue.writesInFlight() == 0) {
+            reply.close();
+            waiting.add(connection);
+            return false;
+        }
+        if (streams.size() >= OPEN_MAX_BEFORE_WRITES) {
+            reply.close();
+            connection.close(Refusal.UNREAD_OUTPUT, "too many large responses are being sent");
+            return false;
+        }
+        waiting.remove(connection);
+        streams.add(new Stream(connection, xid, zxid, reply));
+        wake();
+        return true;
+    }
+
+    private void wake() {
+        tasks.add(this);
+    }
+
+    @Override
+    public boolean runFor(Turn turn) {
+        Stream stream = firstReady();
+        if (stream == null) {
+            return true;
+        }
+        try {
+            if (stream.advance(turn)) {
+                remove(stream);
+            }
+        } catch (RuntimeException e) {
+            remove(stream);
+            stream.connection.channel.closeAfterError(e);
+        }
+        return false;
+    }
+
+    private @Nullable Stream firstReady() {
+        return streams.stream().filter(Stream::isReady).findFirst().orElse(null);
+    }
+
+    private void remove(Stream stream) {
+        stream.reply.close();
+        streams.remove(stream);
+        resumeWaiting();
+    }
+
+    private void resumeWaiting() {
+        Iterator<Connection> next = waiting.iterator();
+        for (int free = OPEN_MAX - streams.size(); free > 0 && next.hasNext(); free--) {
+            next.next().resumeLater();
+            next.remove();
+        }
+    }
+
+    /** Closes the connections whose reply cannot be finished. */
+    void tick() {
+        for (Stream stream : List.copyOf(streams)) {
+            stream.closeIfStuck(clock.nowMillis());
+        }
+        resumeWaiting();
+        if (firstReady() != null) {
+            wake();
+        }
+    }
+
+    void closed(Connection connection) {
+        waiting.remove(connection);
+        for (Stream stream : List.copyOf(streams)) {
+            if (stream.connection == connection) {
+                remove(stream);
+            }
+        }
+    }
+
+    private final class Stream {
+        private final Connection connection;
+        private final int xid;
+        private final long zxid;
+        private final StreamedReply reply;
+        private final int mark;
+        private boolean measured;
+        private boolean headerSent;
+        private long writableMillis = clock.nowMillis();
+
+        Stream(Connection connection, int xid, long zxid, StreamedReply reply) {
+            this.connection = connection;
+            this.xid = xid;
+            this.zxid = zxid;
+            this.reply = reply;
+            this.mark = connection.holdForStream(ReplyStreams.this::wake);
+        }
+
+        boolean isReady() {
+            return connection.isOpen()
+                    && !reply.isClosed()
+                    && (!measured || connection.channel.isWritable() && connection.channel.isSentUpTo(mark));
+        }
+
+        /** Returns true when the whole frame has been handed to the socket. */
+        boolean advance(Turn turn) {
+            if (!measured) {
+                measured = reply.measure(turn);
+                return false;
+            }
+            chunk.reset();
+            boolean done = !headerSent && !writeHeader() || reply.write(chunk, CHUNK_BYTES, turn);
+            writableMillis = clock.nowMillis();
+            connection.channel.sendAhead(chunk);
+            if (done) {
+                connection.releaseStream(mark);
+            }
+            return done;
+        }
+
+        /** Returns whether a body follows. */
+        private boolean writeHeader() {
+            headerSent = true;
+            boolean fits = HEADER_BYTES + reply.length() <= Integer.MAX_VALUE;
+            if (!fits) {
+                connection.logRefusal(Refusal.ANSWER_SIZE, "the response exceeds the protocol's limit of 2 GiB");
+            }
+            int frameBytes = HEADER_BYTES + (fits ? (int) reply.length() : 0);
+            chunk.writeInt(frameBytes).writeInt(xid).writeLong(zxid);
+            chunk.writeInt(fits ? ErrorCode.OK : ErrorCode.MARSHALLING_ERROR);
+            connection.countStreamed(frameBytes);
+            return fits;
+        }
+
+        void closeIfStuck(long nowMillis) {
+            if (reply.isClosed()) {
+                connection.close(
+                        Refusal.UNREAD_OUTPUT,
+                        "large responses have reached their memory limit, and its own held the most; raise the heap");
+            } else if (connection.channel.isWritable()) {
+                writableMillis = nowMillis;
+            } else if (nowMillis - writableMillis > connection.session().timeoutMillis()) {
+                connection.close(Refusal.UNREAD_OUTPUT, "it has not read its large response for a session timeout");
+            }
+        }
+    }
+}

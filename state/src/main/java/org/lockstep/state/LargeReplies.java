@@ -1,0 +1,110 @@
+package org.lockstep.state;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.wire.JuteWriter;
+
+/**
+ * Collects the parts that a read leaves out of its reply because of their size, turns them into a {@link StreamedReply},
+ * and limits the heap that all open replies take.
+ */
+@NullMarked
+public final class LargeReplies {
+    /** Only a multiRead has several. Each costs every write to its znode a little, so further ones are built in place. */
+    private static final int PARTS_PER_REPLY_MAX = 16;
+
+    /** A part that belongs at {@code offset} of what the read has written. */
+    private record Insertion(int offset, ReplyPart part) {}
+
+    private final int inlineBytesMax;
+    private final long heapBytesMax;
+    private final List<Insertion> insertions = new ArrayList<>();
+    private final Set<StreamedReply> open = new LinkedHashSet<>();
+    private @Nullable StreamedReply building;
+    private long heapBytes;
+
+    /**
+     * @param inlineBytesMax a listing or a znode's data above this size is streamed
+     * @param heapBytesMax above this total, the reply that holds the most is closed
+     */
+    public LargeReplies(int inlineBytesMax, long heapBytesMax) {
+        this.inlineBytesMax = inlineBytesMax;
+        this.heapBytesMax = heapBytesMax;
+    }
+
+    /** For a reader that needs each reply in one piece. */
+    static LargeReplies never() {
+        return new LargeReplies(Integer.MAX_VALUE, 0);
+    }
+
+    /** Whether the current read may leave another part out. */
+    boolean canStream() {
+        return inlineBytesMax < Integer.MAX_VALUE && insertions.size() < PARTS_PER_REPLY_MAX;
+    }
+
+    boolean shouldStream(long bytes) {
+        return bytes > inlineBytesMax && canStream();
+    }
+
+    void addData(JuteWriter out, byte[] data) {
+        building();
+        insertions.add(new Insertion(out.writeInt(data.length).length(), new ReplyPart.Bytes(data, 0, data.length)));
+    }
+
+    void addChildren(JuteWriter out, Overlay overlay, Entry parent) {
+        insertions.add(new Insertion(out.length(), new ChildStream(overlay, parent, building()::updateCost)));
+    }
+
+    private StreamedReply building() {
+        if (building == null) {
+            building = new StreamedReply(this);
+        }
+        return building;
+    }
+
+    /** The current read has failed. */
+    void discard() {
+        insertions.forEach(insertion -> insertion.part.close());
+        insertions.clear();
+        building = null;
+    }
+
+    /** To be called after each successful read, with what it wrote. Returns null if that is the whole reply. */
+    public @Nullable StreamedReply take(JuteWriter out) {
+        StreamedReply reply = building;
+        if (reply == null) {
+            return null;
+        }
+        byte[] inline = out.toByteArray();
+        int start = 0;
+        for (Insertion insertion : insertions) {
+            reply.add(new ReplyPart.Bytes(inline, start, insertion.offset));
+            reply.add(insertion.part);
+            start = insertion.offset;
+        }
+        reply.add(new ReplyPart.Bytes(inline, start, inline.length));
+        insertions.clear();
+        building = null;
+        open.add(reply);
+        reply.updateCost();
+        return reply;
+    }
+
+    void charge(long bytes) {
+        heapBytes += bytes;
+        while (bytes > 0 && heapBytes > heapBytesMax) {
+            Collections.max(open, Comparator.comparingLong(StreamedReply::costBytes))
+                    .close();
+        }
+    }
+
+    void remove(StreamedReply reply) {
+        open.remove(reply);
+    }
+}
