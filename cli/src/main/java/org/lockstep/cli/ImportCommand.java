@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.server.config.ServerIds;
 import org.lockstep.zkfiles.Importer;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
@@ -23,8 +24,6 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The data is damaged, in use or cannot be written."},
         footer = "See docs/migration.md.")
 final class ImportCommand extends Tool {
-    private static final int ID_MAX = 999;
-
     @Parameters(index = "0", paramLabel = "ZOOKEEPER_DATADIR", description = "ZooKeeper's dataDir.")
     private Path source;
 
@@ -42,14 +41,19 @@ final class ImportCommand extends Tool {
             names = "--id",
             paramLabel = "N",
             description = "The server's id, if its zoo.cfg has a server.N line (default: ${DEFAULT-VALUE}).")
-    private int serverId = 1;
+    private long serverId = 1;
 
     @Option(names = "--check", description = "Only verify the data and report what it contains.")
     private boolean checkOnly;
 
+    @Option(
+            names = "--trust-empty-snapshot",
+            description = "Without a snapshot, assume that the first log began with an empty tree (snapshot.trust.empty).")
+    private boolean trustEmptySnapshot;
+
     @Override
     int run() {
-        if (serverId < 0 || serverId > ID_MAX) {
+        if (ServerIds.parse(Long.toString(serverId)).isEmpty()) {
             throw usageError("--id " + serverId + " is not a valid server id.");
         }
         long start = System.nanoTime();
@@ -58,7 +62,7 @@ final class ImportCommand extends Tool {
             ZooKeeperData data = read(progress);
             if (!checkOnly) {
                 Path dataDir = target == null ? source : target;
-                new Importer(data, progress).importAlone(dataDir, dataDir, serverId, new SecureRandom());
+                new Importer(data, progress).importAlone(dataDir, dataDir, ServerIds.internal(serverId), new SecureRandom());
                 double seconds = (System.nanoTime() - start) / 1e9;
                 out().printf("Imported and verified %d znodes in %s (%.1f s)%n", data.nodeCount(), dataDir, seconds);
             }
@@ -73,7 +77,7 @@ final class ImportCommand extends Tool {
         if (!checkOnly) {
             ZooKeeperData.requireStopped(source, logs);
         }
-        ZooKeeperData data = ZooKeeperData.read(source, logs, progress);
+        ZooKeeperData data = ZooKeeperData.read(source, logs, trustEmptySnapshot, progress);
         out().println("Read " + data.source());
         out().println(data.nodeCount() + " znodes, " + data.sessionCount() + " sessions");
         if (data.hasDigest()) {

@@ -17,6 +17,7 @@ import org.lockstep.migration.CutOver;
 import org.lockstep.migration.CutOver.Risk;
 import org.lockstep.migration.Migration;
 import org.lockstep.migration.MigrationRefusedException;
+import org.lockstep.server.config.ServerIds;
 import org.lockstep.state.MigrationStatus;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import picocli.CommandLine.Command;
@@ -149,13 +150,13 @@ final class MigrateCommand extends Tool {
         return Integer.parseInt(rate) * MEGABYTE;
     }
 
-    private Set<Integer> goneIds() {
-        Set<Integer> ids = new HashSet<>();
+    private Set<Long> goneIds() {
+        Set<Long> ids = new HashSet<>();
         for (String id : gone) {
-            if (!id.matches("[0-9]{1,3}")) {
+            if (ServerIds.parse(id).isEmpty()) {
                 throw new CommandFailure(FAILED, "invalid --gone '" + id + "'; expected server ids, as in myid");
             }
-            ids.add(Integer.parseInt(id));
+            ids.add(Long.parseLong(id));
         }
         return ids;
     }

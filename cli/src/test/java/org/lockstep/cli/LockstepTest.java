@@ -124,7 +124,7 @@ class LockstepTest {
             restore DIR/f --subtree /a             | 2 | --subtree needs --server HOST:PORT.
             restore DIR/f DIR/d --to-time noon     | 2 | expected a time such as 2026-02-28T13:45:00.
             restore DIR/f DIR/d --to-zxid 12       | 2 | expected a hexadecimal zxid such as 0x100000a2f.
-            import DIR --id 1000                   | 2 | --id 1000 is not a valid server id.
+            import DIR --id -1                     | 2 | --id -1 is not a valid server id.
             members remove --to 127.0.0.1:1        | 2 | remove needs at least one server id.
             migrate --to 127.0.0.1:1               | 2 | follow needs --from HOST:PORT.
             """)

@@ -30,8 +30,8 @@ public final class DirectoryOwner {
         try {
             String text =
                     Files.readString(serverIdFile, StandardCharsets.ISO_8859_1).strip();
-            return text.matches("\\d{1,9}") ? OptionalInt.of(Integer.parseInt(text)) : OptionalInt.empty();
-        } catch (NoSuchFileException e) {
+            return text.matches("\\d+") ? OptionalInt.of(Integer.parseInt(text)) : OptionalInt.empty();
+        } catch (NoSuchFileException | NumberFormatException e) {
             return OptionalInt.empty();
         }
     }

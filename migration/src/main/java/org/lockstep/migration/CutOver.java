@@ -48,7 +48,7 @@ public final class CutOver {
      * @param gone the numbers of old servers that have ended where nobody can be asked: their machine is off
      * @param risks those that are taken; any other one ends the cut-over
      */
-    public record Plan(List<Path> logs, String stopCommand, Set<Integer> gone, Set<Risk> risks) {}
+    public record Plan(List<Path> logs, String stopCommand, Set<Long> gone, Set<Risk> risks) {}
 
     /** What an operator may put up with. Each is said on its own: who must take one has not agreed to another. */
     public enum Risk {

@@ -166,6 +166,11 @@ final class LiveCopy implements Runnable {
     private void load(ZooKeeperTree tree, Learner from) {
         long begunNanos = System.nanoTime();
         tree.finish();
+        List<Long> unusable = tree.unusableSessions();
+        if (!unusable.isEmpty()) {
+            throw new ZooKeeperDataException("the id of session " + ZooKeeperData.hex(unusable.get(0)) + " cannot be told from the TTL of a"
+                    + " znode. Migrate in place; or give the ZooKeeper server whose id is 255 modulo 256 another id, and end its sessions");
+        }
         Importer.completeSystemNodes(tree);
         Importer.countQuotas(tree);
         copyId = new Random().nextLong();

@@ -26,7 +26,7 @@ import org.lockstep.zkfiles.io.ClientLink;
 record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> clients) {
     private static final String CLIENTS = "clients=";
     private static final Pattern LINE = Pattern.compile(
-            "server\\.(\\d+)=(\\[[^\\]]+\\]|[^:]+):(\\d+):(\\d+)(?:\\|[^:]+:\\d+:\\d+)*"
+            "server\\.(-?\\d+)=(\\[[^\\]]+\\]|[^:]+):(\\d+):(\\d+)(?:\\|[^:]+:\\d+:\\d+)*"
             + "(?::(participant|observer))?(?:;(?:(.*):)?(\\d+))?");
     private static final int PROBE_MILLIS = 1_000;
 
@@ -35,7 +35,7 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
      *
      * @param clients where its clients come; null when the membership does not tell
      */
-    record Server(int id, String host, int quorumPort, int electionPort, boolean isVoter, InetSocketAddress clients) {
+    record Server(long id, String host, int quorumPort, int electionPort, boolean isVoter, InetSocketAddress clients) {
         /**
          * Whether no process listens at any of its ports: its machine has said so. Silence, or a machine that is not to be
          * reached, says nothing.
@@ -84,7 +84,7 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
     static String named(String membership, InetSocketAddress teller) {
         String host = teller.getHostString();
         String named = host.indexOf(':') >= 0 && !host.startsWith("[") ? '[' + host + ']' : host;
-        return membership.replaceAll("(server\\.\\d+=)(0\\.0\\.0\\.0|\\[[0:]+\\]):", "$1" + Matcher.quoteReplacement(named) + ':');
+        return membership.replaceAll("(server\\.-?\\d+=)(0\\.0\\.0\\.0|\\[[0:]+\\]):", "$1" + Matcher.quoteReplacement(named) + ':');
     }
 
     /** Reads a membership, with its lines apart by any white space; what {@link #text} has written, too. */
@@ -119,7 +119,7 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
         boolean everywhere = bound == null || bound.matches("0\\.0\\.0\\.0|\\[?[0:]+\\]?");
         InetSocketAddress clients = match.group(7) == null ? null
                 : new InetSocketAddress(everywhere ? host : bound, Integer.parseInt(match.group(7)));
-        return new Server(Integer.parseInt(match.group(1)), host, Integer.parseInt(match.group(3)),
+        return new Server(Long.parseLong(match.group(1)), host, Integer.parseInt(match.group(3)),
                 Integer.parseInt(match.group(4)),
                 !"observer".equals(match.group(5)), clients);
     }
@@ -142,13 +142,13 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
     }
 
     /** How many voters are gone for sure: by their machine's word, or by that of somebody who gives their numbers. */
-    long goneVoters(Set<Integer> knownAsGone) {
+    long goneVoters(Set<Long> knownAsGone) {
         return servers.stream().filter(Server::isVoter)
                 .filter(server -> knownAsGone.contains(server.id()) || server.isGone()).count();
     }
 
     /** Whether so many are gone that nothing can be committed any more. */
-    boolean isMajorityGone(Set<Integer> knownAsGone) {
+    boolean isMajorityGone(Set<Long> knownAsGone) {
         long voters = servers.stream().filter(Server::isVoter).count();
         return voters - goneVoters(knownAsGone) <= voters / 2;
     }

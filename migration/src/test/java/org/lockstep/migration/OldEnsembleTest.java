@@ -61,7 +61,7 @@ class OldEnsembleTest {
             OldEnsemble old = OldEnsemble.of("server.1=" + ended + " server.2=" + alive + " server.3=no.such.host.invalid:1:2");
             assertEquals(1, old.goneVoters(Set.of()));
             assertFalse(old.isMajorityGone(Set.of()));
-            assertTrue(old.isMajorityGone(Set.of(3)));
+            assertTrue(old.isMajorityGone(Set.of(3L)));
         }
     }
 }

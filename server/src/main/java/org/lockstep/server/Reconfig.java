@@ -3,6 +3,7 @@ package org.lockstep.server;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.ServerLists;
 import org.lockstep.replica.Replica;
 import org.lockstep.server.config.ConfigException;
@@ -55,7 +56,11 @@ final class Reconfig implements ServerLists {
             if (version != ANY_VERSION && version != shown.version() && version != now.publishedVersion()) {
                 err = ErrorCode.BAD_VERSION;
             } else {
-                next = write(ServerList.change(servers, joining, leaving, all, votersMin));
+                List<EnsembleServer> changed = ServerList.change(servers, joining, leaving, all, votersMin);
+                if (replica.settings().featureLevel() == SharedSettings.LEVEL_MIN) {
+                    ServerList.requireFeatureLevelOne(servers, changed);
+                }
+                next = write(changed);
             }
         } catch (MalformedRecordException | NumberFormatException e) { // which is how ZooKeeper takes the latter
             err = ErrorCode.MARSHALLING_ERROR;

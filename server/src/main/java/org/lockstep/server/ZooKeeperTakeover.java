@@ -87,7 +87,7 @@ final class ZooKeeperTakeover {
 
     private ZooKeeperData read() {
         ZooKeeperData.requireStopped(dataDir, dataLogDir);
-        ZooKeeperData data = ZooKeeperData.read(dataDir, dataLogDir, Progress.lines(LOG::info));
+        ZooKeeperData data = ZooKeeperData.read(dataDir, dataLogDir, config.trustsEmptySnapshot(), Progress.lines(LOG::info));
         // ZooKeeper itself would start all the same, with the same tree.
         if (data.hasDigest() && !data.isDigestEqual()) {
             LOG.warn("The digest of ZooKeeper's data tree does not match the digest that ZooKeeper recorded: its "

@@ -22,6 +22,8 @@ import org.lockstep.wire.Id;
 import org.lockstep.wire.Paths;
 import org.lockstep.wire.Perms;
 import org.lockstep.zkfiles.io.Progress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes a data directory in which the order goes on where ZooKeeper's ended.
@@ -31,6 +33,7 @@ import org.lockstep.zkfiles.io.Progress;
  * and every zxid that it gives out is above all that clients have seen.
  */
 public final class Importer {
+    private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
     private static final String CONFIG = "/zookeeper/config";
     private static final byte[] NO_DATA = new byte[0];
 
@@ -79,6 +82,12 @@ public final class Importer {
     private void write(StateBuild build, ViewRecord view) {
         ZooKeeperTree tree = data.tree();
         ownerless = tree.dropOwnerless(data.lastZxid());
+        List<Long> unusable = tree.unusableSessions();
+        if (!unusable.isEmpty()) {
+            LOG.warn("{} sessions, such as {}, will expire: their ids cannot be told from the TTL of a znode", unusable.size(),
+                    ZooKeeperData.hex(unusable.get(0)));
+            unusable.forEach(tree::disown);
+        }
         completeSystemNodes(tree);
         countQuotas(tree);
         WholeState rest = new WholeState(Math.max(data.lastZxid(), epoch << Integer.SIZE),

@@ -68,19 +68,24 @@ public final class ZooKeeperData {
      * @throws ZooKeeperDataException when there is nothing, or something is damaged
      */
     public static ZooKeeperData read(Path dataDir, Path dataLogDir, Progress progress) {
+        return read(dataDir, dataLogDir, false, progress);
+    }
+
+    /** @param trustEmpty {@code snapshot.trust.empty}: without a snapshot, the epochs before the first log had no transactions */
+    public static ZooKeeperData read(Path dataDir, Path dataLogDir, boolean trustEmpty, Progress progress) {
         ZooKeeperFiles files = ZooKeeperFiles.in(dataDir, dataLogDir);
         if (files.isEmpty()) {
             throw new ZooKeeperDataException(dataDir + " contains no ZooKeeper snapshots or transaction logs in version-2; use"
                     + " the dataDir from ZooKeeper's zoo.cfg");
         }
         ZooKeeperData data = new ZooKeeperData(files, progress);
-        data.loadSnapshot();
+        data.loadSnapshot(trustEmpty);
         data.replay();
         data.tree.finish();
         return data;
     }
 
-    private void loadSnapshot() {
+    private void loadSnapshot(boolean trustEmpty) {
         for (ZooKeeperFiles.Named each : files.snapshots()) {
             try {
                 progress.begin("reading " + each.file().getFileName(), Files.size(each.file()));
@@ -93,17 +98,31 @@ public final class ZooKeeperData {
                 LOG.warn("Skipping invalid snapshot {} ({}); using the previous snapshot and the logs after it", each.file(), e.getMessage());
             }
         }
-        // Version 3.4 writes no snapshot before its logs are long enough for one.
-        if (files.logs().isEmpty() || !isFirst(files.logs().get(0).zxid())) {
-            throw new ZooKeeperDataException("there is no valid snapshot in " + files.dataDir()
-                    + ", and the logs do not go back to the first transaction" + ZooKeeperFiles.REMEDY);
-        }
+        requireLogsFromTheStart(trustEmpty);
         tree = ZooKeeperTree.fresh();
     }
 
-    /** Whether nothing came before; a later epoch begins with the same counter, and on top of all that there was. */
-    private static boolean isFirst(long zxid) {
-        return beginsAnEpoch(zxid) && zxid >>> Integer.SIZE <= 1;
+    /** Version 3.4 writes no snapshot before its logs are long enough for one. */
+    private void requireLogsFromTheStart(boolean trustEmpty) {
+        if (files.logs().isEmpty() || hasTransactionsBefore(files.logs().get(0).zxid())) {
+            throw new ZooKeeperDataException("there is no valid snapshot in " + files.dataDir()
+                    + ", and the logs do not go back to the first transaction" + ZooKeeperFiles.REMEDY);
+        }
+        // The files cannot show whether earlier epochs were idle or their logs are lost.
+        ZooKeeperFiles.Named first = files.logs().get(0);
+        if (first.zxid() >>> Integer.SIZE > 1) {
+            if (!trustEmpty) {
+                throw new ZooKeeperDataException("there is no valid snapshot in " + files.dataDir() + ", and " + first.file().getFileName()
+                        + " is not from the first epoch; nothing was changed. If no files were deleted, set snapshot.trust.empty=true"
+                        + " (for an import: --trust-empty-snapshot). Otherwise use the data of another server, or a backup");
+            }
+            LOG.warn("There is no snapshot in {}; assuming that the tree was empty before {}", files.dataDir(), first.file().getFileName());
+        }
+    }
+
+    /** Whether a zxid's counter, or the name of a damaged snapshot, proves that there were earlier transactions. */
+    private boolean hasTransactionsBefore(long zxid) {
+        return !beginsAnEpoch(zxid) || files.snapshots().stream().anyMatch(each -> each.zxid() < zxid && (each.zxid() & COUNTER_MASK) > 0);
     }
 
     private static boolean beginsAnEpoch(long zxid) {

@@ -83,7 +83,7 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
     }
 
     private void index(String path, TreeNode node) {
-        if (Node.isSessionOwner(node.owner)) {
+        if (Node.isSessionOwner(node.owner) || looksLikeTtl(node.owner)) {
             ephemerals.computeIfAbsent(node.owner, id -> new HashSet<>()).add(path);
         }
     }
@@ -187,9 +187,37 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
         return has;
     }
 
+    /**
+     * A ZooKeeper server whose id ends in the byte 255 hands out such session ids if it starts in the first 4.7 hours after a boot.
+     * Only the session table tells its ephemerals from TTL nodes.
+     */
+    private static boolean looksLikeTtl(long owner) {
+        return Node.ttlMillis(owner) > 0;
+    }
+
+    /** The sessions that cannot go on here, because their ephemerals would be taken for TTL nodes. */
+    public List<Long> unusableSessions() {
+        return sessions.keySet().stream().filter(ZooKeeperTree::looksLikeTtl).toList();
+    }
+
+    /** Moves a session and its ephemerals to an id that no client knows, so that it expires after its timeout. */
+    void disown(long sessionId) {
+        long other = sessionId & Long.MAX_VALUE;
+        while (sessions.containsKey(other)) {
+            other++;
+        }
+        sessions.put(other, sessions.remove(sessionId));
+        for (String path : ephemerals.getOrDefault(sessionId, Set.of())) {
+            TreeNode node = nodes.get(path);
+            node.owner = other;
+            index(path, node);
+        }
+        ephemerals.remove(sessionId);
+    }
+
     /** Deletes ephemeral nodes of sessions that nobody knows, as ZooKeeper does when it starts; returns how many. */
     int dropOwnerless(long zxid) {
-        List<Long> unknown = ephemerals.keySet().stream().filter(id -> !sessions.containsKey(id)).toList();
+        List<Long> unknown = ephemerals.keySet().stream().filter(id -> !sessions.containsKey(id) && !looksLikeTtl(id)).toList();
         int count = 0;
         for (long sessionId : unknown) {
             for (String path : List.copyOf(ephemerals.get(sessionId))) {
@@ -199,11 +227,6 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
             }
         }
         return count;
-    }
-
-    /** The paths of ephemeral nodes. */
-    int ephemeralCount() {
-        return ephemerals.values().stream().mapToInt(Set::size).sum();
     }
 
     /** The digest of the whole tree as ZooKeeper 3.6 and later keep it: a sum over all nodes but those of the system. */

@@ -128,6 +128,32 @@ class RoundTripTest {
     }
 
     @Test
+    void ephemeralsOfServer255DoNotBecomeTtlNodes() throws Exception {
+        long session = 0xff00_0012_3456_0001L;
+        Path from = snapshot(new Sample(100));
+        ZooKeeperData data = ZooKeeperData.read(from, from, SILENT);
+        ZooKeeperTree tree = data.tree();
+        for (long id : new long[] {session, session + 1}) {
+            tree.createSession(id, 5000);
+            tree.create("/lock" + (id - session), TreeNode.created(9, 9, id, AclList.OPEN, null).toNode(), -1);
+        }
+        tree.closeSession(session + 1, List.of(), 10);
+        tree.nodes.get("/").childCount++;
+        assertEquals(List.of(session), tree.unusableSessions());
+        Path to = directory.resolve("to");
+        new Importer(data, SILENT).importAlone(to, to, 255, new Random(1));
+
+        Path back = directory.resolve("back");
+        Exporter.write(to, to, back, SILENT);
+        ZooKeeperTree imported = ZooKeeperData.read(back, back, SILENT).tree();
+        long owner = imported.nodes.get("/lock0").owner;
+        assertTrue(Node.isSessionOwner(owner));
+        assertEquals(Map.of(SESSION, 30_000, owner, 5000), imported.sessions);
+        assertEquals(null, imported.nodes.get("/lock1"));
+        assertEquals(Node.ttlOwner(5000), imported.nodes.get("/odd/ttl").owner);
+    }
+
+    @Test
     void aSnapshotTellsItsLengthBeforeAndItsDamageAfterwards() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         SnapshotWriter writer = new SnapshotWriter(new Sample(300));
@@ -176,7 +202,14 @@ class RoundTripTest {
         byte[] empty = ByteBuffer.allocate(2 * Integer.BYTES + Long.BYTES).putInt(LogFile.MAGIC).putInt(LogFile.VERSION).array();
         Files.write(version2.resolve("log.300000001"), empty);
         String message = assertThrows(ZooKeeperDataException.class, () -> ZooKeeperData.read(directory, directory, SILENT)).getMessage();
-        assertTrue(message.contains("do not go back to the first transaction"), message);
+        assertTrue(message.contains("set snapshot.trust.empty=true"), message);
+        assertEquals(3, ZooKeeperData.read(directory, directory, true, SILENT).nodeCount());
+        for (String proofOfEarlierWrites : List.of("snapshot.200000007", "log.200000008")) {
+            Path file = Files.write(version2.resolve(proofOfEarlierWrites), empty);
+            message = assertThrows(ZooKeeperDataException.class, () -> ZooKeeperData.read(directory, directory, true, SILENT)).getMessage();
+            assertTrue(message.contains("do not go back to the first transaction"), message);
+            Files.delete(file);
+        }
         Files.write(version2.resolve("log.1"), empty);
         assertEquals(3, ZooKeeperData.read(directory, directory, SILENT).nodeCount());
     }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
@@ -15,14 +16,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.config.ServerIds;
 
 /**
- * The servers to query. This parser is more lenient than the server's, because the list may be ZooKeeper's, with ids
- * and ensemble sizes that Lockstep does not allow.
+ * The servers to query. This parser is more lenient than the server's, because the list may be ZooKeeper's, with
+ * ensemble sizes that Lockstep does not allow.
  */
 @NullMarked
 public final class ServerList {
-    private static final Pattern KEY = Pattern.compile("server\\.([0-9]{1,18})");
+    private static final Pattern KEY = Pattern.compile("server\\.(.+)");
     private static final Pattern HOST = Pattern.compile("(\\[[^]]*]|[^:]*):");
     private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]");
 
@@ -139,8 +141,9 @@ public final class ServerList {
             Matcher id = KEY.matcher(key);
             String[] parts = settings.getProperty(key, "").split("\\s*;\\s*");
             Matcher host = HOST.matcher(parts.length == 0 ? "" : parts[0]);
-            if (id.matches() && host.lookingAt()) {
-                long number = Long.parseLong(id.group(1));
+            OptionalLong parsed = id.matches() ? ServerIds.parse(id.group(1)) : OptionalLong.empty();
+            if (parsed.isPresent() && host.lookingAt()) {
+                long number = parsed.getAsLong();
                 byId.put(number, endpoint(number, host.group(1), parts, defaultPort, tls));
                 voters += parts[0].toLowerCase(Locale.ROOT).endsWith(":observer") ? 0 : 1;
             }

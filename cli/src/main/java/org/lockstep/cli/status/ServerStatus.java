@@ -26,7 +26,7 @@ record ServerStatus(Endpoint endpoint, String response) {
     private static final int DEADLINE_SECONDS = 15;
 
     private static final Pattern STANDBYS = Pattern.compile("; standby ([^;)]+)");
-    private static final Pattern STANDBY = Pattern.compile("([0-9]{1,9}) ([a-z]+)");
+    private static final Pattern STANDBY = Pattern.compile("([0-9]{1,10}) ([a-z]+)");
 
     /** Sends a four-letter word on a new thread. The result is empty if the server does not respond in time. */
     static CompletableFuture<String> query(Endpoint endpoint, String word, Consumer<String> warnings) {
@@ -84,7 +84,7 @@ record ServerStatus(Endpoint endpoint, String response) {
 
     /** The ids after {@code label} in a line such as {@code View: 7 (members 1,2,3; rank 0; suspected 3)}. */
     Stream<Integer> idsInView(String label) {
-        Matcher ids = Pattern.compile(label + " ([0-9]{1,9}(,[0-9]{1,9})*)").matcher(field("View"));
+        Matcher ids = Pattern.compile(label + " ([0-9]{1,10}(,[0-9]{1,10})*)").matcher(field("View"));
         return ids.find() ? Arrays.stream(ids.group(1).split(",")).map(Integer::valueOf) : Stream.empty();
     }
 }

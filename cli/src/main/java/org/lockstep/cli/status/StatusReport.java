@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.server.config.ServerIds;
 import org.lockstep.server.http.RestartAdvice;
 
 /** The state of all servers at one moment, as a table or as JSON. Scripts depend on both layouts. */
@@ -171,7 +172,7 @@ public final class StatusReport {
                 member("znodes", server.field("Node count")),
                 member("view", server.field("View")));
         Long id = server.endpoint().id();
-        String standby = id == null ? null : standbys().get(id.intValue());
+        String standby = id == null ? null : standbys().get(ServerIds.internal(id));
         return standby == null ? always : always + ", " + member("standby", standby);
     }
 

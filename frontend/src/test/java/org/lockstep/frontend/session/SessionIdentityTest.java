@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.frontend.config.SessionPasswords;
+import org.lockstep.state.Node;
 
 class SessionIdentityTest {
     @Test
@@ -16,6 +20,27 @@ class SessionIdentityTest {
         long first = ids.draw();
         assertEquals(5, first >>> 56);
         assertEquals(first + 1, ids.draw());
+    }
+
+    @Test
+    void serversThatShareTheirHighByteDrawFromDistantRanges() {
+        long now = 1_700_000_000_000L;
+        long[] firsts = IntStream.concat(IntStream.range(0, 5000), IntStream.of(65_537, 1 << 30, Integer.MAX_VALUE))
+                .mapToLong(id -> new SessionIds(id, now).draw()).sorted().toArray();
+        long idsOfAnHour = 3_600_000L << 16;
+        for (int i = 1; i < firsts.length; i++) {
+            assertTrue(firsts[i] - firsts[i - 1] > idsOfAnHour / 60, Long.toHexString(firsts[i]));
+        }
+        assertTrue(Math.abs(new SessionIds(257, now).draw() - new SessionIds(1, now).draw()) > 24 * 365 * idsOfAnHour);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 255, 256, 511, Integer.MAX_VALUE})
+    void noIdLooksLikeAnotherKindOfOwner(int serverId) {
+        for (long quarter = 0; quarter < 4; quarter++) {
+            long id = new SessionIds(serverId, quarter << 38).draw();
+            assertTrue(Node.isSessionOwner(id) && id >>> 56 != 0xff, Long.toHexString(id));
+        }
     }
 
     @Test

@@ -378,7 +378,13 @@ final class ConfigReader {
     }
 
     private int ticks(Setting setting, int absent) {
-        int millis = (Integer) source.value(setting, setting.form, -1);
+        // In ZooKeeper, a minimum below -1 is no minimum at all.
+        Form form = setting == Setting.MIN_SESSION_TIMEOUT ? Form.number(Integer.MIN_VALUE, Integer.MAX_VALUE) : setting.form;
+        int millis = (Integer) source.value(setting, form, -1);
+        if (millis < -1) {
+            source.warnings().add(source.bad(setting.key, Integer.toString(millis), "is out of range", "using 0").getMessage());
+            millis = 0;
+        }
         return source.keep(setting, millis == -1 ? absent : millis);
     }
 
@@ -417,9 +423,10 @@ final class ConfigReader {
         String superDigest = (String) source.value(Setting.SUPER_DIGEST);
         if (superDigest != null && superDigest.indexOf(':') <= 0) {
             // The value is a credential: it does not go into the message.
-            source.refuse(new ConfigException(source.place("DigestAuthenticationProvider.superDigest")
+            source.keep(Setting.SUPER_DIGEST, null);
+            source.warnings().add(source.place("DigestAuthenticationProvider.superDigest")
                 + ": DigestAuthenticationProvider.superDigest must have the form super:HASH; HASH is the Base64 digest of"
-                + " super:password"));
+                + " super:password. There is no super user");
         }
     }
 

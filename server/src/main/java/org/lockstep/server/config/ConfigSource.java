@@ -199,7 +199,7 @@ final class ConfigSource {
     Object value(Setting setting) {
         Form form = setting.form;
         return value(setting, form,
-            form.kind() == Form.Kind.TEXT ? null : attempt(() -> parse(setting.key, form, setting.absent), null));
+            form.kind() == Form.Kind.TEXT ? null : attempt(() -> parse(setting, form, setting.absent), null));
     }
 
     /** The same where range and default depend on something else. */
@@ -209,7 +209,7 @@ final class ConfigSource {
             case PREFIXED -> text(setting.key);
             case UNPREFIXED -> unprefixed(setting.key);
         };
-        Runnable read = () -> keep(setting, text == null ? absent : attempt(() -> parse(setting.key, form, text), absent));
+        Runnable read = () -> keep(setting, text == null ? absent : attempt(() -> parse(setting, form, text), absent));
         if (Fallbacks.usesDefault(setting)) {
             tolerate(read, "The default is used: " + setting.absent);
         } else {
@@ -249,9 +249,11 @@ final class ConfigSource {
         return given;
     }
 
-    private Object parse(String key, Form form, String text) throws ConfigException {
+    private Object parse(Setting setting, Form form, String text) throws ConfigException {
+        String key = setting.key;
         return switch (form.kind()) {
-            case NUMBER -> (int) toLong(key, text, form.min(), form.max());
+            case NUMBER -> toCappedInt(setting, form, text);
+            case LONG -> toLong(key, text, form.min(), form.max());
             case LIMIT -> (int) Math.max(0, toLong(key, text, form.min(), form.max()));
             case FRACTION -> toFraction(key, text);
             case BYTES -> toBytes(key, text, form.min(), form.max());
@@ -268,19 +270,35 @@ final class ConfigSource {
         return text == null ? absent : (int) toLong(key, text, min, max);
     }
 
-    private long toLong(String key, String text, long min, long max) throws ConfigException {
-        String remedy = "give a whole number from " + min + " to " + max;
-        long number;
-        try {
-            // A leading zero is no octal number to anyone who writes a port.
-            number = text.startsWith("0x") ? Long.decode(text) : Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw bad(key, text, "is not a number", remedy);
+    private int toCappedInt(Setting setting, Form form, String text) throws ConfigException {
+        long number = decode(setting.key, text, form.min(), form.max());
+        long capped = Fallbacks.capped(setting, number);
+        if (capped == number) {
+            return (int) toLong(setting.key, text, form.min(), form.max());
         }
+        warnings.add(bad(setting.key, text, "is out of range", "using " + capped).getMessage());
+        return (int) capped;
+    }
+
+    private long toLong(String key, String text, long min, long max) throws ConfigException {
+        long number = decode(key, text, min, max);
         if (number < min || number > max) {
-            throw bad(key, text, "is out of range", remedy);
+            throw bad(key, text, "is out of range", rangeRemedy(min, max));
         }
         return number;
+    }
+
+    private long decode(String key, String text, long min, long max) throws ConfigException {
+        try {
+            // A leading zero is no octal number to anyone who writes a port.
+            return text.matches("[+-]?(0[xX]|#).*") ? Long.decode(text) : Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw bad(key, text, "is not a number", rangeRemedy(min, max));
+        }
+    }
+
+    private static String rangeRemedy(long min, long max) {
+        return "give a whole number from " + min + " to " + max;
     }
 
     private double toFraction(String key, String text) throws ConfigException {

@@ -143,7 +143,7 @@ public final class DynamicConfigFile {
         EnsembleServer client = suitsZooCfg(listed, zooCfgKeys) ? listed : self;
         // A port without a host is written with 0.0.0.0, which would contradict an address in zoo.cfg.
         return new EnsembleServer(
-                line.id(),
+                line.configuredId(),
                 line.addresses(),
                 line.observer(),
                 hostOrConfigured(client.clientHost(), Setting.CLIENT_PORT_ADDRESS, zooCfgKeys),

@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.lockstep.wire.TextFiles;
 
@@ -55,6 +56,12 @@ final class EnsembleReader {
         if (!standalone) {
             new TlsReader(source).readForServers();
             readSasl();
+        }
+        for (EnsembleServer server : servers) {
+            if (server.id() != server.configuredId()) {
+                warnings.add("server." + server.configuredId() + " is outside 0 to " + Integer.MAX_VALUE
+                    + ", so logs, views and metrics call it server " + server.id());
+            }
         }
         if (servers.size() > 1) {
             warnOfMembership();
@@ -113,35 +120,35 @@ final class EnsembleReader {
         int absent = Integer.parseInt(setting.absent);
         String text = source.peek(setting.key);
         return source.keep(setting,
-            source.attempt(() -> source.toInt(setting.key, text, absent, 1, Integer.MAX_VALUE), absent));
+            source.attempt(() -> source.toInt(setting.key, text, absent, Integer.MIN_VALUE, Integer.MAX_VALUE), absent));
     }
 
     /** As in ZooKeeper: the suffix of the dynamic file's name, when that is a hexadecimal number. */
     private long version() {
         String file = (String) source.value(Setting.DYNAMIC_CONFIG_FILE);
         String suffix = file == null ? "" : file.substring(file.lastIndexOf('.') + 1);
-        return suffix.matches("[0-9a-fA-F]{1,15}") ? Long.parseLong(suffix, 16) : 0;
+        return suffix.matches("[0-7]?[0-9a-fA-F]{1,15}") ? Long.parseLong(suffix, 16) : 0;
     }
 
     private EnsembleServer onlyServer() throws ConfigException {
         EnsembleServer only = servers.get(0);
         String id = Files.isRegularFile(myIdFile) ? readMyId() : null;
-        if (id != null && !id.equals(Integer.toString(only.id()))) {
-            warnings.add(myIdFile + " contains " + id + ", but the only server line is server." + only.id() + "; using id "
-                + only.id());
+        if (id != null && !ServerIds.parse(id).equals(OptionalLong.of(only.configuredId()))) {
+            warnings.add(myIdFile + " contains " + id + ", but the only server line is server." + only.configuredId() + "; using id "
+                + only.configuredId());
         }
         return only;
     }
 
     private EnsembleServer ownServer() throws ConfigException {
         String id = readMyId();
-        if (!id.matches("\\d{1,9}")) {
+        OptionalLong number = ServerIds.parse(id);
+        if (number.isEmpty()) {
             throw new ConfigException(myIdFile + ": \"" + shortened(id) + "\" is not a server id; the file must contain only one of "
                 + ids());
         }
-        int number = Integer.parseInt(id);
         for (EnsembleServer server : servers) {
-            if (server.id() == number) {
+            if (server.configuredId() == number.getAsLong()) {
                 return server;
             }
         }
@@ -173,13 +180,13 @@ final class EnsembleReader {
     }
 
     private String ids() {
-        return servers.stream().map(server -> Integer.toString(server.id())).collect(Collectors.joining(", "));
+        return servers.stream().map(server -> Long.toString(server.configuredId())).collect(Collectors.joining(", "));
     }
 
     /** ZooKeeper refuses these for a single server too. */
     private void checkZooKeepersElection() {
         String algorithm = source.peek("electionAlg");
-        if (algorithm != null && !algorithm.equals("3")) {
+        if (algorithm != null && !algorithm.matches("\\+?0*3")) {
             source.refuse(source.bad("electionAlg", algorithm, "is no longer supported", "remove the line"));
         }
         String type = source.peek("peerType");

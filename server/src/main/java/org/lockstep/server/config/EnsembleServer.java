@@ -7,7 +7,7 @@ import org.lockstep.ensemble.core.PeerAddress;
  * One {@code server.N} line: a server of the ensemble and where it is found. Host names are as written, without the brackets of
  * an IPv6 address; they are resolved by whoever connects, at each connect.
  *
- * @param id N, from 0 to 254
+ * @param configuredId N
  * @param addresses in the order of the line; empty only for a single server without a line. The first is the one in use
  * @param observer false for a voter ({@code participant})
  * @param clientHost host part of the line's client address; null when the line gives none
@@ -15,7 +15,7 @@ import org.lockstep.ensemble.core.PeerAddress;
  * @param secureHost the same for clients that speak TLS
  * @param securePort likewise
  */
-public record EnsembleServer(int id, List<Address> addresses, boolean observer, String clientHost, int clientPort,
+public record EnsembleServer(long configuredId, List<Address> addresses, boolean observer, String clientHost, int clientPort,
         String secureHost, int securePort) {
     public EnsembleServer {
         addresses = List.copyOf(addresses);
@@ -34,8 +34,9 @@ public record EnsembleServer(int id, List<Address> addresses, boolean observer, 
         }
     }
 
-    EnsembleServer asObserver() {
-        return new EnsembleServer(id, addresses, true, clientHost, clientPort, secureHost, securePort);
+    /** The id that servers use among themselves: N, or its {@linkplain ServerIds alias}. */
+    public int id() {
+        return ServerIds.internal(configuredId);
     }
 
     /** The address in use. Only to be asked of a server that has a line. */
@@ -45,12 +46,12 @@ public record EnsembleServer(int id, List<Address> addresses, boolean observer, 
 
     /** Where the other servers find this one. Only to be asked of a server that has a line. */
     public PeerAddress peerAddress() {
-        return new PeerAddress(id, address().host(), address().quorumPort());
+        return new PeerAddress(id(), address().host(), address().quorumPort());
     }
 
     /** The line as {@code /zookeeper/config} and the four-letter word {@code conf} show it, which is as ZooKeeper's. */
     public String line() {
-        StringBuilder text = new StringBuilder("server.").append(id).append('=');
+        StringBuilder text = new StringBuilder("server.").append(configuredId).append('=');
         for (int i = 0; i < addresses.size(); i++) {
             text.append(i == 0 ? "" : "|").append(addresses.get(i));
         }

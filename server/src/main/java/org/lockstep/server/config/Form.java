@@ -16,6 +16,8 @@ record Form(Kind kind, long min, long max, String yes, String no, String hint, P
     enum Kind {
         /** An {@code Integer}. */
         NUMBER,
+        /** A {@code Long}. */
+        LONG,
         /** An {@code Integer}, where everything below 1 is 0 and means no limit, as in ZooKeeper. */
         LIMIT,
         /** A {@code Double} from 0 to 1. */
@@ -46,6 +48,10 @@ record Form(Kind kind, long min, long max, String yes, String no, String hint, P
 
     static Form number(int min, int max) {
         return new Form(Kind.NUMBER, min, max, null, null, null, Place.PREFIXED);
+    }
+
+    static Form longFrom(long min) {
+        return new Form(Kind.LONG, min, Long.MAX_VALUE, null, null, null, Place.PREFIXED);
     }
 
     static Form limit() {
@@ -88,6 +94,7 @@ record Form(Kind kind, long min, long max, String yes, String no, String hint, P
     String range() {
         return switch (kind) {
             case NUMBER -> max == Integer.MAX_VALUE ? "≥" + min : min + " to " + max;
+            case LONG -> "≥" + min;
             case LIMIT -> "≤0: unlimited";
             case FRACTION -> "0.0 to 1.0";
             case BYTES -> sizeText(min) + " to " + sizeText(max);

@@ -30,7 +30,7 @@ public final class MembersFile {
             "#.*\\Rformat=1\\Rensemble=(?<ensemble>\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})\\R"
                     + "configured=(?<configured>.*)\\R(?<voters>(?:server\\..*\\R)+)");
     private static final Pattern VOTER =
-            Pattern.compile("server\\.(?<id>\\d{1,9})=(?:\\[?(?<host>[^\\[\\]\\s]+)]?:(?<port>\\d{1,5}))?");
+            Pattern.compile("server\\.(?<id>\\d{1,10})=(?:\\[?(?<host>[^\\[\\]\\s]+)]?:(?<port>\\d{1,5}))?");
 
     private final Path zooCfg;
     private final Path path;
@@ -82,7 +82,7 @@ public final class MembersFile {
         List<PeerAddress> addresses = new ArrayList<>();
         for (String line : content.group("voters").lines().toList()) {
             Matcher voter = match(VOTER, line);
-            int id = Integer.parseInt(voter.group("id"));
+            int id = ServerIds.internal(Long.parseLong(voter.group("id")));
             voterIds.add(id);
             if (voter.group("host") != null) {
                 addresses.add(new PeerAddress(id, voter.group("host"), Integer.parseInt(voter.group("port"))));

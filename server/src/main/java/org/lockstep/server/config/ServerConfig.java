@@ -399,7 +399,12 @@ public final class ServerConfig {
         return ensemble;
     }
 
-    /** Id that goes into the top byte of session ids, 0..254: myid, or N of the single server.N line, else 1. */
+    /** The id as ZooKeeper would show it: myid, or N of the single server.N line, else 1. */
+    public long configuredServerId() {
+        return ensemble.configuredSelf().configuredId();
+    }
+
+    /** The id that servers use among themselves; see {@link ServerIds}. */
     public int serverId() {
         return ensemble.myId();
     }
@@ -562,7 +567,12 @@ public final class ServerConfig {
 
     /** A container that never had a child may go after so long; 0 is never. */
     public long containerMaxNeverUsedIntervalMillis() {
-        return (Integer) values.get(Setting.CONTAINER_MAX_NEVER_USED);
+        return (Long) values.get(Setting.CONTAINER_MAX_NEVER_USED);
+    }
+
+    /** Whether a takeover may assume that ZooKeeper's first log began with an empty tree. */
+    public boolean trustsEmptySnapshot() {
+        return (Boolean) values.get(Setting.TRUST_EMPTY_SNAPSHOT);
     }
 
     /** True when the four-letter word {@code word} may be answered. {@code srvr} always may. */

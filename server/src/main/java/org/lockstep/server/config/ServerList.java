@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.lockstep.server.config.EnsembleServer.Address;
 
 /** The servers of an ensemble as text, and what a client's reconfig makes of them, by ZooKeeper's rules. */
 public final class ServerList {
     private static final String VERSION = "version";
+    private static final int LEVEL_ONE_ID_MAX = 254;
 
     private ServerList() {}
 
@@ -82,23 +85,51 @@ public final class ServerList {
         TreeMap<Integer, EnsembleServer> byId = new TreeMap<>();
         now.forEach(server -> byId.put(server.id(), server));
         for (String id : leaving == null || leaving.isBlank() ? new String[0] : leaving.split(",")) {
-            byId.remove(Integer.parseInt(id.trim()));
+            long leaves = Long.parseLong(id.trim());
+            byId.values().removeIf(server -> server.configuredId() == leaves || server.id() == leaves);
         }
         for (String line : joining == null || joining.isBlank() ? new String[0] : joining.split(",")) {
             EnsembleServer joins = readOne(line);
             if (joins.clientPort() < 0 && joins.securePort() < 0) {
                 throw new ConfigException(line + " has no client port; add one, for example ;2181");
             }
-            byId.put(joins.id(), joins);
+            EnsembleServer replaced = byId.put(joins.id(), joins);
+            if (replaced != null && replaced.configuredId() != joins.configuredId()) {
+                throw new ConfigException(ServerLines.sameAlias(replaced, joins));
+            }
         }
         return List.copyOf(byId.values());
     }
 
     /** An observer alone is a list that nobody could vote in, and a fine line. */
     private static EnsembleServer readOne(String line) throws ConfigException {
-        return read(line.replace(":observer", ":participant")).stream().findFirst()
-            .map(server -> line.contains(":observer") ? server.asObserver() : server)
-            .orElseThrow(() -> new ConfigException("\"" + line + "\" is not a server line"));
+        String[] parts = line.split("=", 2);
+        if (parts.length < 2 || !ServerLines.isServerKey(parts[0].trim())) {
+            throw new ConfigException("\"" + line + "\" is not a server line");
+        }
+        Properties one = new Properties();
+        one.setProperty(parts[0].trim(), parts[1]);
+        return ServerLines.parse(new ConfigSource("the server list", one, new Properties()), parts[0].trim(), parts[1].trim());
+    }
+
+    /**
+     * Refuses a change that a server of an earlier release could not parse, because it would stop at that log entry. No such server
+     * can be running if it could not parse the current list either.
+     */
+    public static void requireFeatureLevelOne(List<EnsembleServer> now, List<EnsembleServer> next) throws ConfigException {
+        for (EnsembleServer server : next) {
+            if (!suitsFeatureLevelOne(server) && now.stream().allMatch(ServerList::suitsFeatureLevelOne)) {
+                throw new ConfigException(server.line() + " needs feature level 2, because earlier releases do not accept its id or"
+                    + " address; upgrade all servers and set featureLevel=2");
+            }
+        }
+    }
+
+    private static boolean suitsFeatureLevelOne(EnsembleServer server) {
+        Stream<String> hosts = Stream.concat(server.addresses().stream().map(Address::host), Stream.of(server.clientHost(), server.secureHost()));
+        return server.id() <= LEVEL_ONE_ID_MAX && server.clientPort() != 0
+            && server.addresses().stream().allMatch(address -> address.electionPort() > 0)
+            && hosts.allMatch(host -> host == null || host.matches("[^:]+|[0-9A-Fa-f:.%]+"));
     }
 
     /** A server's own line may say where it listens instead of where the others find it. */
@@ -122,7 +153,7 @@ public final class ServerList {
     }
 
     private static EnsembleServer combined(EnsembleServer peer, boolean observer, EnsembleServer client) {
-        return new EnsembleServer(peer.id(), peer.addresses(), observer, client.clientHost(), client.clientPort(), client.secureHost(),
+        return new EnsembleServer(peer.configuredId(), peer.addresses(), observer, client.clientHost(), client.clientPort(), client.secureHost(),
             client.securePort());
     }
 

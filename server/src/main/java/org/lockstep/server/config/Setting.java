@@ -9,6 +9,7 @@ import static org.lockstep.server.config.Form.isNotNo;
 import static org.lockstep.server.config.Form.isTrue;
 import static org.lockstep.server.config.Form.isYes;
 import static org.lockstep.server.config.Form.limit;
+import static org.lockstep.server.config.Form.longFrom;
 import static org.lockstep.server.config.Form.number;
 import static org.lockstep.server.config.Form.text;
 import static org.lockstep.server.config.Setting.Section.CLIENTS;
@@ -40,6 +41,8 @@ public enum Setting {
         "Holds the log, in `<dataLogDir>/lockstep-3`. A separate disk keeps checkpoints from slowing fsyncs. To change it,"
             + " stop the server and move `log.mdb` and `tail.*`; a server does not start without its log"),
     DATA_DIR_AUTOCREATE(DATA, "datadir.autocreate", isTrue(), "true", RESTART, "Create missing data directories"),
+    TRUST_EMPTY_SNAPSHOT(DATA, "snapshot.trust.empty", isTrue(), "false", RESTART,
+        "Let a [takeover](migration.md) use ZooKeeper's logs without a snapshot, even if the first one is from a later epoch"),
 
     DISK_RESERVE_BYTES(DATA, "diskReserveBytes", bytes(0, 1L << 50), "64m", AT_ONCE,
         "With [less free space](operations.md#low-disk-space), requests that add data are rejected; reads and deletes"
@@ -64,7 +67,7 @@ public enum Setting {
     GLOBAL_OUTSTANDING_LIMIT(CLIENTS, "globalOutstandingLimit", number(1, Integer.MAX_VALUE), "1000", RESTART,
         "Maximum unanswered requests before the server stops reading sockets"),
     JUTE_MAX_BUFFER(CLIENTS, "jute.maxbuffer", number(1024, 1 << 30).in(UNPREFIXED), "1048575", RESTART,
-        "Maximum request size in bytes. Larger requests close the connection. Clients have their own limit of the same name"),
+        "Maximum request size in bytes. Larger requests close the connection. Responses are subject only to the client's own limit of the same name"),
     MAX_IDENTITIES(CLIENTS, "maxIdentities", number(1, 1000), "64", AT_ONCE,
         "Maximum identities per connection, including its address. Their total size is limited to 256 bytes times this"
             + " number. An `auth` over the limit closes the connection"),
@@ -199,7 +202,7 @@ public enum Setting {
     MAX_UNSYNCED_BYTES(SAFETY, "maxUnsyncedBytes", bytes(1 << 12, 1L << 32), "32m", RESTART,
         "How many bytes fsyncs may lag behind replies. If the disk cannot keep up, writes block at four times this or an"
             + " eighth of the heap"),
-    FSYNC_WARNING(SAFETY, "fsync.warningthresholdms", number(0, Integer.MAX_VALUE), "1000", RESTART,
+    FSYNC_WARNING(SAFETY, "fsync.warningthresholdms", number(0, Integer.MAX_VALUE).in(UNPREFIXED), "1000", RESTART,
         "Log fsyncs that take longer (ms), even while they are still running"),
 
     CHECKPOINT_MILLIS(MEMORY, "checkpointMillis", number(1, 3_600_000), "1000", RESTART,
@@ -272,7 +275,7 @@ public enum Setting {
         RESTART, "Interval (ms) between checks for empty containers and expired TTL nodes"),
     CONTAINER_MAX_PER_MINUTE(RIGHTS, "znode.container.maxPerMinute", number(1, Integer.MAX_VALUE).in(UNPREFIXED), "10000",
         RESTART, "Maximum containers and TTL nodes deleted per minute"),
-    CONTAINER_MAX_NEVER_USED(RIGHTS, "znode.container.maxNeverUsedIntervalMs", number(0, Integer.MAX_VALUE).in(UNPREFIXED), "0",
+    CONTAINER_MAX_NEVER_USED(RIGHTS, "znode.container.maxNeverUsedIntervalMs", longFrom(0).in(UNPREFIXED), "0",
         RESTART, "Lifetime (ms) of a container that never had a child; 0 is unlimited"),
 
     FOUR_LETTER_WORDS(OPERATORS, "4lw.commands.whitelist", text("comma-separated, or *"), "srvr", AT_ONCE,
@@ -338,7 +341,7 @@ public enum Setting {
 
     SERVERS(ENSEMBLE, "server.N",
         text("host:port:port[:participant|observer][;[clientHost:]clientPort[;[secureHost:]securePort]]").in(FILE), "–", RESTART,
-        "One line per server, identical on all servers. N is 0 to 254 and matches that server's `<dataDir>/myid`. Servers"
+        "One line per server, identical on all servers. N is a [64-bit integer](compatibility.md#server-ids) and matches that server's `<dataDir>/myid`. Servers"
             + " use the first port; the second is required but unused. Put IPv6 addresses in brackets. Names are resolved on every"
             + " connect. Of several addresses joined by `|`, only the first is used, with a warning. The client part replaces"
             + " `clientPort` and `clientPortAddress`"),
@@ -356,9 +359,9 @@ public enum Setting {
             + " late"),
     PEER_TYPE(ENSEMBLE, "peerType", text("participant, observer").in(FILE), "–", RESTART,
         "Only checked: the `server.N` line decides, and a mismatch is logged"),
-    INIT_LIMIT(ENSEMBLE, "initLimit", number(1, Integer.MAX_VALUE).in(FILE), "10", RESTART,
+    INIT_LIMIT(ENSEMBLE, "initLimit", text("any integer").in(FILE), "10", RESTART,
         "Shown by `conf`, otherwise unused. See `failureTimeout`"),
-    SYNC_LIMIT(ENSEMBLE, "syncLimit", number(1, Integer.MAX_VALUE).in(FILE), "5", RESTART,
+    SYNC_LIMIT(ENSEMBLE, "syncLimit", text("any integer").in(FILE), "5", RESTART,
         "Shown by `conf`, otherwise unused. See `slowTimeout`"),
     FAILURE_TIMEOUT(ENSEMBLE, "failureTimeout", number(100, 600_000), "1000", RESTART,
         "A server that shows no progress for this long (ms) is removed from the view. Must be at least 8 times"
@@ -418,7 +421,7 @@ public enum Setting {
         "Trust store password, if any"),
     QUORUM_TRUST_STORE_PASSWORD_PATH(PEER_TLS, "ssl.quorum.trustStore.passwordPath", text("a file"), "–", AT_ONCE,
         "File containing the trust store password"),
-    QUORUM_HOSTNAME_VERIFICATION(PEER_TLS, "ssl.quorum.hostnameVerification", either("true", "false"), "true", RESTART,
+    QUORUM_HOSTNAME_VERIFICATION(PEER_TLS, "ssl.quorum.hostnameVerification", isTrue(), "true", RESTART,
         "Require a server's certificate to name the host in its `server.N` line. `false` lets any certificate holder act as"
             + " any server"),
     QUORUM_CLIENT_AUTH(PEER_TLS, "ssl.quorum.clientAuth", text("need, want, none"), "need", RESTART,

@@ -144,7 +144,7 @@ class EnsembleConfigTest {
         myId("4\n");
         assertTrue(error(THREE).startsWith(file + ": server 4 is not listed in "), error(THREE));
         assertTrue(error(THREE).endsWith("(1, 2, 3); correct the file, or add a server.4 line on every server"), error(THREE));
-        for (String garbled : List.of("", "two", "-2", "0x2", "2 3", "99999999999999999999")) {
+        for (String garbled : List.of("", "two", "-1", "0x2", "2 3", "99999999999999999999")) {
             myId(garbled);
             assertEquals(file + ": \"" + garbled + "\" is not a server id; the file must contain only one of 1, 2, 3",
                 error(THREE));
@@ -181,9 +181,9 @@ class EnsembleConfigTest {
         "rdma.address=0.0.0.0", "rdma.address=::1", "rdma.ringBytes=3m", "rdma.ringBytes=32k", "rdma.port=70000",
         "rdma.spinMicros=-1", "minView=0", "minView=4",
         "bootstrap.expect=1", "bootstrap.expect=4", "failureTimeout=399", "heartbeatMillis=5", "heartbeatMillis=126",
-        "slowTimeout=1", "lagTimeout=49", "lagTimeout=1001", "lagTimeout=soon", "standby=maybe", "restartGrace=-1", "initLimit=0", "syncLimit=x", "quorumListenOnAllIPs=yes", "sslQuorum=true",
+        "slowTimeout=1", "lagTimeout=49", "lagTimeout=1001", "lagTimeout=soon", "standby=maybe", "restartGrace=-1", "syncLimit=x", "quorumListenOnAllIPs=yes", "sslQuorum=true",
         "quorum.auth.learnerRequireSasl=true", "quorum.auth.serverRequireSasl=true", "server.4=d:1:2:boss", "server.4=d:1:1", "server.4=d:0:1",
-        "server.4=d:1", "server.4=d:1:70000", "server.4=d:1:2;x:y", "server.4=d:1:2|e:3:4|", "server.4=fe80::1:1:2",
+        "server.4=d:1", "server.4=d:1:70000", "server.4=d:1:2;x:y", "server.4=d:1:2||e:3:4", "server.4=fe80::1:1:2",
         "server.4=d:1:2:observer|e:1:2:participant", "server.4=A:2888:9", "clientPortAddress=127.0.0.1,",
         "server.4=d:1:2;3;4;5"})
     void namesKeyAndValueOfWhatIsWrong(String line) {

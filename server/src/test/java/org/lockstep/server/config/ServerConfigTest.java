@@ -169,10 +169,10 @@ class ServerConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"clientPort=70000", "clientPort=abc", "tickTime=0", "tickTime=2s",
-        "reconfigEnabled=yes", "fsyncPolicy=fast", "minSessionTimeout=99999", "jute.maxbuffer=1",
-        "maxUnsyncedBytes=1t", "checkpointMillis=0", "cacheBytes=-1", "globalOutstandingLimit=0", "standaloneEnabled=false",
+        "reconfigEnabled=yes", "fsyncPolicy=fast", "minSessionTimeout=99999",
+        "maxUnsyncedBytes=1t", "checkpointMillis=0", "cacheBytes=-1", "standaloneEnabled=false",
         "DigestAuthenticationProvider.digestAlg=ROT13", "server.1=host", "server.x=h:1:2", "server.1=h:1:2:observer",
-        "server.300=h:1:2", "secureClientPort=2281", "client.portUnification=true",
+        "server.-1=h:1:2", "server.9223372036854775808=h:1:2", "secureClientPort=2281", "client.portUnification=true",
         "enforce.auth.enabled=true", "maxUnsyncedBytes=k",
         "loneClientSpinMicros=10001", "reads=fast", "maxIdentities=0", "maxAclEntries=0", "watchBytes=1000",
         "sessionSecretFile=/nowhere/secret", "sessionSecretUse=always", "sessionSecretUse=required", "leaveOutRequests=1.2.3"})
@@ -304,8 +304,11 @@ class ServerConfigTest {
     }
 
     @Test
-    void superDigestIsNeverPrinted() {
-        assertFalse(error("DigestAuthenticationProvider.superDigest=secret").contains("secret"));
+    void superDigestIsNeverPrinted() throws ConfigException {
+        ServerConfig config = read("DigestAuthenticationProvider.superDigest=secret");
+        assertNull(config.superDigest());
+        assertTrue(config.warnings().toString().contains("There is no super user"));
+        assertFalse(config.warnings().toString().contains("secret"));
     }
 
     @Test

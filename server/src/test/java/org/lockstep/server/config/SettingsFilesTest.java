@@ -39,6 +39,7 @@ class SettingsFilesTest {
         keys marked *-D* also as `-DKEY=VALUE`. The file takes precedence. Sizes accept `k`, `m` and `g`. Keys marked *live* take
         effect on [reload](operations.md#reload-the-configuration); the others need a restart. Allowed values are in parentheses.
         A key marked *Replicated* has one value for the whole ensemble; every other key is local to its server.
+        A value that ZooKeeper accepts outside these ranges is [replaced, with a warning](compatibility.md#configuration-keys).
 
         `SettingsFilesTest` generates this page from `Setting.java`.
         """;
@@ -54,7 +55,10 @@ class SettingsFilesTest {
         | Reads queued behind writes, all clients | 1/16 of the heap | Sockets are not read |
         | Unsent output of one client (only watch events get this far) | 64 MiB | It is disconnected and logged |
         | Unsent output of all clients | 1/4 of the heap or of `-XX:MaxDirectMemorySize` | The client with the most is disconnected and logged |
-        | One read response | 1/16 of the heap, at most 64 MiB | MARSHALLINGERROR, logged; use fewer children or more heap |
+        | A listing or a znode's data in one piece | 1/32 of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
+        | Streamed responses | 64 at a time | Further ones wait |
+        | Memory held by streamed responses | 1/4 of the heap | The client that holds the most is disconnected and logged |
+        | Any other read response | 1/16 of the heap, at most 64 MiB | MARSHALLINGERROR, logged |
         | Admin and `/metrics` connections | 200; unsent output 1/16 of the heap | The longest idle one is closed, so health checks get through |
         | Changes not yet on disk | 1/5 of the heap | Sockets are not read |
         | In-flight writes of 16 KiB or more, per server | 2 MiB; multis count four times | They queue, one per connection; other clients' smaller writes pass |
