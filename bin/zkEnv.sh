@@ -210,11 +210,11 @@ cfg_directory() {
 
 # read_myid DATA_DIR: prints the server id in myid; nothing if there is no valid one.
 read_myid() {
-    local id number='^[[:space:]]*([0-9]{1,9})[[:space:]]*$'
+    local id number='^[[:space:]]*(-?)([0-9]{1,19})[[:space:]]*$'
     [[ -f $1/myid && -r $1/myid ]] || return 0
     id=$(LC_ALL=C tr '\0' '?' <"$1/myid")
     [[ $id =~ $number ]] || id=$(cfg_query myid "$1/myid") || return 1
-    [[ ! $id =~ $number ]] || echo $((10#${BASH_REMATCH[1]}))
+    [[ ! $id =~ $number ]] || echo "${BASH_REMATCH[1]}$((10#${BASH_REMATCH[2]}))"
 }
 
 # cfg_plain KEY FILE: the common case, without a JVM. A KEY that ends in a dot selects all lines with that prefix. Prints nothing

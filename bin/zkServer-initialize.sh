@@ -13,7 +13,7 @@ Usage: ${0##*/} [OPTION...]
 Creates a server's data directories and its myid file, and makes it forget its previous ensemble.
 
   --configfile=FILE  the zoo.cfg that names the directories (default $ZOOCFG)
-  --myid=N           this server's id in its server.N line, 0 to 254
+  --myid=N           this server's id in its server.N line
   --force            delete existing Lockstep data
   -h, --help         show this help
   --version          print the version
@@ -42,8 +42,9 @@ parse_arguments() {
         esac
         shift
     done
-    [[ -z $MYID || $MYID =~ ^(0|[1-9][0-9]{0,2})$ ]] && ((${MYID:-0} <= 254)) \
-        || die 1 "Error: --myid=$MYID is not a server id; give a number from 0 to 254."
+    # A number of more than 64 bits wraps around, and so differs from its text.
+    [[ -z $MYID ]] || [[ $MYID =~ ^(0|-?[1-9][0-9]*)$ && $MYID != -1 && $((MYID)) == "$MYID" ]] \
+        || die 1 "Error: --myid=$MYID is not a server id; give a 64-bit integer other than -1."
 }
 
 parse_arguments "$@"

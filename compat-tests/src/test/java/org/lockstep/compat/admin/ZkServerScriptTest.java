@@ -311,13 +311,13 @@ class ZkServerScriptTest {
         Run again = initialize.run("--myid=4", file);
         assertEquals(1, again.code());
         assertTrue(again.err().contains("data already exists in " + data), again.toString());
-        assertEquals(0, initialize.run("--myid=4", "--force", file).code());
-        assertEquals("4\n", Files.readString(pidFile.resolveSibling("myid")));
+        assertEquals(0, initialize.run("--myid=1001", "--force", file).code());
+        assertEquals("1001\n", Files.readString(pidFile.resolveSibling("myid")));
         assertFalse(Files.exists(data));
         Path zooKeepers = Files.createDirectory(pidFile.resolveSibling("version-2"));
         assertEquals(1, initialize.run("--myid=5", "--force", file).code());
         assertTrue(Files.exists(zooKeepers));
-        assertEquals(1, initialize.run("--myid=256", file).code());
+        assertTrue(initialize.run("--myid=99999999999999999999", file).err().contains("is not a server id"));
     }
 
     @Test
