@@ -40,7 +40,7 @@ public final class SettingsText {
         line(text, "dataLogSize", server.logDirectoryBytes());
         settings(text, config, shown, OF_EVERY_SERVER);
         // ZooKeeper's standalone server says 0, whatever it puts into session ids.
-        line(text, "serverId", server.mode().equals("standalone") ? 0 : config.serverId());
+        line(text, "serverId", server.mode().equals("standalone") ? 0 : config.configuredServerId());
         EnsembleConfig ensemble = config.ensemble();
         if (!ensemble.standalone()) {
             settings(text, config, shown, List.of(Setting.INIT_LIMIT, Setting.SYNC_LIMIT));

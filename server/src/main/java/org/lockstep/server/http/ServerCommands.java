@@ -75,7 +75,7 @@ final class ServerCommands {
         data.put("max_client_cnxns", config.maxClientCnxns());
         data.put("min_session_timeout", config.minSessionTimeoutMillis());
         data.put("max_session_timeout", config.maxSessionTimeoutMillis());
-        data.put("server_id", server.ensemble() == null ? 0 : config.serverId());
+        data.put("server_id", server.ensemble() == null ? 0 : config.configuredServerId());
         data.put("client_port_listen_backlog", config.listenBacklog());
         return data;
     }
