@@ -68,7 +68,9 @@ final class ClientPorts implements AutoCloseable {
     }
 
     private void listen(ServerConfig config) throws IOException {
-        if (config.portUnification()) {
+        if (config.portUnification() && config.bindAddress() == null) {
+            LOG.warn("client.portUnification has no effect without clientPort: secureClientPort accepts only TLS");
+        } else if (config.portUnification()) {
             plain = door.listen(config.bindAddress(), io, tls, config.handshakeTimeoutMillis(), true);
         } else if (config.bindAddress() != null) {
             plain = door.listen(config.bindAddress());

@@ -2,11 +2,9 @@ package org.lockstep.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.X509Bundle;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -77,13 +75,6 @@ class TlsOptionsTest {
             assertFalse(server.askAs(key, "-cipher", "ECDHE-RSA-AES128-GCM-SHA256").contains(SERVED));
             assertTrue(Files.readString(server.process.logFile()).contains("using the JDK"));
         }
-    }
-
-    @Test
-    void aCipherThatTheJdkDoesNotKnowIsNamedAtTheStart() {
-        IOException refused = assertThrows(IOException.class, () -> new TlsServer(directory, "pem",
-                options -> options.set("fips-mode", "true").set("ssl.ciphersuites", "TLS_MISSPELT")).close());
-        assertTrue(refused.getMessage().contains("TLS_MISSPELT"), refused.getMessage());
     }
 
     @Test

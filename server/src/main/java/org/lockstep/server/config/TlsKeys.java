@@ -5,8 +5,13 @@ enum TlsKeys {
     CLIENTS(""),
     SERVERS("QUORUM_");
 
-    /** Where one file is, and what else is to be known of it. */
+    /** Where one file is, and what else is to be known of it; {@code passwordPath} is null where no such setting exists. */
     record Store(Setting location, Setting type, Setting password, Setting passwordPath) {}
+
+    static final Store METRICS_KEY =
+        new Store(Setting.METRICS_KEY_STORE, Setting.METRICS_KEY_STORE_TYPE, Setting.METRICS_KEY_STORE_PASSWORD, null);
+    static final Store METRICS_TRUST =
+        new Store(Setting.METRICS_TRUST_STORE, Setting.METRICS_TRUST_STORE_TYPE, Setting.METRICS_TRUST_STORE_PASSWORD, null);
 
     final Store key;
     final Store trust;

@@ -11,6 +11,9 @@ import java.util.function.Function;
 /** Reads what is about TLS, where it is spoken: with clients, with the other servers. */
 final class TlsReader {
     private static final List<String> PROTOCOLS_DEFAULT = List.of("TLSv1.3", "TLSv1.2");
+    private static final List<String> PROTOCOLS_OBSOLETE = List.of("TLSv1.1", "TLSv1", "SSLv3", "SSLv2Hello");
+    /** Names of a whole {@code SSLContext}, which leave the versions open. */
+    private static final List<String> PROTOCOL_FAMILIES = List.of("TLS", "SSL");
 
     private final ConfigSource source;
 
@@ -34,7 +37,6 @@ final class TlsReader {
             return false;
         }
         source.value(Setting.IO_THREADS, Setting.IO_THREADS.form, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
-        source.value(Setting.TRUST_STORE);
         if (port == 0) {
             requireFiles(TlsKeys.CLIENTS, Setting.PORT_UNIFICATION, "true", Setting.KEY_STORE);
         } else {
@@ -61,14 +63,22 @@ final class TlsReader {
     }
 
     private void readPeerKeys(Setting cause) {
-        // Without a list of its own the JDK's would let in half of the world.
-        requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE, Setting.QUORUM_TRUST_STORE);
-        source.flag(Setting.QUORUM_HOSTNAME_VERIFICATION);
+        requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE);
+        if (!source.flag(Setting.QUORUM_HOSTNAME_VERIFICATION)) {
+            // The JDK's list would let in half of the world.
+            requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_TRUST_STORE);
+        } else if (text(Setting.QUORUM_TRUST_STORE) == null && !source.has(Setting.QUORUM_CONTEXT_SUPPLIER.key)) {
+            source.warnings().add(Setting.QUORUM_TRUST_STORE.key + " is not set, so any host with a certificate that the JDK"
+                + " trusts can connect as a server; set it, or keep the peer port private");
+        }
+        source.tolerate(() -> source.keep(Setting.QUORUM_CLIENT_AUTH, word(Setting.QUORUM_CLIENT_AUTH, "need", "want", "none")),
+            "The default is used: need");
         read(TlsKeys.SERVERS);
     }
 
     /** What the admin server speaks: with the keys that this server shows to others, as in ZooKeeper. */
     void readForAdmin() {
+        readForMetrics();
         boolean forced = source.flag(Setting.ADMIN_FORCE_HTTPS);
         boolean unified = source.flag(Setting.ADMIN_PORT_UNIFICATION);
         if (!source.flag(Setting.ADMIN_ENABLED) || !forced && !unified) {
@@ -86,14 +96,56 @@ final class TlsReader {
             requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE, Setting.QUORUM_TRUST_STORE);
         } else {
             requireFiles(TlsKeys.SERVERS, cause, "true", Setting.QUORUM_KEY_STORE);
-            source.value(Setting.QUORUM_TRUST_STORE);
         }
         read(TlsKeys.SERVERS);
     }
 
+    /** HTTPS for {@code /metrics}. Earlier releases ignored these keys, so an error only keeps that port closed. */
+    private void readForMetrics() {
+        if (!source.tolerate(this::readMetricsKeys, "Metrics are not served over HTTPS")) {
+            source.keep(Setting.METRICS_HTTPS_PORT, -1);
+        }
+        String asked = source.text(Setting.METRICS_HTTPS_PORT.key);
+        if (asked != null && !asked.isEmpty() && !asked.equals("-1") && !source.has(Setting.METRICS_PORT.key)) {
+            source.keep(Setting.METRICS_PROVIDER, ""); // as in ZooKeeper, there is no plain port then
+        }
+    }
+
+    private void readMetricsKeys() {
+        int port = source.number(Setting.METRICS_HTTPS_PORT);
+        if (port < 0) {
+            return;
+        }
+        if (!AdminConfig.PROMETHEUS.equals(source.text(Setting.METRICS_PROVIDER.key))) {
+            source.refuse(source.bad(Setting.METRICS_HTTPS_PORT.key, Integer.toString(port), "needs the Prometheus provider",
+                "set " + Setting.METRICS_PROVIDER.key + "=" + AdminConfig.PROMETHEUS));
+            return;
+        }
+        requireFiles(Setting.METRICS_HTTPS_PORT, Integer.toString(port), Setting.METRICS_KEY_STORE);
+        if (source.flag(Setting.METRICS_NEED_CLIENT_AUTH)) {
+            requireFiles(Setting.METRICS_NEED_CLIENT_AUTH, "true", Setting.METRICS_TRUST_STORE);
+        }
+        store(TlsKeys.METRICS_KEY);
+        store(TlsKeys.METRICS_TRUST);
+        source.keep(Setting.METRICS_PROTOCOLS, versions(Setting.METRICS_PROTOCOLS));
+        source.keep(Setting.METRICS_CIPHERS, list(text(Setting.METRICS_CIPHERS)));
+    }
+
+    /** The text of {@code setting}, or null. Templates leave values empty, which ZooKeeper takes for absent. */
+    private String text(Setting setting) {
+        String text = setting == null ? null : (String) source.value(setting);
+        return text == null || !text.isEmpty() ? text : source.keep(setting, null);
+    }
+
     private void requireFiles(TlsKeys keys, Setting cause, String causeValue, Setting... files) {
-        List<String> missing = Arrays.stream(files).filter(file -> source.value(file) == null).map(Setting::key).toList();
-        if (source.value(keys.of(Setting.CONTEXT_SUPPLIER)) == null && !missing.isEmpty()) {
+        if (source.value(keys.of(Setting.CONTEXT_SUPPLIER)) == null) {
+            requireFiles(cause, causeValue, files);
+        }
+    }
+
+    private void requireFiles(Setting cause, String causeValue, Setting... files) {
+        List<String> missing = Arrays.stream(files).filter(file -> text(file) == null).map(Setting::key).toList();
+        if (!missing.isEmpty()) {
             source.refuse(source.bad(cause.key, causeValue, "needs " + String.join(" and ", missing),
                 "add " + String.join("=/path/to/a/file.pem, ", missing) + "=/path/to/a/file.pem"));
         }
@@ -102,7 +154,7 @@ final class TlsReader {
     private void read(TlsKeys keys) {
         store(keys.key);
         store(keys.trust);
-        source.keep(keys.of(Setting.TLS_PROVIDER), word(keys.of(Setting.TLS_PROVIDER), "openssl", "jdk"));
+        source.keep(keys.of(Setting.TLS_PROVIDER), word(keys.of(Setting.TLS_PROVIDER), "openssl", "jdk", "openssl_refcnt"));
         protocols(keys);
         source.keep(keys.of(Setting.CIPHERS), list((String) source.value(keys.of(Setting.CIPHERS))));
         Setting supplier = keys.of(Setting.CONTEXT_SUPPLIER);
@@ -116,10 +168,10 @@ final class TlsReader {
     }
 
     private void store(TlsKeys.Store store) {
-        String file = (String) source.values().get(store.location());
-        String given = (String) source.value(store.type());
+        String file = text(store.location());
+        String given = text(store.type());
         source.value(store.password());
-        String passwordFile = (String) source.value(store.passwordPath());
+        String passwordFile = text(store.passwordPath());
         requireReadable(store.location(), file, "give a file that the server's user can read");
         requireReadable(store.passwordPath(), passwordFile, "give a readable file that contains the password");
         String known = given == null ? null : given.toUpperCase(Locale.ROOT);
@@ -154,18 +206,30 @@ final class TlsReader {
     }
 
     private void protocols(TlsKeys keys) {
-        List<String> versions = list((String) source.value(keys.of(Setting.PROTOCOLS)));
-        String only = (String) source.value(keys.of(Setting.PROTOCOL));
-        if (versions.isEmpty()) {
-            versions = only == null ? PROTOCOLS_DEFAULT : List.of(only);
+        boolean listed = text(keys.of(Setting.PROTOCOLS)) != null;
+        String only = text(keys.of(Setting.PROTOCOL));
+        Setting from = keys.of(listed ? Setting.PROTOCOLS : Setting.PROTOCOL);
+        if (!listed && only != null && (PROTOCOL_FAMILIES.contains(only) || PROTOCOLS_OBSOLETE.contains(only))) {
+            source.notices().add(from.key + "=" + only + " is taken to mean " + String.join(" and ", PROTOCOLS_DEFAULT));
+            source.keep(keys.of(Setting.PROTOCOLS), PROTOCOLS_DEFAULT);
+        } else {
+            source.keep(keys.of(Setting.PROTOCOLS), versions(from));
         }
-        for (String version : versions) {
-            if (!PROTOCOLS_DEFAULT.contains(version)) {
-                source.refuse(source.bad(keys.of(only == null ? Setting.PROTOCOLS : Setting.PROTOCOL).key, version,
-                    "is not a supported TLS version", "use TLSv1.3 or TLSv1.2"));
+    }
+
+    /** The versions that {@code setting} lists. Obsolete ones are left out if others remain: the JDK disables them too. */
+    private List<String> versions(Setting setting) {
+        List<String> listed = list(text(setting));
+        List<String> usable = listed.stream().filter(PROTOCOLS_DEFAULT::contains).toList();
+        for (String version : listed) {
+            ConfigException unsupported = source.bad(setting.key, version, "is not a supported TLS version", "use TLSv1.3 or TLSv1.2");
+            if (PROTOCOLS_OBSOLETE.contains(version) && !usable.isEmpty()) {
+                source.warnings().add(unsupported.getMessage() + ". It is ignored");
+            } else if (!usable.contains(version)) {
+                source.refuse(unsupported);
             }
         }
-        source.keep(keys.of(Setting.PROTOCOLS), versions);
+        return usable.isEmpty() ? PROTOCOLS_DEFAULT : usable;
     }
 
     private static List<String> list(String text) {
@@ -189,6 +253,7 @@ final class TlsReader {
         }
         return new PeerTlsConfig(dials, !dials || (Boolean) values.get(Setting.QUORUM_PORT_UNIFICATION),
             (Boolean) values.get(Setting.QUORUM_HOSTNAME_VERIFICATION),
+            "want".equals(values.get(Setting.QUORUM_CLIENT_AUTH)) || "none".equals(values.get(Setting.QUORUM_CLIENT_AUTH)),
             of(values, TlsKeys.SERVERS, TlsConfig.ClientAuth.NEED));
     }
 
@@ -198,6 +263,19 @@ final class TlsReader {
             && ((Boolean) values.get(Setting.ADMIN_FORCE_HTTPS) || (Boolean) values.get(Setting.ADMIN_PORT_UNIFICATION));
         return !speaks ? null : of(values, TlsKeys.SERVERS, (Boolean) values.get(Setting.ADMIN_NEED_CLIENT_AUTH)
             ? TlsConfig.ClientAuth.NEED : TlsConfig.ClientAuth.NONE);
+    }
+
+    /** The same for {@code /metrics}; null without HTTPS. */
+    static AdminConfig.Https forMetrics(Map<Setting, Object> values) {
+        int port = (Integer) values.get(Setting.METRICS_HTTPS_PORT);
+        if (port < 0) {
+            return null;
+        }
+        TlsConfig.ClientAuth clientAuth = (Boolean) values.get(Setting.METRICS_NEED_CLIENT_AUTH) ? TlsConfig.ClientAuth.NEED
+            : (Boolean) values.get(Setting.METRICS_WANT_CLIENT_AUTH) ? TlsConfig.ClientAuth.WANT : TlsConfig.ClientAuth.NONE;
+        return new AdminConfig.Https(port, new TlsConfig(store(values, TlsKeys.METRICS_KEY), store(values, TlsKeys.METRICS_TRUST),
+            clientAuth, texts(values.get(Setting.METRICS_PROTOCOLS)), texts(values.get(Setting.METRICS_CIPHERS)),
+            !(Boolean) values.get(Setting.FIPS_MODE), false, false, true, null));
     }
 
     private static TlsConfig of(Map<Setting, Object> values, TlsKeys keys, TlsConfig.ClientAuth clientAuth) {

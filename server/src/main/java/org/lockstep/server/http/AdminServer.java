@@ -1,12 +1,14 @@
 package org.lockstep.server.http;
 
 import com.codahale.metrics.MetricRegistry;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.ChannelHandler;
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.Figures;
@@ -35,16 +37,34 @@ public final class AdminServer {
      * @param initialConfiguration the text of zoo.cfg
      */
     public static void open(AdminConfig config, Facts facts, String initialConfiguration) {
-        if (!config.enabled() && !config.metricsEnabled()) {
+        if (!config.enabled() && !config.metricsEnabled() && config.metricsHttps() == null) {
             return;
         }
         AdminServer server = new AdminServer();
         if (config.enabled()) {
             server.openPages(config, facts, initialConfiguration);
         }
-        if (config.metricsEnabled()) {
-            server.open("metricsProvider.httpPort", config.metricsAddress(), config.metricsPort(), config.idleTimeoutMillis(),
-                    null, first(query -> metrics(query, facts, config.jvmMetrics())));
+        server.openMetrics(config, facts);
+    }
+
+    /** As in ZooKeeper, one port takes both HTTP and HTTPS if the two settings name the same. */
+    private void openMetrics(AdminConfig config, Facts facts) {
+        Function<Query, Answer> page = first(query -> metrics(query, facts, config.jvmMetrics()));
+        AdminConfig.Https https = config.metricsHttps();
+        boolean unified = false;
+        if (https != null) {
+            try {
+                boolean samePort = config.metricsEnabled() && https.port() != 0 && https.port() == config.metricsPort();
+                AdminTls tls = new AdminTls(config, AdminConfig::metricsTls, samePort, facts,
+                        Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("lockstep-metrics-tls", true)));
+                open("metricsProvider.httpsPort", config.metricsAddress(), https.port(), config.idleTimeoutMillis(), tls, page);
+                unified = samePort;
+            } catch (ConfigException e) {
+                LOG.warn("{}. Metrics are not served over HTTPS", e.getMessage());
+            }
+        }
+        if (config.metricsEnabled() && !unified) {
+            open("metricsProvider.httpPort", config.metricsAddress(), config.metricsPort(), config.idleTimeoutMillis(), null, page);
         }
     }
 
@@ -57,7 +77,8 @@ public final class AdminServer {
         commands.add(new Command(List.of("ensemble"), Command.Need.NOTHING, (asked, query) -> members.all(true)));
         try {
             open("admin.serverPort", config.address(), config.port(), config.idleTimeoutMillis(),
-                    config.tls() == null ? null : new AdminTls(config, facts, timeline.thread()),
+                    config.tls() == null ? null
+                            : new AdminTls(config, AdminConfig::tls, config.takesPlainText(), facts, timeline.thread()),
                     first(new CommandPages(facts, config.commandUrl(), commands)::answer, new HealthPages(facts)::answer,
                             new ZnodePages(facts)::answer, new Page(facts, timeline, members)::answer));
         } catch (ConfigException e) {
@@ -96,7 +117,7 @@ public final class AdminServer {
         };
     }
 
-    private void open(String key, String host, int port, int idleTimeoutMillis, Function<ByteBufAllocator, ChannelHandler> tls,
+    private void open(String key, String host, int port, int idleTimeoutMillis, Consumer<Channel> tls,
             Function<Query, Answer> pages) {
         try {
             int bound = http.open(host, port, idleTimeoutMillis, tls, uri -> uri.matches(".*/rest(ore)?(\\?.*)?"), pages);

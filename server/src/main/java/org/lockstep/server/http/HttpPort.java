@@ -1,10 +1,8 @@
 package org.lockstep.server.http;
 
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -21,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.lockstep.log.QuietThread;
@@ -56,13 +55,13 @@ final class HttpPort {
     /**
      * Listens on one more address.
      *
-     * @param tls makes what a connection begins with; null where plain text is spoken
+     * @param tls adds TLS to a new connection; null where plain text is spoken
      * @param takesLarge whether what is posted to a URI may be larger than memory
      * @param pages answers what is asked for there, on a thread that may wait
      * @return the port, also when any free one was asked for
      * @throws IOException when the address cannot be had
      */
-    int open(String host, int port, int idleTimeoutMillis, Function<ByteBufAllocator, ChannelHandler> tls,
+    int open(String host, int port, int idleTimeoutMillis, Consumer<Channel> tls,
             Predicate<String> takesLarge, Function<Query, Answer> pages) throws IOException {
         HttpExchange.Workers workers = new HttpExchange.Workers(answers, readiness, downloads);
         ChannelFuture bound = new ServerBootstrap().group(sockets).channel(NioServerSocketChannel.class)
@@ -74,7 +73,7 @@ final class HttpPort {
                                 .addLast(connections)
                                 .addLast(new IdleStateHandler(0, 0, idleTimeoutMillis, TimeUnit.MILLISECONDS));
                         if (tls != null) {
-                            channel.pipeline().addLast(tls.apply(channel.alloc()));
+                            tls.accept(channel);
                         }
                         channel.pipeline()
                                 .addLast(new HttpServerCodec())

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -27,6 +28,7 @@ public final class Providers implements AuthProviders, AutoCloseable {
     private static final int THREADS_MAX = 16;
     private static final int IDLE_SECONDS = 60;
 
+    /** Null when no provider needs jars. */
     private final ProviderLoader loader;
     private final Map<String, AuthProvider> byScheme = new HashMap<>();
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(THREADS_MAX, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS,
@@ -44,18 +46,29 @@ public final class Providers implements AuthProviders, AutoCloseable {
      * @param places jars, and directories of such
      */
     public static Providers open(Map<String, String> classes, List<Path> places) throws ConfigException {
-        if (classes.isEmpty()) {
-            return null;
-        }
-        Providers opened;
+        return open(classes, places, null);
+    }
+
+    /** The same, for a server that {@code server} can query. */
+    public static Providers open(Map<String, String> classes, List<Path> places, KeyProvider.Server server) throws ConfigException {
+        Map<String, String> custom = new LinkedHashMap<>(classes);
+        boolean hasKeyProvider = custom.values().removeIf(KeyProvider.ZOOKEEPER_CLASS::equals);
+        ProviderLoader loader = null;
         try {
-            opened = new Providers(ProviderLoader.open(places));
+            loader = custom.isEmpty() ? null : ProviderLoader.open(places);
         } catch (ProviderException e) {
-            classes.forEach((key, name) -> warnOfMissing(key, name, e));
+            custom.forEach((key, name) -> warnOfMissing(key, name, e));
+            custom.clear();
+        }
+        if (loader == null && !hasKeyProvider) {
             return null;
         }
+        Providers opened = new Providers(loader);
+        if (hasKeyProvider) {
+            opened.byScheme.put(KeyProvider.SCHEME, new KeyProvider(server));
+        }
         try {
-            for (Map.Entry<String, String> entry : classes.entrySet()) {
+            for (Map.Entry<String, String> entry : custom.entrySet()) {
                 opened.add(entry.getKey(), entry.getValue());
             }
             return opened;
@@ -99,7 +112,7 @@ public final class Providers implements AuthProviders, AutoCloseable {
     /** What providers are to see of a connection. */
     @Override
     public AuthClient client(AuthClient.Facts facts) {
-        return loader.client(facts);
+        return loader == null ? new KeyProvider.Client() : loader.client(facts);
     }
 
     /** Has {@code task} run by a thread that may wait. */
@@ -112,7 +125,9 @@ public final class Providers implements AuthProviders, AutoCloseable {
     public void close() {
         threads.shutdownNow();
         try {
-            loader.close();
+            if (loader != null) {
+                loader.close();
+            }
         } catch (IOException e) {
             LOG.warn("Cannot close the jars of the authentication providers", e);
         }

@@ -26,6 +26,9 @@ public final class ClientTls implements TlsTerms {
     /** @throws ConfigException when the files do not give what a server needs */
     public ClientTls(ServerConfig config) throws ConfigException {
         keys = new ServerTls(config.tls(), true);
+        if (config.bindAddress() == null) {
+            keys.requireUsable(); // there is no plain port to serve from
+        }
         handshakesMax = config.tlsHandshakesMax();
         adopt(config);
     }
@@ -57,8 +60,13 @@ public final class ClientTls implements TlsTerms {
     }
 
     @Override
-    public SslHandler newHandler(ByteBufAllocator buffers) {
-        return keys.newHandler(buffers);
+    public SslHandler newHandler(ByteBufAllocator buffers, InetAddress client) {
+        return keys.newHandler(buffers, client);
+    }
+
+    @Override
+    public String onFailure(InetAddress client, Throwable failure) {
+        return keys.onFailure(client, failure);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.DelegatingSslContext;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
@@ -13,8 +12,12 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.internal.tcnative.SSL;
 import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -33,8 +36,11 @@ final class Contexts {
      * For those who connect to this server.
      *
      * @param checksDates the caller finds out whether a certificate has run out; else nobody resumes who may have shown one
+     * @param anyUsage as for {@link CertificateChecker}
      */
-    static SslContext ofDialed(TlsConfig config, boolean checksDates) throws ConfigException {
+    static SslContext ofDialed(TlsMaterial material, ProviderChoice provider, boolean checksDates, boolean anyUsage)
+            throws ConfigException {
+        TlsConfig config = material.config();
         ClientAuth clientAuth = switch (config.clientAuth()) {
             case NEED -> ClientAuth.REQUIRE;
             case WANT -> ClientAuth.OPTIONAL;
@@ -42,7 +48,8 @@ final class Contexts {
         };
         boolean resumes = !Revocation.checks(config) && (checksDates || clientAuth == ClientAuth.NONE);
         return config.supplier() != null ? supplied(config, false, clientAuth)
-                : build(config, KeyFiles.withKey(config.keyStore(), true).clientAuth(clientAuth), resumes);
+                : build(material, provider, resumes, keys -> SslContextBuilder.forServer(keys).clientAuth(clientAuth)
+                        .trustManager(material.trustManager(anyUsage)));
     }
 
     /**
@@ -50,10 +57,12 @@ final class Contexts {
      *
      * @param checksHosts their certificates must name the host that was dialed
      */
-    static SslContext ofDialing(TlsConfig config, boolean checksHosts) throws ConfigException {
+    static SslContext ofDialing(TlsMaterial material, boolean checksHosts) throws ConfigException {
+        TlsConfig config = material.config();
         String check = checksHosts ? "HTTPS" : null;
         if (config.supplier() == null) {
-            return build(config, KeyFiles.withKey(config.keyStore(), false).endpointIdentificationAlgorithm(check), false);
+            return build(material, material.provider(), false, keys -> SslContextBuilder.forClient().keyManager(keys)
+                    .trustManager(material.trustManager(false)).endpointIdentificationAlgorithm(check));
         }
         return withEachEngine(supplied(config, true, ClientAuth.NONE), engine -> {
             SSLParameters parameters = engine.getSSLParameters();
@@ -62,17 +71,18 @@ final class Contexts {
         });
     }
 
-    private static SslContext build(TlsConfig config, SslContextBuilder builder, boolean resumes) throws ConfigException {
-        boolean asks = Revocation.checks(config);
+    private static SslContext build(TlsMaterial material, ProviderChoice provider, boolean resumes,
+            Function<KeyManagerFactory, SslContextBuilder> withKeys) throws ConfigException {
+        TlsConfig config = material.config();
         try {
-            builder.trustManager(asks ? Revocation.trusted(config) : KeyFiles.trusted(config.trustStore()))
-                    .sslProvider(isBoringSsl(config) ? SslProvider.OPENSSL : SslProvider.JDK)
+            SslContextBuilder builder = withKeys.apply(material.keyManagers())
+                    .sslProvider(provider.isBoringSsl() ? SslProvider.OPENSSL : SslProvider.JDK)
                     .protocols(config.protocols())
-                    .ciphers(config.ciphers().isEmpty() ? null : config.ciphers());
+                    .ciphers(provider.ciphers().isEmpty() ? null : provider.ciphers());
             return tried(resumes ? builder.build() : withoutResumption(buildWithoutTickets(builder)));
-        } catch (SSLException | IllegalArgumentException e) {
-            throw new ConfigException("cannot set up TLS with " + config.keyStore() + " and the related settings: " + e.getMessage()
-                    + "; correct the file or setting named", e);
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
+            throw new ConfigException("cannot set up TLS with " + config.keyStore() + " and the related settings: "
+                    + HandshakeFailures.rootMessage(e) + "; correct the file or setting named", e);
         }
     }
 
@@ -123,14 +133,5 @@ final class Contexts {
                     + (e.getCause() == null ? e : e.getCause()) + "); name a public Supplier<SSLContext>, and "
                     + "put its jar on CLASSPATH", e);
         }
-    }
-
-    private static boolean isBoringSsl(TlsConfig config) {
-        return config.supplier() == null && config.boringSsl() && OpenSsl.isAvailable();
-    }
-
-    /** What does the work, for the log. */
-    static String providerOf(TlsConfig config) {
-        return isBoringSsl(config) ? "BoringSSL" : "the JDK";
     }
 }

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -36,28 +37,62 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     private volatile SslContext dialed;
     private volatile SslContext dialing;
     private PeerTlsConfig config;
+    private TlsMaterial material;
     private FileStamps read;
 
     /** @throws ConfigException when the files do not give what a server needs */
     public PeerTls(PeerTlsConfig config) throws ConfigException {
         renew(config);
         helpers.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-        LOG.info("TLS between servers enabled, using {}{}", Contexts.providerOf(config.keys()), !config.plainToo() ? ""
+        LOG.info("TLS between servers enabled, using {}{}", material.provider().name(), !config.plainToo() ? ""
                 : config.dials() ? "; other servers may connect without it (portUnification)"
                 : "; this server connects without it (sslQuorum), other servers may connect with or without it");
     }
 
     /** @throws ConfigException when {@link #renew} would refuse these keys */
     public static void check(PeerTlsConfig config) throws ConfigException {
-        Contexts.ofDialed(config.keys(), false);
+        TlsMaterial.load(config.keys());
+    }
+
+    /** @throws ConfigException when {@link #renew} would refuse these keys */
+    public synchronized void checkRenewal(PeerTlsConfig newConfig) throws ConfigException {
+        ofDialed(newConfig, load(newConfig));
+    }
+
+    /** @throws ConfigException when this server can never connect with another */
+    public synchronized void requireUsable() throws ConfigException {
+        if (!config.plainToo()) {
+            material.requireUsable();
+        }
+    }
+
+    private TlsMaterial load(PeerTlsConfig newConfig) throws ConfigException {
+        TlsMaterial loaded = TlsMaterial.load(newConfig.keys());
+        loaded.requireNoWorseThan(material);
+        return loaded;
+    }
+
+    private static SslContext ofDialed(PeerTlsConfig config, TlsMaterial material) throws ConfigException {
+        return Contexts.ofDialed(material, material.provider(), false, config.anyUsage());
+    }
+
+    /** Why servers with the same settings would reject this one when it connects to them. */
+    static Optional<String> usageProblem(PeerTlsConfig config, TlsMaterial material) {
+        return config.anyUsage() || material.allowsClientAuth() ? Optional.empty()
+                : Optional.of(config.keys().keyStore() + ": the certificate lacks the extended key usage clientAuth, so other "
+                        + "servers reject it; set ssl.quorum.clientAuth=none on all servers, or reissue it");
     }
 
     /** Takes the keys of {@code newConfig} for connections made from now on; when they are refused, nothing changes. */
     public synchronized void renew(PeerTlsConfig newConfig) throws ConfigException {
         FileStamps before = FileStamps.of(newConfig.keys());
-        SslContext newDialed = Contexts.ofDialed(newConfig.keys(), false);
-        dialing = Contexts.ofDialing(newConfig.keys(), newConfig.checksHosts());
+        TlsMaterial loaded = load(newConfig);
+        SslContext newDialed = ofDialed(newConfig, loaded);
+        dialing = Contexts.ofDialing(loaded, newConfig.checksHosts());
         dialed = newDialed;
+        material = loaded;
+        loaded.logFindings();
+        usageProblem(newConfig, loaded).ifPresent(problem -> LOG.error("TLS cannot work: {}", problem));
         config = newConfig;
         read = before;
     }
@@ -79,7 +114,8 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
 
     @Override
     public void guardArrival(Channel channel) {
-        channel.pipeline().addLast(current().plainToo() ? new EitherWay(dialed) : forArrival(dialed, channel.alloc()));
+        channel.pipeline().addLast(current().plainToo() ? new EitherWay(dialed) : forArrival(dialed, channel.alloc()),
+                new HandshakeFailures.Explainer());
     }
 
     private synchronized PeerTlsConfig current() {
@@ -110,7 +146,8 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     @Override
     public void guardDial(Channel channel, PeerAddress peer) {
         if (current().dials()) {
-            channel.pipeline().addLast(quick(dialing.newHandler(channel.alloc(), peer.host(), peer.port(), helpers)));
+            channel.pipeline().addLast(quick(dialing.newHandler(channel.alloc(), peer.host(), peer.port(), helpers)),
+                    new HandshakeFailures.Explainer());
         }
     }
 

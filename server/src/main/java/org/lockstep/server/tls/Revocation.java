@@ -16,7 +16,6 @@ import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import org.lockstep.server.config.ConfigException;
-import org.lockstep.server.config.StoreConfig;
 import org.lockstep.server.config.TlsConfig;
 
 /** Finds out whether the other end's certificate was revoked; that asks machines elsewhere, and takes its time. */
@@ -32,22 +31,15 @@ final class Revocation {
     }
 
     /** Who is trusted, as long as nobody has revoked the certificate; who cannot be looked up is not. */
-    static TrustManagerFactory trusted(TlsConfig config) throws ConfigException {
-        try {
-            KeyStore authorities = config.trustStore() == null ? ofJdk() : KeyFiles.authorities(config.trustStore());
-            PKIXBuilderParameters parameters = new PKIXBuilderParameters(authorities, new X509CertSelector());
-            PKIXRevocationChecker checker =
-                    (PKIXRevocationChecker) CertPathBuilder.getInstance(ALGORITHM).getRevocationChecker();
-            checker.setOptions(options(config));
-            parameters.addCertPathChecker(checker);
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(ALGORITHM);
-            trust.init(new CertPathTrustManagerParameters(parameters));
-            return trust;
-        } catch (GeneralSecurityException | IOException e) {
-            StoreConfig store = config.trustStore();
-            throw store == null ? new ConfigException("the JDK's trusted certificates cannot be read: " + e.getMessage()
-                    + "; configure a trust store of your own", e) : KeyFiles.unusable(store, "certificates", e);
-        }
+    static TrustManagerFactory trusted(TlsConfig config) throws ConfigException, GeneralSecurityException, IOException {
+        KeyStore authorities = config.trustStore() == null ? ofJdk() : KeyFiles.authorities(config.trustStore());
+        PKIXBuilderParameters parameters = new PKIXBuilderParameters(authorities, new X509CertSelector());
+        PKIXRevocationChecker checker = (PKIXRevocationChecker) CertPathBuilder.getInstance(ALGORITHM).getRevocationChecker();
+        checker.setOptions(options(config));
+        parameters.addCertPathChecker(checker);
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(ALGORITHM);
+        trust.init(new CertPathTrustManagerParameters(parameters));
+        return trust;
     }
 
     /** Without any, signers are asked first, and lists looked at when nobody answers. */

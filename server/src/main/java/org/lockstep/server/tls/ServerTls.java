@@ -1,24 +1,31 @@
 package org.lockstep.server.tls;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.ChannelHandler;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.TlsConfig;
+import org.lockstep.wire.door.ClientLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The keys that hold now. New ones are for connections that come later. */
 public final class ServerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
+    private static final ClientLog CLIENT_LOG = ClientLog.of(ServerTls.class);
     private static final int HELPERS_MAX = 8;
 
     /** For handshakes that ask other machines about a certificate: the I/O loops have other clients. */
@@ -30,8 +37,8 @@ public final class ServerTls {
     }
 
     private final boolean checksDates;
-    private volatile boolean asks;
-    private volatile SslContext context;
+    private volatile ListenerContexts contexts;
+    private TlsMaterial material;
     private TlsConfig config;
     private FileStamps read;
 
@@ -49,10 +56,18 @@ public final class ServerTls {
     /** Takes the keys of {@code newConfig} for whoever connects from now on; when they are refused, nothing changes. */
     public synchronized void renew(TlsConfig newConfig) throws ConfigException {
         FileStamps before = FileStamps.of(newConfig);
-        context = Contexts.ofDialed(newConfig, checksDates);
-        asks = Revocation.checks(newConfig);
+        TlsMaterial loaded = TlsMaterial.load(newConfig);
+        loaded.requireNoWorseThan(material);
+        contexts = new ListenerContexts(loaded, checksDates);
+        material = loaded;
+        loaded.logFindings();
         config = newConfig;
         read = before;
+    }
+
+    /** @throws ConfigException when no handshake can succeed with these keys */
+    synchronized void requireUsable() throws ConfigException {
+        material.requireUsable();
     }
 
     /** To be called now and then: takes keys whose files have changed. */
@@ -70,22 +85,46 @@ public final class ServerTls {
         }
     }
 
-    /** What a connection begins with that speaks TLS; or maybe plain text, which is found out by its first bytes. */
-    public ChannelHandler newEntrance(ByteBufAllocator buffers, boolean takesPlainText) {
-        return !takesPlainText ? newHandler(buffers) : new OptionalSslHandler(context) {
+    /** Adds TLS to a new connection, and logs a failed handshake. Plain text, if it is taken, is told by its first bytes. */
+    public void addTo(Channel channel, boolean takesPlainText) {
+        InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
+        if (client == null) {
+            channel.close(); // it has gone already
+            return;
+        }
+        channel.pipeline().addLast(!takesPlainText ? newHandler(channel.alloc(), client.getAddress())
+                : new OptionalSslHandler(contexts.of(client.getAddress())) {
+                    @Override
+                    protected SslHandler newSslHandler(ChannelHandlerContext connection, SslContext same) {
+                        return newHandler(connection.alloc(), client.getAddress());
+                    }
+                });
+        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
-            protected SslHandler newSslHandler(ChannelHandlerContext connection, SslContext same) {
-                return newHandler(connection.alloc());
+            public void userEventTriggered(ChannelHandlerContext connection, Object event) {
+                // A probe that only connects and closes is no failure.
+                if (event instanceof SslHandshakeCompletionEvent handshake && handshake.cause() instanceof SSLException failure) {
+                    CLIENT_LOG.warn("Closing {} on {}: TLS handshake failed: {}", client, channel.localAddress(),
+                            onFailure(client.getAddress(), failure));
+                }
+                connection.fireUserEventTriggered(event);
             }
-        };
+        });
     }
 
     /** What does the work, for the log. */
     public synchronized String provider() {
-        return Contexts.providerOf(config);
+        return material.provider().name();
     }
 
-    SslHandler newHandler(ByteBufAllocator buffers) {
-        return asks ? context.newHandler(buffers, HELPERS) : context.newHandler(buffers);
+    SslHandler newHandler(ByteBufAllocator buffers, InetAddress client) {
+        ListenerContexts now = contexts;
+        return now.checksRevocation() ? now.of(client).newHandler(buffers, HELPERS) : now.of(client).newHandler(buffers);
+    }
+
+    /** Takes note of a failed handshake, and returns its cause for the log. */
+    String onFailure(InetAddress client, Throwable failure) {
+        contexts.onFailure(client, failure);
+        return HandshakeFailures.describe(failure);
     }
 }

@@ -7,7 +7,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
@@ -96,6 +98,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean heldOutput;
     private final FramesInDoubt inDoubt = new FramesInDoubt();
     private boolean accepted;
+    private boolean answersWord;
     private boolean knowsReadOnly = true;
     private Object attachment;
     private List<Id> identities = List.of();
@@ -581,6 +584,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (answer == null) {
             return false;
         }
+        // Its sender may close its half of the socket before a long answer has left.
+        context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        answersWord = true;
         byte[] text = answer.getBytes(StandardCharsets.UTF_8);
         output(text.length).writeBytes(text);
         closeAfterFlush();
@@ -619,6 +625,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         endBurst();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent && !answersWord) {
+            countDrop();
+            close();
+        }
     }
 
     @Override

@@ -2,9 +2,12 @@ package org.lockstep.wire.door;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
@@ -45,6 +48,9 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
     /** What has come while the client waits for a place, or to be identified. */
     private ByteBuf held;
     private boolean speaksTls;
+    private boolean identifying;
+    private boolean inputEnded;
+    private InetAddress address;
     /** Those that it is identified by; a later handshake may bring others, which do not count. */
     private Certificate[] certificates;
 
@@ -54,22 +60,21 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
+        // A four-letter word is answered on another thread, by when its sender may have closed its half of the socket.
+        ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        address = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
         deadline = ctx.executor().schedule(() -> {
             LOG.info(common.refusals.add(Refusal.SILENT), "Closing {}: the TLS handshake timed out", ctx.channel().remoteAddress());
             ctx.close();
         }, common.timeoutMillis, TimeUnit.MILLISECONDS);
         int most = common.terms.arrivalsOfAddressMax();
-        arrival = common.room.arrive(addressOf(ctx), most, () -> ctx.executor().execute(() -> shakeHands(ctx)));
+        arrival = common.room.arrive(address, most, () -> ctx.executor().execute(() -> shakeHands(ctx)));
         if (arrival == null) {
             LOG.warn(common.refusals.add(Refusal.CONNECTION_LIMIT),
                     "Refusing {}: maxClientCnxns={} connections from that address have not completed the TLS handshake yet",
                     ctx.channel().remoteAddress(), most);
             ctx.close();
         }
-    }
-
-    private static InetAddress addressOf(ChannelHandlerContext ctx) {
-        return ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
     }
 
     @Override
@@ -103,9 +108,12 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
             return;
         }
         placeDeadline = ctx.executor().schedule(() -> common.room.givePlaceBack(arrival), PLACE_MILLIS, TimeUnit.MILLISECONDS);
-        SslHandler handler = common.terms.newHandler(ctx.alloc());
+        SslHandler handler = common.terms.newHandler(ctx.alloc(), address);
         handler.setHandshakeTimeoutMillis(common.timeoutMillis);
-        ctx.pipeline().addBefore(ctx.name(), null, handler);
+        FirstRecordGate gate = new FirstRecordGate();
+        for (ChannelHandler each : List.of(gate, handler, gate.observer())) {
+            ctx.pipeline().addBefore(ctx.name(), null, each);
+        }
         ByteBuf bytes = held;
         held = null;
         ctx.channel().config().setAutoRead(true);
@@ -125,6 +133,12 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            if (!identifying) {
+                ctx.pipeline().firstContext().close(); // past the TLS handler, which then reports that the client has gone
+            }
+        }
         if (!(event instanceof SslHandshakeCompletionEvent shaken)) {
             return;
         }
@@ -136,9 +150,10 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
             return; // it shakes hands once more while it is being identified
         }
         held = Unpooled.buffer(0);
+        identifying = true;
         SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
         certificates = certificatesOf(session);
-        common.terms.identify(session, addressOf(ctx)).whenComplete((identities, failure) -> {
+        common.terms.identify(session, address).whenComplete((identities, failure) -> {
             Runnable next = failure == null ? () -> letIn(ctx, identities) : () -> refuse(ctx, failure);
             if (ctx.executor().inEventLoop()) {
                 next.run();
@@ -158,7 +173,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
 
     private void refuse(ChannelHandlerContext ctx, Throwable why) {
         LOG.warn(common.refusals.add(Refusal.TLS),
-                "Closing {}: TLS handshake failed: {}", ctx.channel().remoteAddress(), ClientText.shown(why.getMessage()));
+                "Closing {}: TLS handshake failed: {}", ctx.channel().remoteAddress(), common.terms.onFailure(address, why));
         ctx.close();
     }
 
@@ -184,6 +199,9 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
             held.release();
         }
         held = null;
+        if (inputEnded) {
+            ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        }
         ctx.pipeline().remove(this);
     }
 

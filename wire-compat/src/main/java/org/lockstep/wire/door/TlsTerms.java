@@ -11,7 +11,10 @@ import org.lockstep.wire.Id;
 /** What a door has to know to speak TLS. Asked by several I/O loops at once; an answer holds for one connection. */
 public interface TlsTerms {
     /** The server's side of one connection, with the keys that hold now. */
-    SslHandler newHandler(ByteBufAllocator buffers);
+    SslHandler newHandler(ByteBufAllocator buffers, InetAddress client);
+
+    /** Takes note of a failed handshake, and returns its real cause as one line for the log. */
+    String onFailure(InetAddress client, Throwable failure);
 
     /**
      * Who a client has proven to be, once it has shaken hands.

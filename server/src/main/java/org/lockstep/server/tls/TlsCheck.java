@@ -1,0 +1,39 @@
+package org.lockstep.server.tls;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.config.PeerTlsConfig;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.config.TlsConfig;
+
+/** Checks the key and trust stores of a configuration without starting a server. */
+@NullMarked
+public final class TlsCheck {
+    private TlsCheck() {}
+
+    /** What keeps TLS from working on any port, each line with its file and remedy. */
+    public static List<String> problems(ServerConfig config) {
+        List<String> problems = new ArrayList<>();
+        PeerTlsConfig peers = config.peerTls();
+        List<TlsConfig> all = Stream.of(
+                        config.tls(), peers == null ? null : peers.keys(), config.admin().tls(), config.admin().metricsTls())
+                .filter(Objects::nonNull)
+                .toList();
+        for (TlsConfig each : all) {
+            try {
+                TlsMaterial material = TlsMaterial.load(each);
+                problems.addAll(material.problems());
+                if (peers != null && each.equals(peers.keys())) {
+                    PeerTls.usageProblem(peers, material).ifPresent(problems::add);
+                }
+            } catch (ConfigException e) {
+                problems.add(Objects.requireNonNull(e.getMessage()));
+            }
+        }
+        return problems.stream().distinct().toList();
+    }
+}
