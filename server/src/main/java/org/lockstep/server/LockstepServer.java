@@ -342,7 +342,7 @@ public final class LockstepServer implements AutoCloseable {
     /** Null when the user has none of his own. */
     private Providers openProviders() throws StartException {
         try {
-            Providers own = Providers.open(config.authProviders(), config.authProviderPath());
+            Providers own = Providers.open(config.authProviders(), config.authProviderPath(), this::ask);
             if (own != null) {
                 keep(own);
             }
@@ -372,7 +372,11 @@ public final class LockstepServer implements AutoCloseable {
     /** Null when the stores cannot be loaded and only {@code portUnification} needs them: that allows plain text anyway. */
     private PeerTls openPeerTls(PeerTlsConfig tls) throws ConfigException {
         try {
-            return keep(new PeerTls(tls));
+            PeerTls opened = keep(new PeerTls(tls));
+            if (config.ensemble().servers().size() > 1) {
+                opened.requireUsable();
+            }
+            return opened;
         } catch (ConfigException e) {
             if (tls.dials()) {
                 throw e;
@@ -545,7 +549,7 @@ public final class LockstepServer implements AutoCloseable {
     public synchronized void reload(ServerConfig read) throws ConfigException {
         ConfigChange change = config.changeTo(read);
         if (peerTls != null) {
-            PeerTls.check(change.config().peerTls());
+            peerTls.checkRenewal(change.config().peerTls());
         }
         ports.renew(change.config());
         if (peerTls != null) {

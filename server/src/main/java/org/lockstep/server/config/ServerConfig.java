@@ -617,7 +617,7 @@ public final class ServerConfig {
             text(Setting.ADMIN_ADDRESS), (Integer) values.get(Setting.ADMIN_PORT), text(Setting.ADMIN_COMMAND_URL),
             (Integer) values.get(Setting.ADMIN_IDLE_TIMEOUT), text(Setting.METRICS_PROVIDER).equals(AdminConfig.PROMETHEUS),
             text(Setting.METRICS_ADDRESS), (Integer) values.get(Setting.METRICS_PORT),
-            (Boolean) values.get(Setting.METRICS_OF_JVM));
+            (Boolean) values.get(Setting.METRICS_OF_JVM), TlsReader.forMetrics(values));
     }
 
     /** Lines worth an INFO when the server starts. */

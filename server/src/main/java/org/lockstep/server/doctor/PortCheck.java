@@ -44,6 +44,8 @@ final class PortCheck {
         check.look("admin.serverPort", admin.enabled() ? new InetSocketAddress(admin.address(), admin.port()) : null);
         check.look("metricsProvider.httpPort",
                 admin.metricsEnabled() ? new InetSocketAddress(admin.metricsAddress(), admin.metricsPort()) : null);
+        check.look("metricsProvider.httpsPort",
+                admin.metricsHttps() == null ? null : new InetSocketAddress(admin.metricsAddress(), admin.metricsHttps().port()));
     }
 
     private void look(String key, InetSocketAddress address) {

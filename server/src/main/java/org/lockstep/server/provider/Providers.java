@@ -44,12 +44,8 @@ public final class Providers implements AuthProviders, AutoCloseable {
      *
      * @param classes by the keys that name them
      * @param places jars, and directories of such
+     * @param server is queried by the built-in {@link KeyProvider}
      */
-    public static Providers open(Map<String, String> classes, List<Path> places) throws ConfigException {
-        return open(classes, places, null);
-    }
-
-    /** The same, for a server that {@code server} can query. */
     public static Providers open(Map<String, String> classes, List<Path> places, KeyProvider.Server server) throws ConfigException {
         Map<String, String> custom = new LinkedHashMap<>(classes);
         boolean hasKeyProvider = custom.values().removeIf(KeyProvider.ZOOKEEPER_CLASS::equals);

@@ -50,11 +50,6 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     }
 
     /** @throws ConfigException when {@link #renew} would refuse these keys */
-    public static void check(PeerTlsConfig config) throws ConfigException {
-        TlsMaterial.load(config.keys());
-    }
-
-    /** @throws ConfigException when {@link #renew} would refuse these keys */
     public synchronized void checkRenewal(PeerTlsConfig newConfig) throws ConfigException {
         ofDialed(newConfig, load(newConfig));
     }
