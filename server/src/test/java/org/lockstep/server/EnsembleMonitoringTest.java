@@ -100,7 +100,9 @@ class EnsembleMonitoringTest {
 
     @Test
     void catchingUpAndLosingTheMajorityAreCounted() throws Exception {
-        ensemble = new EmbeddedEnsemble(directory, "no-sync", 3).with("checkpointMillis", "20").with("logKeptBytes", "64k");
+        ensemble = new EmbeddedEnsemble(directory, "no-sync", 3)
+                .with("checkpointMillis", "20")
+                .with("logKeptBytes", "64k");
         form(3);
         ensemble.create(1, "/before");
         long diffs = sent("diff_count");

@@ -41,7 +41,10 @@ final class MonitoredServer implements Facts {
         this.id = id;
         ensemble.with(id, "admin.serverAddress", "127.0.0.1")
                 .with(id, "admin.serverPort", String.valueOf(adminPort))
-                .with(id, "metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
+                .with(
+                        id,
+                        "metricsProvider.className",
+                        "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                 .with(id, "metricsProvider.httpHost", "127.0.0.1")
                 .with(id, "metricsProvider.httpPort", String.valueOf(metricsPort));
         AdminServer.open(ensemble.config(id).admin(), this, "");

@@ -71,8 +71,9 @@ class StandaloneMonitoringTest {
     }
 
     private static void awaitConnections(int count) throws Exception {
-        ensemble.await(count + " connections", () -> Integer.valueOf(count)
-                .equals(server.ask(facts -> facts.connectionCount())));
+        ensemble.await(
+                count + " connections",
+                () -> Integer.valueOf(count).equals(server.ask(facts -> facts.connectionCount())));
     }
 
     private void assertGrown(long expected, String... names) {
@@ -228,6 +229,22 @@ class StandaloneMonitoringTest {
     }
 
     @Test
+    void anEmptyTokenBucketRaisesTheDropProbability(@TempDir Path directory) throws Exception {
+        try (EmbeddedEnsemble throttled = new EmbeddedEnsemble(directory, "no-sync", 1)) {
+            throttled.listing(1);
+            throttled.with("connection_throttle_tokens", "1");
+            throttled.with("connection_throttle_fill_count", "0");
+            throttled.with("connection_throttle_freeze_time", "0");
+            throttled.start(1);
+            throttled.client(1).close();
+            throttled.await("a drop probability", () -> {
+                assertThrows(IOException.class, () -> new TestClient(throttled.clientPort(1)));
+                return throttled.word(1, "mntr").contains("zk_connection_drop_probability\t0.02\n");
+            });
+        }
+    }
+
+    @Test
     void ensembleNamesAreCounted() throws IOException {
         client.call(OpCode.AUTH, auth("ensemble", "blue"));
         client.call(OpCode.AUTH, auth("ensemble", ""));
@@ -260,7 +277,8 @@ class StandaloneMonitoringTest {
 
     @Test
     void sheddingClosesConnectionsAndKeepsSessions() throws Exception {
-        Map<?, ?> none = server.command("shed", ADMIN, "{\"percentage\": \"0\"}").fields();
+        Map<?, ?> none =
+                server.command("shed", ADMIN, "{\"percentage\": \"0\"}").fields();
         assertEquals(
                 "{connections_shed=0, percentage_requested=0, command=shed_connections, error=null}", none.toString());
         List<TestClient> others = new ArrayList<>();
@@ -289,7 +307,8 @@ class StandaloneMonitoringTest {
         String all = "{\"percentage\": 100}";
         assertEquals(401, server.command("shed", null, all).status());
         assertEquals(405, server.command("shed", ADMIN, null).status());
-        for (String body : List.of("", "{", "[]", "{}", "{\"percentage\": 101}", "{\"percentage\": -1}", "{\"percentage\": \"all\"}")) {
+        for (String body : List.of(
+                "", "{", "[]", "{}", "{\"percentage\": 101}", "{\"percentage\": -1}", "{\"percentage\": \"all\"}")) {
             assertEquals(400, server.command("shed", ADMIN, body).status(), body);
         }
         restrictRoot(Perms.ALL & ~Perms.DELETE);

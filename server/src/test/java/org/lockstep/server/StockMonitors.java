@@ -75,7 +75,12 @@ final class StockMonitors {
                         .orElseThrow();
         assertTrue(client.get("remote_socket_address").toString().matches("127\\.0\\.0\\.1:\\d+"));
         for (String field : List.of(
-                "avg_latency", "min_latency", "max_latency", "outstanding_requests", "packets_received", "packets_sent")) {
+                "avg_latency",
+                "min_latency",
+                "max_latency",
+                "outstanding_requests",
+                "packets_received",
+                "packets_sent")) {
             assertInstanceOf(Number.class, client.get(field), field);
         }
     }

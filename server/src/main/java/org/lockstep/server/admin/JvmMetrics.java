@@ -65,7 +65,11 @@ public final class JvmMetrics {
         double start = ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND;
         single("process_start_time_seconds", "gauge", "Process start, Unix time", start);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            single("process_cpu_seconds_total", "counter", "CPU time used", unix.getProcessCpuTime() / NANOS_PER_SECOND);
+            single(
+                    "process_cpu_seconds_total",
+                    "counter",
+                    "CPU time used",
+                    unix.getProcessCpuTime() / NANOS_PER_SECOND);
             gauge("process_open_fds", "Open files", unix.getOpenFileDescriptorCount());
             gauge("process_max_fds", "Open file limit", unix.getMaxFileDescriptorCount());
         }

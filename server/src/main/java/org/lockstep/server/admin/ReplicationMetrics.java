@@ -140,8 +140,7 @@ final class ReplicationMetrics {
                     "transfers",
                     "catchup.log",
                     "Times another server has begun to catch up from this server's log"),
-            Figure.alias(
-                    "snap_count", COUNTER, "transfers", "catchup.state", "State transfers sent to other servers"),
+            Figure.alias("snap_count", COUNTER, "transfers", "catchup.state", "State transfers sent to other servers"),
             Figure.alias(
                     "digest_mismatches_count",
                     COUNTER,

@@ -143,6 +143,13 @@ class EnsembleWordsTest {
     }
 
     @Test
+    void guestsAreNonVotingFollowers() {
+        server.ensemble = new EnsembleStatus(2, Role.MEMBER, 9, List.of(2, 1), List.of(), List.of(), List.of(4, 5), -1, List.of(),
+                List.of(5), Map.of());
+        assertEquals("1", mntr().get("zk_synced_non_voting_followers"));
+    }
+
+    @Test
     void mntrOfTheLeaderCountsTheOthers() {
         server.ensemble = new EnsembleStatus(2, Role.MEMBER, 9, List.of(2, 1), List.of(1), List.of(3), List.of(4), -1);
         Map<String, String> mntr = mntr();
