@@ -20,6 +20,7 @@ import org.lockstep.wire.ClientText;
 final class HandshakeFailures {
     private static final int CAUSES_MAX = 16;
     private static final int CHARS_MAX = 800;
+    private static final String NETTY_WRAPPER = "General OpenSslEngine problem";
 
     // How BoringSSL and the JDK word common failures.
     private static final Pattern NO_CERTIFICATE =
@@ -50,7 +51,10 @@ final class HandshakeFailures {
                 return cause.getMessage();
             }
         }
-        String message = rootMessage(failure);
+        String root = rootMessage(failure);
+        String outer = failure.getMessage();
+        String message =
+                outer == null || outer.contains(NETTY_WRAPPER) ? root : outer.contains(root) ? outer : outer + ": " + root;
         String meaning = meaningOf(message.toLowerCase(Locale.ROOT));
         return meaning.isEmpty() ? message : meaning + " (" + message + ")";
     }
