@@ -341,6 +341,11 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         }
     }
 
+    @Override
+    public boolean isMarked() {
+        return marked;
+    }
+
     private synchronized void writeMark() {
         try {
             FeatureLevelMark.write(held);

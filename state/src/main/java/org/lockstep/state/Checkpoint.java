@@ -26,6 +26,11 @@ public interface Checkpoint {
         /** Stores {@code node} at {@code path}, or removes what is there when {@code node} is null. */
         void node(String path, Node node);
 
+        /** As {@link #node}, for a node that exists both in the last checkpoint and in this one. */
+        default void update(String path, Node node) {
+            node(path, node);
+        }
+
         /** Stores {@code value} under {@code key}, or removes the entry when {@code value} is null. */
         void entry(StateBase.Table table, byte[] key, byte[] value);
     }

@@ -22,9 +22,14 @@ public final class ContentCheck {
      */
     public record Result(boolean mismatch, long correction) {}
 
-    /** Counts a znode. Call it once for each, in any order; the root's name is empty. */
-    public void addNode(String name, Node node) {
-        nodeSum += ContentDigest.hash(ContentDigest.nameHash(name), node);
+    /** What a znode adds to the digest. The root's name is empty. */
+    public static long hashOf(String name, Node node) {
+        return ContentDigest.hash(ContentDigest.nameHash(name), node);
+    }
+
+    /** Counts a znode by its {@link #hashOf hash}. Call it once for each, in any order. */
+    public void addNode(long hash) {
+        nodeSum += hash;
     }
 
     /** Takes an entry of the table {@link StateBase.Table#META}. */

@@ -18,6 +18,14 @@ public final class NodeCodec {
 
     /** Appends the encoding of {@code node} to {@code out}. */
     public void encode(Node node, JuteWriter out) {
+        encodeHead(node, out);
+        if (node.data != null) {
+            out.writeRaw(node.data, 0, node.data.length);
+        }
+    }
+
+    /** Appends all of the encoding but the node's data, which comes last. */
+    public void encodeHead(Node node, JuteWriter out) {
         int flags = (node.acl == AclList.OPEN ? FLAG_OPEN_ACL : 0) | (node.data == null ? FLAG_NULL_DATA : 0);
         out.writeByte(FORMAT).writeByte(flags);
         out.writeLong(node.czxid).writeLong(node.mzxid).writeLong(node.pzxid);
@@ -26,9 +34,6 @@ public final class NodeCodec {
         out.writeLong(node.owner);
         if (node.acl != AclList.OPEN) {
             out.writeRaw(node.acl.encoded(), 0, node.acl.encoded().length);
-        }
-        if (node.data != null) {
-            out.writeRaw(node.data, 0, node.data.length);
         }
     }
 

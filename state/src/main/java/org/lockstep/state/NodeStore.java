@@ -44,6 +44,11 @@ final class NodeStore {
         return overlay.find(path.isEmpty() ? "/" : path);
     }
 
+    /** As {@link #find}, for a caller that only looks at the node. */
+    Entry findToRead(String path) {
+        return overlay.findToRead(path.isEmpty() ? "/" : path);
+    }
+
     /** The entry of a node that must exist, because something else in the state refers to it. */
     Entry require(String path) {
         Entry entry = find(path);

@@ -13,6 +13,9 @@ import org.lockstep.wire.Paths;
  * <p>Changes belong to a generation. {@link #freeze} ends the current one; its entries stay in the heap until {@link #done}
  * says that the base holds them. Those that somebody has looked at then become ordinary cache entries and the others go, a few
  * with each later call, so that neither end of a checkpoint stops the state machine.
+ *
+ * <p>Cache entries are expensive for the garbage collector, so they get only a part of the budget. The rest goes to
+ * {@link EncodedNodes}, which is current for every path without an entry.
  */
 final class Overlay {
     private static final int NODE_COST_BYTES = 320;
@@ -20,10 +23,19 @@ final class Overlay {
     private static final int STEPS_PER_COMMAND = 512;
     /** And such a part of the debt: one command can bring in tens of thousands of entries, which must not pile up. */
     private static final int DEBT_PARTS = 4;
+    /**
+     * A full cache admits one in so many znodes. Popular ones still get in soon, but requests that are scattered over a large
+     * tree do not push everything through the old generation of the heap.
+     */
+    private static final int ADMISSION_INTERVAL = 64;
+    private static final int ENTRY_BUDGET_PARTS = 4;
+    private static final int CLEAN_ENTRIES_MAX = 1 << 15;
 
     private final HashMap<String, Entry> entries = new HashMap<>(1 << 16);
     private final StateBase base;
     private final long cacheBytesMax;
+    private final long cleanBytesMax;
+    private final EncodedNodes encoded;
     private final long keptNamesMax;
     final BroadAnswers answers;
     final ContentDigest content = new ContentDigest();
@@ -41,12 +53,15 @@ final class Overlay {
     private long cleanBytes;
     private long keptNames;
     private int debt;
+    private int misses;
 
     private record Written(int generation, ArrayList<Entry> entries) {}
 
     Overlay(StateBase base, long cacheBytesMax) {
         this.base = base;
         this.cacheBytesMax = cacheBytesMax;
+        this.cleanBytesMax = cacheBytesMax / ENTRY_BUDGET_PARTS;
+        this.encoded = new EncodedNodes(cacheBytesMax - cleanBytesMax);
         this.answers = new BroadAnswers(this, cacheBytesMax / 2);
         // Names of children also hang on changed nodes, which the budget for clean ones does not cover.
         this.keptNamesMax = cacheBytesMax / (2 * ChildNames.BYTES_PER_NAME);
@@ -54,24 +69,46 @@ final class Overlay {
 
     /** The entry of an existing node, or null. */
     Entry find(String path) {
+        return find(path, true);
+    }
+
+    /** As {@link #find}, but the entry may not be in the overlay, so it must not be changed or kept. */
+    Entry findToRead(String path) {
+        return find(path, false);
+    }
+
+    private Entry find(String path, boolean mustKeep) {
         Entry entry = entries.get(path);
         if (entry != null) {
             entry.referenced = true;
             return entry.node() == null ? null : entry;
         }
-        // The base keys a node by its parent and its name, and may take a path such as "//a" for another one.
-        return Paths.isValid(path) ? load(path) : null;
+        return load(path, mustKeep);
     }
 
-    private Entry load(String path) {
-        Node node = base.find(path);
+    private Entry load(String path, boolean mustKeep) {
+        Node cached = encoded.get(path);
+        Node node = cached != null ? cached : findInBase(path);
         if (node == null) {
             return null;
         }
         Entry entry = new Entry(path, node);
-        entries.put(path, entry);
-        enqueue(entry);
-        debt += STEPS_PER_ENTRY;
+        boolean hasRoom = cleanBytes + costBytes(path, node) <= cleanBytesMax && clean.size() < CLEAN_ENTRIES_MAX;
+        if (!hasRoom && cached == null) {
+            encoded.add(path, node);
+        }
+        boolean admitted = hasRoom || ++misses % ADMISSION_INTERVAL == 0;
+        if (admitted || mustKeep) {
+            entries.put(path, entry);
+            recharge(entry);
+            entry.queued = true;
+            if (admitted) {
+                clean.addLast(entry);
+            } else {
+                clean.addFirst(entry);
+            }
+            debt += STEPS_PER_ENTRY;
+        }
         return entry;
     }
 
@@ -81,6 +118,11 @@ final class Overlay {
         if (entry != null) {
             return entry.node();
         }
+        return findInBase(path);
+    }
+
+    private Node findInBase(String path) {
+        // The base keys a node by its parent and its name, and may take a path such as "//a" for another one.
         return Paths.isValid(path) ? base.find(path) : null;
     }
 
@@ -116,6 +158,8 @@ final class Overlay {
         content.nodeChanged(entry.path, entry.node(), node);
         if (node == null) {
             dropNames(entry);
+        } else if (entry.node() == null) {
+            entry.createdGeneration = generation;
         }
         dirtyBytes += costBytes(entry.path, node);
         if (entry.dirtyGeneration == generation) {
@@ -274,7 +318,7 @@ final class Overlay {
     boolean trim(int steps) {
         for (int i = 0; i < steps; i++) {
             boolean settled = settleOne();
-            if (cleanBytes > cacheBytesMax) {
+            if (cleanBytes > cleanBytesMax || clean.size() > CLEAN_ENTRIES_MAX) {
                 evictOne();
             } else if (!settled) {
                 return false;
@@ -297,7 +341,7 @@ final class Overlay {
         entry.forget(oldest.generation());
         if (entry.dirtyGeneration <= doneGeneration) {
             if (entry.node() == null || isUnseen(entry)) {
-                entries.remove(entry.path, entry);
+                remove(entry);
             } else {
                 enqueue(entry);
             }
@@ -329,7 +373,13 @@ final class Overlay {
             entry.queued = false;
             uncharge(entry);
             dropNames(entry);
-            entries.remove(entry.path, entry);
+            remove(entry);
+        }
+    }
+
+    private void remove(Entry entry) {
+        if (entries.remove(entry.path, entry) && entry.dirtyGeneration > 0) {
+            encoded.update(entry.path, entry.node());
         }
     }
 

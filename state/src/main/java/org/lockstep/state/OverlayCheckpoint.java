@@ -38,7 +38,12 @@ final class OverlayCheckpoint implements Checkpoint {
     @Override
     public void writeTo(Sink sink) {
         for (Entry entry : entries) {
-            sink.node(entry.path, entry.valueAt(generation));
+            Node node = entry.valueAt(generation);
+            if (node != null && entry.createdGeneration < generation) {
+                sink.update(entry.path, node);
+            } else {
+                sink.node(entry.path, node);
+            }
         }
         changes.writeTo(sink);
         meta.writeTo(sink, mark);

@@ -123,7 +123,7 @@ final class Reads {
 
     /** @param large null to write data of any size in place */
     int getData(String path, Identities identities, Watcher watcher, JuteWriter out, LargeReplies large) {
-        Entry entry = store.find(path);
+        Entry entry = store.findToRead(path);
         if (entry == null) {
             return ErrorCode.NO_NODE;
         }
@@ -147,7 +147,7 @@ final class Reads {
         if (path.indexOf('\0') >= 0) {
             return ErrorCode.BAD_ARGUMENTS;
         }
-        Entry entry = store.find(path);
+        Entry entry = store.findToRead(path);
         if (entry != null && !may(entry, Perms.READ, identities)) {
             return ErrorCode.NO_AUTH;
         }

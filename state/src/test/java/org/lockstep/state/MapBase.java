@@ -107,7 +107,8 @@ final class MapBase implements StateBase, Checkpoint.Sink {
         try {
             for (Map.Entry<String, byte[]> node : nodes.entrySet()) {
                 String path = node.getKey();
-                check.addNode(path.substring(path.lastIndexOf('/') + 1), decoder.decode(node.getValue(), 0, node.getValue().length));
+                check.addNode(ContentCheck.hashOf(path.substring(path.lastIndexOf('/') + 1),
+                        decoder.decode(node.getValue(), 0, node.getValue().length)));
             }
             for (Map.Entry<String, byte[]> entry : tables.get(Table.META).entrySet()) {
                 check.addMetaEntry(HexFormat.of().parseHex(entry.getKey()), entry.getValue());

@@ -33,6 +33,11 @@ public interface DataFiles {
     /** Makes older releases refuse this directory if they cannot read data of this feature level. Comes before such data. */
     void markFeatureLevel(int level);
 
+    /** Whether {@link #markFeatureLevel} has shut out the releases that know only feature level 1. */
+    default boolean isMarked() {
+        return false;
+    }
+
     /** The disk's id in short, for records that carry it. */
     default long shortDiskId() {
         return UUID.fromString(diskId()).getMostSignificantBits();

@@ -73,7 +73,12 @@ public final class LeafCheck {
         }
     }
 
-    /** The same for a value, which has pages of its own if it is large. */
+    /** Whether a value is stored beside its key, and can stand in for it in {@link #requireCurrentKey}. */
+    public boolean isInLeaf(ByteBuffer value) {
+        return (addressOf(value) & pageBytes - 1) != MetaPages.PAGE_HEADER_BYTES;
+    }
+
+    /** As {@link #requireCurrentKey} for a value, which has pages of its own if it is large. */
     public void requireCurrentValue(ByteBuffer value) {
         if (aligned) {
             requireCurrentPage(addressOf(value) & -pageBytes);

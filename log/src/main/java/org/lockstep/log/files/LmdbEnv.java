@@ -106,6 +106,20 @@ public final class LmdbEnv implements AutoCloseable {
         }
     }
 
+    public boolean hasTable(String name) {
+        try {
+            env.openDbi(name);
+            return true;
+        } catch (Dbi.KeyNotFoundException e) {
+            return false;
+        }
+    }
+
+    /** As {@link #table}, but creates a missing table, in a commit of its own. */
+    public Dbi<ByteBuffer> createTable(String name) {
+        return env.openDbi(name, DbiFlags.MDB_CREATE);
+    }
+
     public Txn<ByteBuffer> write() {
         return env.txnWrite();
     }

@@ -1,6 +1,9 @@
 package org.lockstep.log.znodes;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
@@ -11,33 +14,119 @@ import org.lockstep.state.StateBase.Table;
 
 /** Puts a checkpoint's changes into a write transaction. One thread. */
 final class CheckpointWriter {
+    private final LmdbEnv env;
     private final Dbi<ByteBuffer> nodes;
     private final Map<Table, EntryTable> tables;
+    private final Deltas deltas;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
+    private final DeltaReader deltaReader;
+    private final DeltaRecords deltaRecords;
 
-    CheckpointWriter(LmdbEnv env, Dbi<ByteBuffer> nodes, Map<Table, EntryTable> tables) {
-        this.nodes = nodes;
-        this.tables = tables;
-        this.records = new NodeRecords(env.file());
+    /** The node is null for a deletion. */
+    private record NodeChange(String path, Node node) {}
+
+    private record TableChange(Table table, byte[] key, byte[] value) {}
+
+    /** The record is null for a marker. */
+    private record Delta(byte[] key, byte[] record) {}
+
+    private static final class Changes implements Checkpoint.Sink {
+        final List<NodeChange> inPlace = new ArrayList<>();
+        final List<NodeChange> smallUpdates = new ArrayList<>();
+        final List<TableChange> entries = new ArrayList<>();
+
+        @Override
+        public void node(String path, Node node) {
+            inPlace.add(new NodeChange(path, node));
+        }
+
+        @Override
+        public void update(String path, Node node) {
+            boolean small = node.data == null || node.data.length <= DeltaRecords.MAX_DATA_BYTES;
+            (small ? smallUpdates : inPlace).add(new NodeChange(path, node));
+        }
+
+        @Override
+        public void entry(Table table, byte[] key, byte[] value) {
+            entries.add(new TableChange(table, key, value));
+        }
     }
 
-    void write(Txn<ByteBuffer> txn, Checkpoint checkpoint) {
-        checkpoint.writeTo(new Checkpoint.Sink() {
-            @Override
-            public void node(String path, Node node) {
-                keys.set(path);
-                if (node == null) {
-                    nodes.delete(txn, keys.buffer());
-                } else {
-                    nodes.put(txn, keys.buffer(), records.encode(keys, node));
+    CheckpointWriter(LmdbEnv env, Dbi<ByteBuffer> nodes, Map<Table, EntryTable> tables, Deltas deltas) {
+        this.env = env;
+        this.nodes = nodes;
+        this.tables = tables;
+        this.deltas = deltas;
+        this.records = new NodeRecords(env.file());
+        this.deltaReader = new DeltaReader(env.file());
+        this.deltaRecords = new DeltaRecords(env.file());
+    }
+
+    /**
+     * Returns the change that writes {@code checkpoint}, which must be committed next.
+     *
+     * @param mayAddDeltas false while older releases must be able to read the file
+     */
+    LmdbEnv.Change prepare(Checkpoint checkpoint, boolean mayAddDeltas) {
+        Changes changes = new Changes();
+        checkpoint.writeTo(changes);
+        List<Delta> run = chooseDeltas(changes, mayAddDeltas);
+        if (run.isEmpty()) {
+            return txn -> writeInPlace(txn, changes);
+        }
+        run.sort((a, b) -> Arrays.compareUnsigned(a.key, b.key));
+        DeltaTable table = deltas.addRun(run.stream().map(Delta::key).toList());
+        return txn -> {
+            writeInPlace(txn, changes);
+            append(txn, table, run);
+        };
+    }
+
+    private List<Delta> chooseDeltas(Changes changes, boolean mayAddDeltas) {
+        List<Delta> run = new ArrayList<>();
+        try (Txn<ByteBuffer> txn = env.read()) {
+            deltas.measureTree(txn);
+            if (mayAddDeltas && deltas.paysFor(changes.smallUpdates.size())) {
+                for (NodeChange update : changes.smallUpdates) {
+                    run.add(new Delta(keyOf(update), records.encodeToArray(keys, update.node)));
+                }
+            } else {
+                changes.inPlace.addAll(changes.smallUpdates);
+            }
+            if (deltas.size() > 0) {
+                deltaReader.begin(txn, deltas);
+                for (NodeChange change : changes.inPlace) {
+                    if (deltaReader.find(txn, keys.set(change.path).bytes(), keys.length()) != null) {
+                        run.add(new Delta(keyOf(change), null));
+                    }
                 }
             }
+        }
+        return run;
+    }
 
-            @Override
-            public void entry(Table table, byte[] key, byte[] value) {
-                tables.get(table).put(txn, key, value);
+    private byte[] keyOf(NodeChange change) {
+        return Arrays.copyOf(keys.set(change.path).bytes(), keys.length());
+    }
+
+    private void writeInPlace(Txn<ByteBuffer> txn, Changes changes) {
+        for (NodeChange change : changes.inPlace) {
+            keys.set(change.path);
+            if (change.node == null) {
+                nodes.delete(txn, keys.buffer());
+            } else {
+                records.put(txn, nodes, keys, change.node);
             }
-        });
+        }
+        changes.entries.forEach(entry -> tables.get(entry.table).put(txn, entry.key, entry.value));
+    }
+
+    private void append(Txn<ByteBuffer> txn, DeltaTable table, List<Delta> run) {
+        int start = table.size() - run.size();
+        for (int i = 0; i < run.size(); i++) {
+            deltaRecords.append(txn, table, start + i, i == 0, run.get(i).key, run.get(i).record);
+        }
+        deltas.storeSizes(txn);
     }
 }

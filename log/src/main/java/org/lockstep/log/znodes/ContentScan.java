@@ -3,6 +3,8 @@ package org.lockstep.log.znodes;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.log.files.DirectoryFormat;
@@ -22,6 +24,10 @@ final class ContentScan implements TreeCheck.EntryVisitor {
     private final ContentCheck content = new ContentCheck();
     private final NodeCodec codec = new NodeCodec();
     private final NodeRecords records;
+    /** By epoch, oldest first. The scan meets the delta tables before the main table, because it goes by their names. */
+    private final SortedMap<Integer, DeltaHashes> deltas = new TreeMap<>();
+
+    private final byte[] nodeKey = new byte[NodeKeys.KEY_BYTES_MAX];
 
     private ContentScan(Path file) {
         this.file = file;
@@ -44,6 +50,8 @@ final class ContentScan implements TreeCheck.EntryVisitor {
         try {
             if (table.equals(LmdbState.NODES)) {
                 addNode(key, value, length);
+            } else if (Deltas.TABLE_NAMES.contains(table)) {
+                addDelta(DeltaRecords.epochOf(key), ByteBuffer.wrap(value, 0, length));
             } else if (table.equals(META)) {
                 content.addMetaEntry(KnownGaps.Gap.copyOf(key), withoutChecksum(value, length));
             } else if (table.equals(LmdbState.SYSTEM) && key.equals(ByteBuffer.wrap(LmdbState.CONTENT_DIGEST))) {
@@ -59,18 +67,37 @@ final class ContentScan implements TreeCheck.EntryVisitor {
         return Arrays.copyOfRange(value, Integer.BYTES, length);
     }
 
-    /** See {@link NodeRecords} for the layout of the value. */
+    private void addDelta(int epoch, ByteBuffer entry) throws MalformedRecordException {
+        int keyLength = DeltaRecords.copyNodeKey(entry, nodeKey);
+        ByteBuffer node = DeltaRecords.nodeOf(entry);
+        long hash = node == null ? DeltaHashes.MARKER : contentHash(ByteBuffer.wrap(nodeKey, 0, keyLength), node);
+        deltas.computeIfAbsent(epoch, absent -> new DeltaHashes()).put(DeltaIndex.hash(nodeKey, keyLength), hash);
+    }
+
     private void addNode(ByteBuffer key, byte[] value, int length) throws MalformedRecordException {
+        long hash = DeltaHashes.MARKER;
+        if (!deltas.isEmpty()) {
+            key.get(0, nodeKey, 0, key.remaining());
+            long keyHash = DeltaIndex.hash(nodeKey, key.remaining());
+            for (DeltaHashes table : deltas.values()) {
+                hash = table.get(keyHash, hash);
+            }
+        }
+        content.addNode(hash != DeltaHashes.MARKER ? hash : contentHash(key, ByteBuffer.wrap(value, 0, length)));
+    }
+
+    /** See {@link NodeRecords} for the layout of the record. */
+    private long contentHash(ByteBuffer key, ByteBuffer record) throws MalformedRecordException {
         int offset = Integer.BYTES;
         String name;
         if (NodeKeys.isHashed(key)) {
-            ByteBuffer record = ByteBuffer.wrap(value, 0, length);
             name = records.longName(record);
             offset += Integer.BYTES + record.getInt(offset);
         } else {
             boolean isRoot = key.remaining() <= NodeKeys.HASH_BYTES;
             name = isRoot ? "" : NodeKeys.wholeName(key);
         }
-        content.addNode(name, codec.decode(value, offset, length - offset));
+        return ContentCheck.hashOf(
+                name, codec.decode(record.array(), record.arrayOffset() + offset, record.remaining() - offset));
     }
 }

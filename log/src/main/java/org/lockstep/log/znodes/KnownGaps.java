@@ -2,7 +2,6 @@ package org.lockstep.log.znodes;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.lmdbjava.Txn;
 
 /**
  * Remembers between which two neighbouring keys the last search below a parent has ended. Sequential nodes, and most others that
@@ -27,15 +26,14 @@ final class KnownGaps {
     }
 
     private final Gap[] gaps = new Gap[PLACES];
-    private long txnId;
 
-    /** Whether the current key is known not to be in the checkpoint that {@code txn} sees. What was known of another is forgotten. */
-    boolean contains(Txn<ByteBuffer> txn, NodeKeys keys) {
-        long id = txn.getId();
-        if (id != txnId) {
-            txnId = id;
-            Arrays.fill(gaps, null);
-        }
+    /** Forgets all gaps, before reading another commit. */
+    void clear() {
+        Arrays.fill(gaps, null);
+    }
+
+    /** Whether the current key is known to be missing. */
+    boolean contains(NodeKeys keys) {
         Gap gap = gaps[placeOf(keys)];
         return gap != null && gap.contains(keys);
     }

@@ -57,6 +57,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private final Dbi<ByteBuffer> nodes;
     private final EntryTable system;
     private final Map<Table, EntryTable> tables = new EnumMap<>(Table.class);
+    private final Deltas deltas;
     private final StateReader reader;
     /** Of the state machine's thread. */
     private final NodeKeys comparedKeys = new NodeKeys();
@@ -65,6 +66,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private final Histogram checkpointNodes;
     private volatile long usedBytes;
     private volatile long freeBytes;
+    private volatile long deltaCount;
     private boolean failed;
     private final UncheckedMark unchecked;
     private volatile boolean checked;
@@ -83,7 +85,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private Txn<ByteBuffer> readTxn;
     private boolean readTxnActive;
 
-    private LmdbState(LmdbEnv env, DataFiles directory, boolean checked, MetricRegistry registry) {
+    private LmdbState(LmdbEnv env, DataFiles directory, boolean checked, DeltaLimits limits, MetricRegistry registry) {
         this.env = env;
         this.checked = checked;
         this.unchecked = new UncheckedMark(directory);
@@ -94,12 +96,15 @@ public final class LmdbState implements StateBase, AutoCloseable {
             tables.put(table, new EntryTable(env, tableName(table)));
         }
         this.reader = new StateReader(env, nodes);
-        this.writer = new CheckpointWriter(env, nodes, tables);
+        this.deltas = new Deltas(env, nodes, system, readLock, limits);
+        this.deltaCount = deltas.size();
+        this.writer = new CheckpointWriter(env, nodes, tables, deltas);
         this.checkpointTime = Meters.timer(registry, "state.checkpoint");
         this.checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
         this.usedBytes = env.usedBytes();
         this.freeBytes = countFreeBytes();
         LogMetrics.gauge(registry, "state.used.bytes", () -> usedBytes);
+        LogMetrics.gauge(registry, "state.deltas", () -> deltaCount);
         LogMetrics.gauge(registry, "state.checked", () -> isChecked() ? 1L : 0L);
         this.freeList = new FreePages.Reader(env.file(), env.pageBytes());
     }
@@ -115,7 +120,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
 
     private long countFreeBytes() {
         try (Txn<ByteBuffer> txn = env.read()) {
-            long pages = LmdbEnv.pages(nodes.stat(txn));
+            long pages = LmdbEnv.pages(nodes.stat(txn)) + deltas.pages(txn);
             for (EntryTable table : tables.values()) {
                 pages += LmdbEnv.pages(table.dbi().stat(txn));
             }
@@ -155,6 +160,10 @@ public final class LmdbState implements StateBase, AutoCloseable {
      * @throws DataDirectoryException when the file is missing, foreign or damaged
      */
     public static LmdbState open(DataFiles directory, StorageOptions options, MetricRegistry registry) {
+        return open(directory, options, DeltaLimits.forHeap(Runtime.getRuntime().maxMemory()), registry);
+    }
+
+    static LmdbState open(DataFiles directory, StorageOptions options, DeltaLimits limits, MetricRegistry registry) {
         MetaPages.requirePresent(directory.stateFile());
         MetaPages meta = MetaPages.read(directory.stateFile());
         UncheckedMark unchecked = new UncheckedMark(directory);
@@ -173,7 +182,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         LmdbEnv env = LmdbEnv.open(directory.stateFile(), options.stateMapBytes());
         LmdbState state = null;
         try {
-            state = new LmdbState(env, directory, checked, registry);
+            state = new LmdbState(env, directory, checked, limits, registry);
             state.freePages = state.freeList.read();
             byte[] disk = state.systemEntry(DISK);
             if (disk == null || !directory.diskId().equals(new String(disk, StandardCharsets.UTF_8))) {
@@ -376,7 +385,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
                 readTxn.renew();
             }
             readTxnActive = true;
-            reader.setFreePages(freePages.ofCommit(readTxn.getId()));
+            reader.begin(readTxn, freePages, deltas);
         }
         return readTxn;
     }
@@ -400,7 +409,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     }
 
     /**
-     * Writes {@code checkpoint} in one transaction and flushes it. It may be asked to write itself more than once.
+     * Writes {@code checkpoint} in one transaction and flushes it. Further commits may follow, which merge {@link Deltas}.
      *
      * @throws LogFailedException when the medium fails; the state then stands where it stood, and the process must stop
      */
@@ -409,16 +418,16 @@ public final class LmdbState implements StateBase, AutoCloseable {
             throw new LogFailedException("an earlier operation on " + env.file() + " failed; restart this server");
         }
         Timer.Context timer = checkpointTime.time();
-        visit(this::activeTxn); // keeps the reader off the new commit until its free pages are known
         try {
-            synchronized (commitLock) {
-                env.commit(txn -> {
-                    writer.write(txn, checkpoint);
+            synchronized (commitLock) { // preparing may create tables, which is a commit too
+                LmdbEnv.Change changes = writer.prepare(checkpoint, directory.isMarked());
+                commit(txn -> {
+                    changes.run(txn);
                     system.put(txn, MARK, checkpoint.mark());
                     system.put(txn, CONTENT_DIGEST, checkpoint.contentDigest());
-                }, this::growMap);
-                freePages = freeList.read();
+                });
             }
+            deltas.merge(this::commit);
             timer.stop();
         } catch (LmdbNativeException.PageCorruptedException | LmdbNativeException.PageNotFoundException
                 | DataDirectoryException e) {
@@ -428,7 +437,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             failed = true;
             throw env.failed("write a checkpoint to", e);
         }
-        restReader();
+        deltaCount = deltas.size();
         checkpointNodes.update(checkpoint.nodeCount());
         usedBytes = env.usedBytes();
         freeBytes = countFreeBytes();
@@ -436,6 +445,15 @@ public final class LmdbState implements StateBase, AutoCloseable {
             List.copyOf(exports).forEach(export -> export.endIfOutgrown(usedBytes));
             snapshots.stream().filter(each -> usedBytes > each.usedBytesMax).toList().forEach(Snapshot::close);
         }
+    }
+
+    private void commit(LmdbEnv.Change change) {
+        visit(this::activeTxn); // keeps the reader off the new commit until its free pages are known
+        synchronized (commitLock) {
+            env.commit(change, this::growMap);
+            freePages = freeList.read();
+        }
+        restReader();
     }
 
     /** Only the writer, outside its transaction; readers are shut out, and snapshots and exports end. */
@@ -476,8 +494,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
             List<Dbi<ByteBuffer>> exported = new ArrayList<>(List.of(nodes));
             tables.values().forEach(table -> exported.add(table.dbi()));
             StateExport[] made = new StateExport[1];
-            made[0] = new StateExport(new StateExport.Source(readLock, txn, exported, env.file(), () -> exports.remove(made[0]),
-                    this::told), directory.diskId(), mark, chunkBytes, usedBytesMax(growthBytesMax));
+            made[0] = new StateExport(new StateExport.Source(readLock, txn, exported, deltas, env.file(),
+                    () -> exports.remove(made[0]), this::told), directory.diskId(), mark, chunkBytes, usedBytesMax(growthBytesMax));
             exports.add(made[0]);
             return made[0];
         }
@@ -513,7 +531,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         private Snapshot(Txn<ByteBuffer> txn, long usedBytesMax) {
             this.txn = txn;
             this.usedBytesMax = usedBytesMax;
-            own.setFreePages(freePages.ofCommit(txn.getId()));
+            own.begin(txn, freePages, deltas);
         }
 
         /** The mark of the checkpoint this shows; null before the first. */

@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.Txn;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.MetaPages;
@@ -19,9 +21,10 @@ import org.lockstep.wire.MalformedRecordException;
  */
 final class NodeRecords {
     private static final int CRC_BYTES = 4;
+    private static final byte[] NO_DATA = {};
     private static final int KEPT_BYTES_MAX = 1 << 20;
     /** Far above the largest request; a longer value is a damaged length, and reading it could leave the file. */
-    private static final int VALUE_BYTES_MAX = 256 << 20;
+    static final int VALUE_BYTES_MAX = 256 << 20;
 
     private final Path file;
     private final NodeCodec codec = new NodeCodec();
@@ -34,19 +37,41 @@ final class NodeRecords {
         this.file = file;
     }
 
-    /** The value of {@code node} under {@code keys}' current key; valid until the next call. */
-    ByteBuffer encode(NodeKeys keys, Node node) {
+    /** Stores {@code node} under the current key. Its data is copied once, straight into LMDB's page. */
+    void put(Txn<ByteBuffer> txn, Dbi<ByteBuffer> table, NodeKeys keys, Node node) {
+        byte[] data = encodeHead(keys, node);
+        table.reserve(txn, keys.buffer(), out.length() + data.length).put(out.array(), 0, out.length()).put(data);
+    }
+
+    /** Writes everything before the node's data into {@link #out}, and returns the data. */
+    private byte[] encodeHead(NodeKeys keys, Node node) {
         out.reset();
         out.writeInt(0);
         if (keys.longName() != null) {
             out.writeBuffer(keys.longName());
         }
-        codec.encode(node, out);
-        out.setInt(0, checksum(keys, out.array(), CRC_BYTES, out.length()));
-        if (direct.capacity() < out.length()) {
-            direct = ByteBuffer.allocateDirect(Math.max(out.length(), 2 * direct.capacity()));
+        codec.encodeHead(node, out);
+        byte[] data = node.data == null ? NO_DATA : node.data;
+        checksum(keys, out.array(), CRC_BYTES, out.length());
+        crc.update(data);
+        out.setInt(0, (int) crc.getValue());
+        return data;
+    }
+
+    /** As {@link #encode}, but the caller owns the result. */
+    byte[] encodeToArray(NodeKeys keys, Node node) {
+        byte[] data = encodeHead(keys, node);
+        return out.writeRaw(data, 0, data.length).toByteArray();
+    }
+
+    /** The value of {@code node} under {@code keys}' current key; valid until the next call. */
+    ByteBuffer encode(NodeKeys keys, Node node) {
+        byte[] data = encodeHead(keys, node);
+        int length = out.length() + data.length;
+        if (direct.capacity() < length) {
+            direct = ByteBuffer.allocateDirect(Math.max(length, 2 * direct.capacity()));
         }
-        return direct.clear().put(out.array(), 0, out.length()).flip();
+        return direct.clear().put(out.array(), 0, out.length()).put(data).flip();
     }
 
     /** The node in {@code value}, found under {@code keys}' current key. */

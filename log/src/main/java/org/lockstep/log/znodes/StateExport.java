@@ -29,6 +29,7 @@ public final class StateExport implements OutgoingState {
     private final Object readLock;
     private final Txn<ByteBuffer> txn;
     private final List<Dbi<ByteBuffer>> tables;
+    private final DeltaReader deltas;
     private final Runnable onClose;
     private final Function<Throwable, RuntimeException> onFailure;
     private final Path file;
@@ -48,7 +49,7 @@ public final class StateExport implements OutgoingState {
      *
      * @param onFailure is told what reading has thrown, and says what to throw
      */
-    record Source(Object readLock, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, Path file, Runnable onClose,
+    record Source(Object readLock, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, Deltas deltas, Path file, Runnable onClose,
             Function<Throwable, RuntimeException> onFailure) {}
 
     StateExport(Source source, String diskId, byte[] mark, int chunkBytes, long usedBytesMax) {
@@ -56,6 +57,8 @@ public final class StateExport implements OutgoingState {
         txn = source.txn();
         tables = source.tables();
         file = source.file();
+        deltas = new DeltaReader(file);
+        deltas.begin(txn, source.deltas());
         onClose = source.onClose();
         onFailure = source.onFailure();
         this.chunkBytes = chunkBytes;
@@ -125,11 +128,15 @@ public final class StateExport implements OutgoingState {
             try (Cursor<ByteBuffer> cursor = from.openCursor(txn)) {
                 boolean more = lastKey == null ? cursor.first() : behind(cursor);
                 while (more) {
-                    int bytes = StateChunks.ENTRY_BYTES + cursor.key().remaining() + cursor.val().remaining();
+                    byte[] key = KnownGaps.Gap.copyOf(cursor.key());
+                    ByteBuffer updated = table == 0 ? deltas.find(txn, key, key.length) : null;
+                    ByteBuffer value = updated != null ? updated : cursor.val();
+                    int bytes = StateChunks.ENTRY_BYTES + key.length + value.remaining();
                     if (!isEmpty() && out.position() + bytes > chunkBytes) {
                         return false;
                     }
-                    add(cursor.key(), cursor.val(), bytes);
+                    lastKey = key;
+                    add(cursor.key(), value, bytes);
                     more = cursor.next();
                 }
                 return true;
@@ -151,8 +158,6 @@ public final class StateExport implements OutgoingState {
                 }
             }
             verify(key, value);
-            lastKey = new byte[key.remaining()];
-            key.get(key.position(), lastKey);
             out.put((byte) table).putShort((short) lastKey.length).putInt(value.remaining()).put(lastKey).put(value.duplicate());
             entries++;
         }

@@ -43,6 +43,7 @@ final class StateReader implements AutoCloseable {
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
     private final LeafCheck leaves;
+    private final DeltaReader deltas;
     private final KnownGaps gaps = new KnownGaps();
     private final ByteBuffer bound = ByteBuffer.allocateDirect(NodeKeys.KEY_BYTES_MAX);
     /** By {@link NodeRecords#fingerprint}. */
@@ -55,30 +56,47 @@ final class StateReader implements AutoCloseable {
         this.nodes = nodes;
         this.records = new NodeRecords(env.file());
         this.leaves = new LeafCheck(env);
+        this.deltas = new DeltaReader(env.file());
     }
 
-    /** The free pages of the commit that the following transactions see. */
-    void setFreePages(FreePages pages) {
-        leaves.setFreePages(pages);
+    /** To be called when the transaction of the following reads has begun, or was renewed. */
+    void begin(Txn<ByteBuffer> txn, FreePages newestFreePages, Deltas stored) {
+        leaves.setFreePages(newestFreePages.ofCommit(txn.getId()));
+        deltas.begin(txn, stored);
+        gaps.clear();
     }
 
     Node find(Txn<ByteBuffer> txn, String path) {
-        if (gaps.contains(txn, keys.set(path))) {
+        if (gaps.contains(keys.set(path))) {
             return null;
         }
+        Node updated = findDelta(txn);
+        if (updated != null) {
+            return updated;
+        }
         ByteBuffer key = keys.buffer();
+        ByteBuffer value = nodes.get(txn, key);
+        if (value != null && leaves.isInLeaf(value)) {
+            leaves.requireCurrentKey(value);
+            return records.decode(keys, value);
+        }
         boolean hasUpper = freshProbe(txn).get(key, GetOp.MDB_SET_RANGE);
-        if (!hasUpper || !probe.key().equals(key)) {
+        boolean found = hasUpper && probe.key().equals(key);
+        // A cursor that was led to the page before the right one goes on and finds it; a checkpoint would not.
+        if (found != (value != null)) {
+            throw outOfOrder();
+        }
+        if (!found) {
             gaps.add(keys, proveSearch(txn, probe, hasUpper));
             return null;
         }
         leaves.requireCurrentKey(probe.key());
-        // A cursor that was led to the page before the right one goes on and finds it; a checkpoint would not.
-        ByteBuffer value = nodes.get(txn, key);
-        if (value == null) {
-            throw outOfOrder();
-        }
         return decode(value);
+    }
+
+    private Node findDelta(Txn<ByteBuffer> txn) {
+        ByteBuffer value = deltas.find(txn, keys.bytes(), keys.length());
+        return value == null ? null : records.decode(keys, value);
     }
 
     private Node decode(ByteBuffer value) {
@@ -210,7 +228,8 @@ final class StateReader implements AutoCloseable {
                 String child = prefix
                         + (NodeKeys.isHashed(cursor.key()) ? records.longName(value) : NodeKeys.wholeName(cursor.key()));
                 keys.set(child);
-                found.put(child, decode(value));
+                Node updated = findDelta(txn);
+                found.put(child, updated != null ? updated : decode(value));
                 bytes += cursor.key().remaining() + value.remaining();
                 more = next(cursor);
             }

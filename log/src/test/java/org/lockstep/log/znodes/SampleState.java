@@ -35,12 +35,11 @@ final class SampleState {
     /** The current data of every child, by path. */
     final Map<String, String> data = new TreeMap<>();
 
-    private final LmdbState store;
-    private final StateMachine machine;
+    private LmdbState store;
+    private StateMachine machine;
 
     SampleState(LmdbState store) {
-        this.store = store;
-        machine = new StateMachine(store, StateOptions.DEFAULTS);
+        reopen(store);
         apply(OpCode.CREATE_SESSION, SessionOwner.NOBODY.writeTo(new JuteWriter().writeInt(1000)));
         for (int parent = 0; parent < PARENTS; parent++) {
             create(parentPath(parent), "");
@@ -60,6 +59,12 @@ final class SampleState {
         }
     }
 
+    /** Goes on from the last checkpoint of {@code opened}. */
+    void reopen(LmdbState opened) {
+        store = opened;
+        machine = new StateMachine(store, StateOptions.DEFAULTS);
+    }
+
     static String parentPath(int parent) {
         return "/parent-" + parent;
     }
@@ -74,8 +79,17 @@ final class SampleState {
     }
 
     void set(String path, int version) {
-        data.put(path, text(path, version));
-        apply(OpCode.SET_DATA, withData(path, data.get(path)).writeInt(-1));
+        set(path, text(path, version));
+    }
+
+    void set(String path, String text) {
+        data.put(path, text);
+        apply(OpCode.SET_DATA, withData(path, text).writeInt(-1));
+    }
+
+    void delete(String path) {
+        data.remove(path);
+        apply(OpCode.DELETE, new JuteWriter().writeString(path).writeInt(-1));
     }
 
     void checkpoint() {

@@ -54,6 +54,7 @@ public final class Figures {
             Figure.metric("log.freelist.pages", Kind.GAUGE, "pages", "Reusable pages in `log.mdb`"),
             Figure.metric("log.tail.slots", Kind.GAUGE, "batches", "Batches in the write-ahead files, not yet in LMDB"),
             Figure.metric("state.used.bytes", Kind.GAUGE, "bytes", "Disk space used by the znodes"),
+            Figure.metric("state.deltas", Kind.GAUGE, "updates", "Updates in `state.mdb` that wait to be merged into its main table"),
             Figure.metric("state.checked", Kind.GAUGE, "", "1 once the startup integrity check of `state.mdb` has finished"),
             Figure.timer("state.checkpoint", "Duration of one checkpoint"),
             Figure.metric("state.checkpoint.nodes", Kind.DISTRIBUTION, "znodes", "Znodes written per checkpoint"),

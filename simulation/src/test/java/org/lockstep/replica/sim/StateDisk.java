@@ -59,7 +59,7 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
     ContentCheck.Result checkContent() {
         ContentCheck check = new ContentCheck();
         check.setStoredDigest(contentDigest);
-        nodes.keySet().forEach(path -> check.addNode(path.substring(path.lastIndexOf('/') + 1), find(path)));
+        nodes.keySet().forEach(path -> check.addNode(ContentCheck.hashOf(path.substring(path.lastIndexOf('/') + 1), find(path))));
         try {
             for (Map.Entry<String, byte[]> entry : tables.get(Table.META).entrySet()) {
                 check.addMetaEntry(HexFormat.of().parseHex(entry.getKey()), entry.getValue());
