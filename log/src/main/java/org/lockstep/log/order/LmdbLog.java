@@ -331,7 +331,9 @@ public final class LmdbLog implements MemberLog {
     @Override
     public boolean deleteBelow(Position position) {
         copy.deleteBelow(position);
-        return disk.order().deleteBelow(position);
+        boolean someAreLeft = disk.order().deleteBelow(position);
+        unfolded.deleteLimitRose();
+        return someAreLeft;
     }
 
     /** The position of the last slot in the log; {@link Position#START} when there is none. */

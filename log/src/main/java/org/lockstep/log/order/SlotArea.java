@@ -135,6 +135,29 @@ final class SlotArea {
         return somethingToDelete;
     }
 
+    /** The place up to which slots may go. */
+    Position deleteLimit() {
+        return deleteLimit;
+    }
+
+    /** Deletes everything, as if the only sender's slots up to {@code end} had been added first; {@link #skipped} makes it known. */
+    void skipTo(Txn<ByteBuffer> txn, Position end) {
+        table.clear(txn);
+        records.put(txn, floorRecord, floorAt(end).encode());
+        beginsBehind = end;
+    }
+
+    void skipped(Position end) {
+        floor = floorAt(end);
+        last = end;
+        chain.begin(floor);
+        records.committed(floorRecord, floor.encode());
+    }
+
+    private static Floor floorAt(Position end) {
+        return new Floor(end, new long[] {end.index()});
+    }
+
     private synchronized void deleted(boolean someAreLeft, Position limit) {
         somethingToDelete = someAreLeft || !limit.equals(deleteLimit);
     }

@@ -37,15 +37,13 @@ public final class Tail implements AutoCloseable {
     private static final int FLUSHED_PAD_BYTES = 4096;
     private static final int WRITTEN_PAD_BYTES = 8;
     private static final int FLUSHED_FILE_BYTES = 1 << 20;
-    /** Folding begins when one part in so many of a file is full. */
-    private static final int PARTS = 4;
     private static final int STEPS = 8;
     /** A file that got longer than so many others, since folding fell behind, is cut when its turn comes. */
     private static final int LONG_FILES = 8;
 
     private final DataFiles directory;
     private final boolean flushes;
-    private final int fileBytes;
+    private final TailSize size;
     private final TailFile[] files;
     private final SlotChain chain = new SlotChain();
     private volatile int current;
@@ -58,7 +56,8 @@ public final class Tail implements AutoCloseable {
     private Tail(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
         this.directory = directory;
         this.flushes = flushes;
-        this.fileBytes = flushes ? Math.min(FLUSHED_FILE_BYTES, options.tailFileBytes()) : options.tailFileBytes();
+        this.size = new TailSize(flushes ? Math.min(FLUSHED_FILE_BYTES, options.tailFileBytes()) : options.tailFileBytes(),
+                flushes ? options.bulkTailFileBytes() : 0, directory.logPath().toFile()::getUsableSpace);
         boolean fresh = !Files.exists(directory.tailFile(0)) || !Files.exists(directory.tailFile(1));
         files = new TailFile[] {open(0, medium), open(1, medium)};
         if (fresh) {
@@ -70,7 +69,7 @@ public final class Tail implements AutoCloseable {
         Path path = directory.tailFile(number);
         TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes);
         if (flushes) {
-            try (Preallocation zeros = new Preallocation(path, fileBytes / STEPS)) {
+            try (Preallocation zeros = new Preallocation(path, size.fileBytes() / STEPS)) {
                 zeros.ensure(0);
             }
             file.flush();
@@ -269,21 +268,21 @@ public final class Tail implements AutoCloseable {
     }
 
     /**
-     * Turns to the other file when {@code slots} have no room in this one and nothing there is needed; else this one gets longer.
+     * Turns to the other file when a record has no room in this one and nothing there is needed; else this one gets longer.
      *
      * @param firstNeeded the first slot that is not in the main log; null for none
      */
-    private void makeRoom(List<Slot> slots, Position firstNeeded) {
-        int bytes = TailFile.recordBytes(slots, padBytes());
-        if (files[current].endBytes() + bytes > fileBytes && files[current].endBytes() > 0 && isOtherFree(firstNeeded)) {
+    private void makeRoom(int bytes, Position firstNeeded) {
+        if (files[current].endBytes() + bytes > size.fileBytes() && files[current].endBytes() > 0 && isOtherFree(firstNeeded)) {
             turnToOther();
         }
     }
 
     private void turnToOther() {
         current = 1 - current;
+        size.turned();
         try {
-            files[current].rewind(LONG_FILES * (long) fileBytes);
+            files[current].rewind(LONG_FILES * (long) size.fileBytes());
         } catch (IOException e) {
             failed = true;
             throw LmdbEnv.failed(files[current].file(), "shorten", e);
@@ -297,7 +296,17 @@ public final class Tail implements AutoCloseable {
 
     /** Whether it is time to fold, so that the other file is free when this one is full. */
     boolean wantsFold(Position firstNeeded) {
-        return files[current].endBytes() > fileBytes / PARTS && !isOtherFree(firstNeeded);
+        return files[current].endBytes() > size.foldAtBytes() && !isOtherFree(firstNeeded);
+    }
+
+    /** The last slot of the file that appends turn to next. */
+    Position endOfOther() {
+        return files[1 - current].highest();
+    }
+
+    /** See {@link TailSize}. Any thread. */
+    boolean isBulk() {
+        return size.isBulk();
     }
 
     private int padBytes() {
@@ -308,10 +317,13 @@ public final class Tail implements AutoCloseable {
      * Writes a record of {@code slots} into the page cache.
      *
      * @param firstNeeded the first slot that is not in the main log; null for none
+     * @param isAlone whether the view has one member
      */
-    void append(List<Slot> slots, long[] prevIndexes, Position firstNeeded) {
+    void append(List<Slot> slots, long[] prevIndexes, Position firstNeeded, boolean isAlone) {
         requireSound();
-        makeRoom(slots, firstNeeded);
+        int bytes = TailFile.recordBytes(slots, padBytes());
+        makeRoom(bytes, firstNeeded);
+        size.appended(bytes, isAlone);
         try {
             files[current].append(slots, prevIndexes, padBytes(), files[1 - current].isFlushed());
             lastRecord[current] = Math.max(lastRecord[0], lastRecord[1]) + 1;

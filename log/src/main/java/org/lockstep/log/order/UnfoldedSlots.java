@@ -45,7 +45,9 @@ final class UnfoldedSlots implements AutoCloseable {
     private final Object wholeBatches = new Object();
     private final TailMedium medium;
     private final TailFolder folder;
-    private Tail tail;
+    private volatile Tail tail;
+    /** The last slot of the write-ahead file that is needed next. */
+    private volatile Position mustFreeUpTo = Position.START;
     private boolean discarded;
     private long foundBytes;
 
@@ -54,7 +56,7 @@ final class UnfoldedSlots implements AutoCloseable {
         this.disk = disk;
         this.metrics = metrics;
         this.medium = medium;
-        this.folder = new TailFolder(() -> foldAll(medium.newFoldPace()), medium.newFoldThread());
+        this.folder = new TailFolder(this::freeTail, medium.newFoldThread());
     }
 
     FsyncPolicy policy() {
@@ -185,12 +187,50 @@ final class UnfoldedSlots implements AutoCloseable {
         Position firstNeeded = first == null ? null : first.getKey();
         for (int from = 0; from < batch.size(); from += TailFile.SLOTS_MAX) {
             List<Slot> together = batch.subList(from, Math.min(batch.size(), from + TailFile.SLOTS_MAX));
-            tail.append(together, tail.extend(together), firstNeeded);
+            tail.append(together, tail.extend(together), firstNeeded, isAlone());
         }
         put(batch);
         tail.appendedAreKnown();
         if (!policy.isLazy() && tail.wantsFold(firstNeeded)) {
+            mustFreeUpTo = tail.endOfOther();
             folder.want();
+        }
+    }
+
+    private boolean isAlone() {
+        ViewRecord view = disk.member().installed();
+        return view != null && view.members().size() == 1;
+    }
+
+    /** More slots may be deleted than before. */
+    void deleteLimitRose() {
+        if (tail.isBulk()) {
+            folder.want();
+        }
+    }
+
+    private void freeTail() {
+        synchronized (disk) {
+            if (tail.isBulk() && isAlone()) {
+                skipDeletable();
+                Position first = slots.ceilingKey(Position.START);
+                if (first == null || first.compareTo(mustFreeUpTo) > 0) {
+                    return;
+                }
+            }
+            foldAll(medium.newFoldPace());
+        }
+    }
+
+    /** Drops the slots that the main log would only delete again. With one sender, they follow all that it holds. */
+    private void skipDeletable() {
+        SlotArea order = disk.order();
+        Position end = slots.floorKey(order.deleteLimit());
+        if (end != null && end.viewId() == disk.member().installedId()) {
+            disk.change("delete slots from", disk.member().changes(), txn -> order.skipTo(txn, end));
+            order.skipped(end);
+            slots.headMap(end, true).clear();
+            metrics.tailSlots = slots.size();
         }
     }
 
