@@ -63,7 +63,7 @@ final class ClientPorts implements AutoCloseable {
     private ClientPorts(ServerConfig config, EventLoop loop, Reception desk, Thread.UncaughtExceptionHandler failed)
             throws ConfigException {
         tls = config.tls() == null ? null : new ClientTls(config);
-        io = tls == null ? null : ClientDoor.newIoLoops("lockstep-tls", config.ioThreads(), failed);
+        io = tls == null && config.ioThreads() == 1 ? null : ClientDoor.newIoLoops("lockstep-io", config.ioThreads(), failed);
         door = ClientDoor.of(loop, ConfiguredOptions.door(config), desk);
     }
 
@@ -73,7 +73,7 @@ final class ClientPorts implements AutoCloseable {
         } else if (config.portUnification()) {
             plain = door.listen(config.bindAddress(), io, tls, config.handshakeTimeoutMillis(), true);
         } else if (config.bindAddress() != null) {
-            plain = door.listen(config.bindAddress());
+            plain = config.ioThreads() == 1 ? door.listen(config.bindAddress()) : door.listen(config.bindAddress(), io);
         }
         if (config.secureBindAddress() != null) {
             secure = door.listen(config.secureBindAddress(), io, tls, config.handshakeTimeoutMillis(), false);

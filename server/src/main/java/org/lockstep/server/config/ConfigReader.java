@@ -390,6 +390,8 @@ final class ConfigReader {
 
     private void readMemory() {
         long heap = Runtime.getRuntime().maxMemory();
+        source.value(Setting.IO_THREADS, Setting.IO_THREADS.form, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+        source.value(Setting.CACHE_BYTES, Setting.CACHE_BYTES.form, heap / 8);
         source.value(Setting.WATCH_BYTES, Setting.WATCH_BYTES.form, heap / 4);
         source.value(Setting.EPHEMERAL_BYTES, Setting.EPHEMERAL_BYTES.form, heap / 3);
     }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 final class Fallbacks {
     /** Tuning that is harmless at its default. */
     private static final Set<Setting> TO_DEFAULT = EnumSet.of(
+            Setting.IO_THREADS,
             Setting.THROTTLE_TOKENS,
             Setting.THROTTLE_FILL_TIME,
             Setting.THROTTLE_FILL_COUNT,

@@ -123,7 +123,7 @@ public enum Setting {
         RESTART, "Listen address of `secureClientPort`"),
     PORT_UNIFICATION(TLS, "client.portUnification", isTrue(), "false", RESTART, "Also accept TLS on `clientPort`"),
     IO_THREADS(TLS, "ioThreads", number(1, 64), "half the processors", RESTART,
-        "Threads that take TLS handshakes and encryption off the main thread"),
+        "Threads that take TLS off the main thread. With 2 or more, they also read and write all but 32 plain connections"),
     KEY_STORE(TLS, "ssl.keyStore.location", text("a file"), "–", AT_ONCE, "The server's private key and certificate chain"),
     KEY_STORE_TYPE(TLS, "ssl.keyStore.type", text("PEM, JKS, PKCS12, BCFKS"), "by extension", AT_ONCE,
         "Key store format. Known extensions: `.pem`, `.jks`, `.p12`, `.pfx`, `.pkcs12`, `.bcfks`"),
@@ -214,7 +214,7 @@ public enum Setting {
         "Time (ms) between background checks of the whole state file; 0 checks only at the start and on suspicion"),
     LOG_KEPT_BYTES(MEMORY, "logKeptBytes", bytes(1 << 16, 1L << 50), "1g", RESTART,
         "Approximate amount of log kept for absent or slow servers. A server further behind copies the whole state"),
-    CACHE_BYTES(MEMORY, "cacheBytes", bytes(0, 1L << 50), "16m", RESTART,
+    CACHE_BYTES(MEMORY, "cacheBytes", bytes(0, 1L << 50), "an eighth of the heap", RESTART,
         "Heap for caching checkpointed znodes. Another 50% caches very large child lists"),
     WATCH_BYTES(MEMORY, "watchBytes", bytes(1 << 16, 1L << 50), "a quarter of the heap", RESTART,
         "Memory for watches, at 200 bytes plus the path each. One connection may use half. The last eighth is reserved for"

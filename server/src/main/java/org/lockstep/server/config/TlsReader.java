@@ -36,7 +36,6 @@ final class TlsReader {
         if (port == 0 && !unified) {
             return false;
         }
-        source.value(Setting.IO_THREADS, Setting.IO_THREADS.form, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
         if (port == 0) {
             requireFiles(TlsKeys.CLIENTS, Setting.PORT_UNIFICATION, "true", Setting.KEY_STORE);
         } else {

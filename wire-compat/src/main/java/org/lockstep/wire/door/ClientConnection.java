@@ -9,6 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
@@ -33,8 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One client's socket: frames in, replies and watch events out, in order.
  *
- * <p><b>Threads.</b> Everything happens on the main event loop, calls from the {@link Reception} included; under TLS the socket
- * itself lives on another one.
+ * <p><b>Threads.</b> Everything happens on the main event loop, calls from the {@link Reception} included; the socket itself
+ * may live on an I/O thread.
  *
  * <p><b>Output</b> is gathered in one buffer and leaves with {@link #flush()}, so a burst of replies costs one system call.
  * Output may be gated ({@link #holdOutput()}): then it is gathered, in order, until released.
@@ -82,6 +84,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private final UnfinishedInput unfinished;
     private final ConnectionStats stats = new ConnectionStats(System.currentTimeMillis());
     private ChannelHandlerContext context;
+    /** Null for a socket on the main event loop. */
+    private ReadSwitch readSwitch;
     private Phase phase = Phase.FIRST_BYTES;
     private ByteBuf input;
     private ByteBuf output;
@@ -140,6 +144,16 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     void prove(List<Id> proven, Certificate[] shown) {
         identities = proven;
         certificates = shown;
+    }
+
+    /**
+     * Becomes the end of a pipeline whose socket lives on an I/O thread. Netty deprecates handlers with an executor of their own,
+     * as it takes every user for one who wants to block there; this one owns its sessions there.
+     */
+    @SuppressWarnings("deprecation")
+    void joinFromIoThread(ChannelPipeline pipeline, EventLoop main) {
+        readSwitch = new ReadSwitch(pipeline.channel().config());
+        pipeline.addLast(readSwitch).addLast(main, this);
     }
 
     public ConnectionStats stats() {
@@ -363,7 +377,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             output.release();
             output = null;
         }
-        context.channel().config().setAutoRead(true);
+        setReading(true);
         context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
             if (sent.isSuccess() && context.channel() instanceof DuplexChannel socket) {
                 socket.shutdownOutput();
@@ -406,10 +420,18 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return arrivalCount;
     }
 
+    private void setReading(boolean value) {
+        if (readSwitch == null) {
+            context.channel().config().setAutoRead(value);
+        } else {
+            readSwitch.setWanted(value);
+        }
+    }
+
     public void pauseReading(Pause reason) {
         pauses |= 1 << reason.ordinal();
         if (phase != Phase.CLOSING) {
-            context.channel().config().setAutoRead(false);
+            setReading(false);
         }
     }
 
@@ -425,7 +447,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             reception.onReadComplete(this);
         }
         if (pauses == 0 && phase != Phase.CLOSING) {
-            context.channel().config().setAutoRead(true);
+            setReading(true);
         }
     }
 
@@ -445,6 +467,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf arrived = (ByteBuf) message;
+        if (readSwitch != null) {
+            readSwitch.arrived(arrived.readableBytes());
+        }
         if (phase == Phase.CLOSING) {
             arrived.release();
             return;

@@ -25,13 +25,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
 /**
- * The listening sockets for clients. Plain connections are accepted and served on the main event loop. Those that may speak TLS
- * have I/O loops of their own, so that the main one never encrypts, decrypts or shakes hands; what is read there is handed over.
+ * The listening sockets for clients. Plain connections are accepted on the main event loop, and may move to I/O loops
+ * ({@link SocketSpreader}). Those that may speak TLS always live there, so that the main loop never encrypts, decrypts or shakes
+ * hands. What is read there is handed over.
  */
 public final class ClientDoor implements AutoCloseable {
     /** However many sockets are ready, what the log and the timers have for the event loop is done after so many. */
@@ -85,7 +87,7 @@ public final class ClientDoor implements AutoCloseable {
         PooledByteBufAllocator.DEFAULT.metric();
     }
 
-    /** Threads for the sockets of clients that speak TLS; {@code failed} as above. */
+    /** Threads for clients' sockets; {@code failed} as above. */
     public static EventLoopGroup newIoLoops(String threadName, int threads, Thread.UncaughtExceptionHandler failed) {
         DefaultThreadFactory factory = new DefaultThreadFactory(threadName);
         return new MultiThreadIoEventLoopGroup(threads, (ThreadFactory) task -> {
@@ -114,7 +116,12 @@ public final class ClientDoor implements AutoCloseable {
 
     /** Takes clients at {@code address}; returns it with the port that was bound. */
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-        return listen(address, loop, connections::get);
+        return listen(address, loop, null, connections::get);
+    }
+
+    /** As {@link #listen(InetSocketAddress)}; with many clients, most sockets live on {@code io}. */
+    public InetSocketAddress listen(InetSocketAddress address, EventLoopGroup io) throws IOException {
+        return listen(address, loop, new SocketSpreader(io, socketOptions(), connections), connections::get);
     }
 
     /**
@@ -128,26 +135,33 @@ public final class ClientDoor implements AutoCloseable {
             boolean plainToo) throws IOException {
         TlsEntrance.Common common = new TlsEntrance.Common(loop, connections, terms,
                 new HandshakeRoom(terms.handshakesMax(), refusals.tlsHandshakes()), handshakeTimeoutMillis, plainToo, refusals);
-        return listen(address, io, () -> new TlsEntrance(common));
+        return listen(address, io, null, () -> new TlsEntrance(common));
     }
 
-    private InetSocketAddress listen(InetSocketAddress address, EventLoopGroup group, Supplier<ChannelHandler> first)
-            throws IOException {
+    private Map<ChannelOption<?>, Object> socketOptions() {
+        return Map.of(ChannelOption.TCP_NODELAY, true, ChannelOption.SO_KEEPALIVE, options.tcpKeepAlive(),
+                ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(WRITE_LOW_BYTES, WRITE_HIGH_BYTES));
+    }
+
+    /** @param spreader null for none */
+    private InetSocketAddress listen(InetSocketAddress address, EventLoopGroup group, SocketSpreader spreader,
+            Supplier<ChannelHandler> first) throws IOException {
         Class<? extends ServerSocketChannel> type =
                 Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
                 .channel(type)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, options.tcpKeepAlive())
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(WRITE_LOW_BYTES, WRITE_HIGH_BYTES))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        channel.config().setOptions(socketOptions());
                         channel.pipeline().addLast(first.get());
                     }
                 });
+        if (spreader != null) {
+            bootstrap.handler(spreader);
+        }
         if (options.backlog() > 0) {
             bootstrap.option(ChannelOption.SO_BACKLOG, options.backlog());
         }

@@ -177,11 +177,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         ctx.close();
     }
 
-    /**
-     * The connection hears of its beginning on the main event loop, before it gets any byte. Netty deprecates handlers with an
-     * executor of their own, as it takes every user for one who wants to block there; this one owns its sessions there.
-     */
-    @SuppressWarnings("deprecation")
+    /** The connection hears of its beginning on the main event loop, before it gets any byte. */
     private void letIn(ChannelHandlerContext ctx, List<Id> identities) {
         leaveRoom();
         if (!ctx.channel().isActive()) {
@@ -190,7 +186,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         ClientConnection connection = common.connections.get();
         connection.prove(identities, certificates);
         ctx.channel().config().setAutoRead(true); // from here on the connection decides that
-        ctx.pipeline().addLast(common.main, connection);
+        connection.joinFromIoThread(ctx.pipeline(), common.main);
         ctx.fireChannelActive();
         if (held.isReadable()) {
             ctx.fireChannelRead(held);

@@ -17,10 +17,14 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +47,7 @@ class ClientDoorTest {
     private EventLoopGroup group;
     private EventLoop loop;
     private ClientDoor door;
+    private InetSocketAddress address;
 
     /** Echoes every request's body; opcode 99 throws, 98 pauses reading, 97 runs out of memory, 96 takes its time. */
     private final class Echo implements Reception {
@@ -116,6 +121,7 @@ class ClientDoorTest {
         group = ClientDoor.newEventLoop("door-test", new SpinBeforeSleep(0), (thread, e) -> failures.add(e));
         loop = group.next();
         door = ClientDoor.open(loop, options(0), new Echo(), UNFINISHED_MAX);
+        address = door.address();
     }
 
     private static DoorOptions options(int port) {
@@ -130,7 +136,7 @@ class ClientDoorTest {
 
     /** A client's end. */
     private final class Client implements AutoCloseable {
-        final Socket socket = new Socket(door.address().getAddress(), door.address().getPort());
+        final Socket socket = new Socket(address.getAddress(), address.getPort());
         final DataOutputStream out = new DataOutputStream(socket.getOutputStream());
         final DataInputStream in = new DataInputStream(socket.getInputStream());
 
@@ -425,5 +431,48 @@ class ClientDoorTest {
     void aPortInUseIsNamed() {
         IOException e = assertThrows(IOException.class, () -> ClientDoor.open(loop, options(door.address().getPort()), new Echo()));
         assertTrue(e.getMessage().contains(String.valueOf(door.address().getPort())), e.getMessage());
+    }
+
+    @Test
+    void manyClientsAreServedThroughIoThreadsWhichDoNotReadFarAhead() throws Exception {
+        EventLoopGroup io = ClientDoor.newIoLoops("io-test", 2, (thread, e) -> failures.add(e));
+        List<Client> clients = new ArrayList<>();
+        try {
+            address = door.listen(options(0).bindAddress(), io);
+            for (int i = 0; i <= SocketSpreader.MAX_SOCKETS_ON_MAIN; i++) {
+                clients.add(new Client().shakeHands());
+                assertEquals(i < SocketSpreader.MAX_SOCKETS_ON_MAIN, last.channel().eventLoop() == loop, "client " + i);
+            }
+            Client spread = clients.get(SocketSpreader.MAX_SOCKETS_ON_MAIN);
+            CompletableFuture<Void> mainMayGoOn = new CompletableFuture<>();
+            loop.execute(mainMayGoOn::join);
+            byte[] body = new byte[FRAME_MAX - 8];
+            int sent = 0;
+            try {
+                while (last.channel().config().isAutoRead()) {
+                    assertTrue(sent < 100_000, "the I/O thread goes on reading");
+                    spread.out.write(request(sent++, 1, body));
+                    LockSupport.parkNanos(100_000);
+                }
+            } finally {
+                mainMayGoOn.complete(null);
+            }
+            spread.out.write(request(sent++, 1, body));
+            for (int xid = 0; xid < sent; xid++) {
+                assertArrayEquals(body, spread.readReply(xid));
+            }
+            try (Client probe = new Client()) {
+                probe.out.writeBytes("ruok");
+                probe.socket.shutdownOutput();
+                assertEquals("imok", new String(probe.in.readAllBytes(), StandardCharsets.US_ASCII));
+            }
+            spread.socket.shutdownOutput();
+            spread.assertClosed();
+        } finally {
+            for (Client client : clients) {
+                client.close();
+            }
+            io.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+        }
     }
 }
