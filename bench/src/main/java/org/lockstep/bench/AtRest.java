@@ -153,7 +153,7 @@ final class AtRest {
         return secondsToServe(server, Workload.createdPath(PREFIX, RUN_ID, 0, 0), VALUE_BYTES);
     }
 
-    private static double secondsToServe(ServerProcess server, String path, int bytes) throws IOException {
+    static double secondsToServe(ServerProcess server, String path, int bytes) throws IOException {
         InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
         long start = System.nanoTime();
         server.launch();

@@ -15,7 +15,7 @@ final class BarChart {
 
     private static final int WIDTH = 800;
     private static final int MARGIN = 10;
-    private static final int BARS_LEFT = 230;
+    private static final int BARS_LEFT = 250;
     private static final int LONGEST_BAR = 410;
     private static final int BAR_HEIGHT = 15;
     private static final int LINE_HEIGHT = 24;
@@ -37,11 +37,25 @@ final class BarChart {
         groups.forEach((heading, rows) -> {
             chart.heading(heading);
             for (Score row : rows) {
-                String ratio = row.baselineMedian() > 0 ? String.format(Locale.ROOT, " (%.1f×)", row.ratio()) : "";
-                chart.pair(row.title(), row, scale, ratio);
+                chart.pair(row.title(), row, scale, ratio(row));
             }
         });
         return chart.svg("Throughput of Lockstep and Apache ZooKeeper");
+    }
+
+    /** Draws the throughput of the {@link SizeLoad}s, each pair on a scale of its own. */
+    static String sizes(List<Score> rows) {
+        BarChart chart = new BarChart("Requests per second at one server; each pair has its own scale");
+        for (Score row : rows) {
+            if (row.unit().equals("ops/s")) {
+                chart.pair(row.title(), row, scale(List.of(row)), ratio(row));
+            }
+        }
+        return chart.svg("Lockstep and Apache ZooKeeper with large trees, large values and many clients");
+    }
+
+    private static String ratio(Score row) {
+        return row.baselineMedian() > 0 ? String.format(Locale.ROOT, " (%.1f×)", row.ratio()) : "";
     }
 
     /** Draws the main results of the {@link Scenario}s, each group on a scale of its own. */

@@ -46,7 +46,7 @@ final class CompareCommand implements BenchCommand {
             names = "--report",
             paramLabel = "DIR",
             description = "Run all topics, rewrite the tables in DIR/performance.md and draw its charts."
-                    + " Takes about 30 minutes.")
+                    + " Takes about 45 minutes.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")
@@ -114,6 +114,12 @@ final class CompareCommand implements BenchCommand {
     private @Nullable Integer znodes;
 
     @Option(
+            names = "--scale",
+            paramLabel = "F",
+            description = "Multiply the numbers of znodes and clients of sizes, growth and io-threads (default: 1).")
+    private double scale = 1;
+
+    @Option(
             names = "--server-heap",
             paramLabel = "MB",
             description = "Maximum heap of each server (default: 2048, with --servers 3 or more 1024).")
@@ -138,7 +144,7 @@ final class CompareCommand implements BenchCommand {
             names = "--sides",
             paramLabel = "A,B",
             description = "What to compare: two of apache, lockstep, before and local (Lockstep with reads=local)."
-                    + " apache,apache shows the measurement noise. The three-server scenarios also run with one side.")
+                    + " apache,apache shows the measurement noise. Scenarios and sizes also run with one side.")
     private @Nullable String sides;
 
     @Option(
@@ -167,6 +173,14 @@ final class CompareCommand implements BenchCommand {
         lines.addAll(List.of(
                 "--only " + Contest.SATURATED
                         + " compares an ensemble's throughput with that of the build in --before.",
+                "",
+                "These loads need one server and run only when named; --only " + SizeLoad.ALL + " runs them all:"));
+        for (SizeLoad load : SizeLoad.values()) {
+            lines.add(String.format(Locale.ROOT, "  %-19s %s", load.word(), load.title));
+        }
+        lines.addAll(List.of(
+                "--only " + Growth.NAME + " grows Lockstep's tree to 10 million znodes, and needs 5 GB of disk.",
+                "--only " + IoThreadCost.NAME + " measures how much work ioThreads take off the main thread.",
                 "",
                 "These benchmarks run only when named; --only " + Greed.ALL + " runs them all. Each of ten clients:"));
         for (Greed greed : Greed.values()) {
@@ -235,7 +249,8 @@ final class CompareCommand implements BenchCommand {
                 Arguments.number("--cold-seconds", coldSeconds, 0.2, MAX_SECONDS),
                 Arguments.number("--overload-seconds", overload, 0.1, MAX_SECONDS),
                 candidateOnly,
-                logs);
+                logs,
+                Arguments.number("--scale", scale, 0.001, 10));
     }
 
     private Defaults defaults(int size) {
@@ -258,6 +273,9 @@ final class CompareCommand implements BenchCommand {
         if (report == null && size != Scenario.SERVERS && selected.stream().anyMatch(Scenario.words()::contains)) {
             throw new UsageException("--only " + only + ": needs --servers " + Scenario.SERVERS);
         }
+        if (report == null && size != 1 && selected.stream().anyMatch(sizeWords()::contains)) {
+            throw new UsageException("--only " + only + ": needs --servers 1");
+        }
         if (selected.contains(Contest.SATURATED) && (size == 1 || before == null)) {
             throw new UsageException("--only " + Contest.SATURATED + ": needs --before DIR and --servers 3 or more");
         }
@@ -273,16 +291,27 @@ final class CompareCommand implements BenchCommand {
         known.add(Contest.SATURATED);
         known.add(Scenario.ALL);
         known.addAll(Scenario.words());
+        known.add(SizeLoad.ALL);
+        known.addAll(sizeWords());
         known.add(Greed.ALL);
         known.addAll(Greed.words());
         Set<String> chosen = choose(option, value, known);
         if (chosen.remove(Greed.ALL)) {
             chosen.addAll(Greed.words());
         }
+        if (chosen.remove(SizeLoad.ALL)) {
+            chosen.addAll(SizeLoad.words());
+        }
         if (chosen.remove(Scenario.ALL)) {
             chosen.addAll(Scenario.words());
         }
         return chosen;
+    }
+
+    private static List<String> sizeWords() {
+        List<String> words = new ArrayList<>(SizeLoad.words());
+        words.addAll(List.of(Growth.NAME, IoThreadCost.NAME));
+        return words;
     }
 
     private static Set<String> choose(String option, String value, List<String> known) throws UsageException {
@@ -312,7 +341,8 @@ final class CompareCommand implements BenchCommand {
                 .flatMap(word ->
                         Arrays.stream(Side.values()).filter(side -> side.name().equalsIgnoreCase(word)))
                 .toList();
-        boolean isAlone = words.length == 1 && Scenario.words().containsAll(selection);
+        boolean isAlone = words.length == 1
+                && (Scenario.words().containsAll(selection) || sizeWords().containsAll(selection));
         if (pair.size() != words.length || (words.length != 2 && !isAlone)) {
             throw new UsageException("--sides " + value + ": must be two of apache, lockstep, local and before");
         }

@@ -63,6 +63,13 @@ final class Comparison {
         }
         if (options.policies().contains("durable")) {
             new ScenarioRunner(options, directory, progress).run(rows);
+            new SizeRunner(options, directory, progress).run(rows);
+            if (options.only().contains(Growth.NAME)) {
+                new Growth(options, directory, progress).run(rows);
+            }
+            if (options.only().contains(IoThreadCost.NAME)) {
+                rows.addAll(IoThreadCost.run(options, directory));
+            }
         }
         if (options.only().contains(Contest.SATURATED)) {
             new LoadRunner(options, directory, progress).runShared(List.of(Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_SET_DURABLE), rows);

@@ -19,15 +19,15 @@ enum Contest {
     SET_TLS("set-tls", "durable", Op.SET, 16, 16, throughput("set, durable, over TLS", 3)),
     GET_TLS("get-tls", "durable", Op.GET, 16, 16, throughput("get, over TLS", 3)),
 
-    ENSEMBLE_SET_DURABLE(true, "set-durable", "durable", Op.SET, 15, 16, throughput("set, durable", 3),
+    ENSEMBLE_SET_DURABLE(true, "set-durable", "durable", Op.SET, 15, 16, throughput("set, durable", 6),
             new Figure("set, durable, p50", "us", Target.none(), result -> result.percentileMicros(50)),
             tail("set, durable", 1.0 / 3)),
-    ENSEMBLE_CREATE_DURABLE(true, "create-durable", "durable", Op.CREATE, 15, 16, throughput("create, durable", 3),
+    ENSEMBLE_CREATE_DURABLE(true, "create-durable", "durable", Op.CREATE, 15, 16, throughput("create, durable", 6),
             new Figure("create, durable, p50", "us", Target.none(), result -> result.percentileMicros(50)),
             new Figure("create, durable, p99", "us", Target.none(), result -> result.percentileMicros(99))),
     ENSEMBLE_SET_NO_SYNC(true, "set-no-sync", "no-sync", Op.SET, 15, 16, throughput("set, no-sync", 3.5)),
     ENSEMBLE_GET(true, "get", "durable", Op.GET, 15, 16, throughput("get", 4)),
-    ENSEMBLE_MIX(true, "mix", "durable", Op.MIX, 15, 16, throughput("90 % get, 10 % set, durable", 4)),
+    ENSEMBLE_MIX(true, "mix", "durable", Op.MIX, 15, 16, throughput("90 % get, 10 % set, durable", 6)),
     ENSEMBLE_SET_DURABLE_ALONE(true, "set-durable-1x1", "durable", Op.SET, 1, 1, median("set, durable", 0.7)),
     ENSEMBLE_SET_NO_SYNC_ALONE(true, "set-no-sync-1x1", "no-sync", Op.SET, 1, 1, median("set, no-sync", 0.35));
 

@@ -86,7 +86,7 @@ final class LoadCommand implements BenchCommand {
     @Option(
             names = "--read-percent",
             paramLabel = "P",
-            description = "Percentage of gets for --op mix (default: ${DEFAULT-VALUE}).")
+            description = "Percentage of gets for --op mix and zipf (default: ${DEFAULT-VALUE}).")
     private int readPercent = 80;
 
     @Option(
@@ -123,7 +123,7 @@ final class LoadCommand implements BenchCommand {
     public List<String> helpFooter() {
         List<String> lines = new ArrayList<>(List.of("", "Operations:"));
         for (Op each : Op.values()) {
-            lines.add(String.format(Locale.ROOT, "  %-8s %s", each.word(), each.help()));
+            lines.add(String.format(Locale.ROOT, "  %-9s %s", each.word(), each.help()));
         }
         lines.addAll(List.of(
                 "",

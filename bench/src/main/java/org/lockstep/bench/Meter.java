@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
  *
  * <p>What is answered in the measured time counts, whenever it was sent. Times are those of {@link System#nanoTime}.
  */
-final class Meter {
+class Meter {
     private static final long LATENCY_NANOS_MAX = 3_600_000_000_000L;
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final long SECOND_NANOS = 1_000_000_000L;

@@ -10,6 +10,8 @@ public enum Op {
     SET("sets the data of a random znode"),
     GET("gets the data of a random znode"),
     MIX("mixes gets and sets according to --read-percent"),
+    ZIPF("as mix, but a few znodes get most requests"),
+    GET_WATCH("gets the data of a random znode and sets a watch"),
     MULTI("sends multis of --batch sets"),
     LS("lists a znode with --keys children"),
     CONNECT("opens and closes sessions, and measures the latency of the handshake"),
@@ -28,7 +30,7 @@ public enum Op {
 
     /** The name on the command line. */
     public String word() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     static Op parse(String word) throws UsageException {

@@ -18,7 +18,8 @@ import org.lockstep.compat.servers.ServerProcess;
  * @param unanswered writes that were applied, but that the failed server never answered
  */
 @NullMarked
-record Outage(int connectionsLost, double gapMillis, double calmGapMillis, int acknowledged, int missing, int unanswered) {
+record Outage(
+        int connectionsLost, double gapMillis, double calmGapMillis, int acknowledged, int missing, int unanswered) {
     private static final int POLL_MILLIS = 20;
     private static final long MAX_OUTAGE_NANOS = 60_000_000_000L;
 
@@ -35,7 +36,8 @@ record Outage(int connectionsLost, double gapMillis, double calmGapMillis, int a
      * @param warmupMillis how long the clients write before anything is measured
      * @param marginMillis how long they are measured before the failure, and after they have recovered
      */
-    static Outage measure(EnsembleProcesses ensemble, int victim, Kind kind, int round, int warmupMillis, int marginMillis)
+    static Outage measure(
+            EnsembleProcesses ensemble, int victim, Kind kind, int round, int warmupMillis, int marginMillis)
             throws IOException {
         ServerProcess server = ensemble.server(victim);
         List<FailoverWriter> writers = Failover.writers(ensemble, round);
@@ -81,7 +83,11 @@ record Outage(int connectionsLost, double gapMillis, double calmGapMillis, int a
     }
 
     private static double takeGapMillis(List<FailoverWriter> writers) {
-        return writers.stream().mapToLong(FailoverWriter::takeLongestGapNanos).max().orElse(0) / 1e6;
+        return writers.stream()
+                        .mapToLong(FailoverWriter::takeLongestGapNanos)
+                        .max()
+                        .orElse(0)
+                / 1e6;
     }
 
     String describe() {
@@ -89,7 +95,9 @@ record Outage(int connectionsLost, double gapMillis, double calmGapMillis, int a
                 Locale.ROOT,
                 "%d connections lost, longest gap %.0f ms (calm %.0f), %d of %d writes missing, %d applied but unanswered",
                 connectionsLost,
-                gapMillis, calmGapMillis, missing,
+                gapMillis,
+                calmGapMillis,
+                missing,
                 acknowledged,
                 unanswered);
     }

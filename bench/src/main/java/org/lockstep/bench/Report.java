@@ -73,18 +73,27 @@ final class Report {
         List<Score> rows = new ArrayList<>();
         boolean complete = true;
         Path directory = Files.createTempDirectory(options.directory(), "zkBench");
+        Growth growth = new Growth(options, directory, progress);
         try {
-            measure(topic, directory, rows);
+            measure(topic, directory, growth, rows);
         } catch (IOException | RuntimeException e) {
             progress.println("zkBench: topic " + topic.word() + " failed: " + e);
             complete = false;
         }
-        String table = topic == ReportTopic.GREEDY ? ReportTables.greedy(GREEDY_KINDS, rows) : ReportTables.of(rows);
+        String table = switch (topic) {
+            case GREEDY -> ReportTables.greedy(GREEDY_KINDS, rows);
+            case GROWTH -> growth.table();
+            case IO_THREADS -> ReportTables.candidateOnly(rows);
+            default -> ReportTables.of(rows);
+        };
         String section = complete ? table : table + "\n\nThis table is incomplete because the measurement failed.";
         out.printf("%s%n%n%s%n%n", topic.word(), section);
         files.writePage(Map.of(topic.word(), section + "\n\n" + conditions(topic, machine)));
         if (complete && topic == ReportTopic.SICK_SERVER) {
             files.writeChart("sick-server.svg", BarChart.sickServer(rows));
+        }
+        if (complete && topic == ReportTopic.SIZES) {
+            files.writeChart("sizes.svg", BarChart.sizes(rows));
         }
         if (complete && (topic == ReportTopic.ONE_SERVER || topic == ReportTopic.THREE_SERVERS)) {
             chartGroups.put(
@@ -98,7 +107,7 @@ final class Report {
         return complete;
     }
 
-    private void measure(ReportTopic topic, Path directory, List<Score> rows) throws IOException {
+    private void measure(ReportTopic topic, Path directory, Growth growth, List<Score> rows) throws IOException {
         LoadRunner standalone = new LoadRunner(options, directory, progress);
         switch (topic) {
             case ONE_SERVER -> {
@@ -130,6 +139,9 @@ final class Report {
                     rows.addAll(new Failover(ensemble, directory, progress, signal).run());
                 }
             }
+            case SIZES -> new SizeRunner(options.withOnly(Set.copyOf(SizeLoad.words())), directory, progress).run(rows);
+            case GROWTH -> growth.run(rows);
+            case IO_THREADS -> rows.addAll(IoThreadCost.run(options, directory));
             case TLS -> {
                 standalone.runShared(List.of(Contest.SET_TLS), rows);
                 rows.addAll(new Storm(once(options), directory, progress, STORM_CLIENTS).run());
@@ -160,11 +172,15 @@ final class Report {
                                 Version.lockstep(),
                                 Version.zooKeeper(),
                                 System.getProperty("java.version"),
-                                options.heapMegabytes()),
+                                topic == ReportTopic.GROWTH ? Growth.HEAP_MEGABYTES : options.heapMegabytes()),
                 "Machine: " + machine.describe() + ". " + timing(topic)));
         if (!options.apacheJvm().isEmpty() || !options.lockstepJvm().isEmpty()) {
             lines.add("Extra JVM flags: `%s` for Apache ZooKeeper, `%s` for Lockstep."
                     .formatted(options.apacheJvm(), options.lockstepJvm()));
+        }
+        if (options.scenarios().scale() != 1) {
+            lines.add("The numbers of znodes and clients were multiplied by "
+                    + options.scenarios().scale() + ".");
         }
         lines.addAll(machine.warnings());
         return String.join("\n", lines);
@@ -174,7 +190,14 @@ final class Report {
         double warmup = options.warmupSeconds();
         String rounds = "Rounds: %s of %s s. Warm-up: ".formatted(options.rounds(), seconds(options.seconds()));
         return switch (topic) {
-            case ONE_SERVER, TLS -> rounds + seconds(warmup) + " s.";
+            case GROWTH ->
+                "Gets: %s rounds of %s s. Sets: %s s. Warm-up at each size: %s s."
+                        .formatted(
+                                options.rounds(),
+                                seconds(options.seconds()),
+                                seconds(options.seconds() * Growth.SET_SECONDS_FACTOR),
+                                seconds(warmup));
+            case ONE_SERVER, SIZES, IO_THREADS, TLS -> rounds + seconds(warmup) + " s.";
             case THREE_SERVERS -> rounds + seconds(warmup * LoadRunner.ENSEMBLE_WARMUP_FACTOR) + " s.";
             case MEMORY -> "Rounds: " + options.rounds() + ".";
             case SICK_SERVER ->

@@ -20,11 +20,20 @@ final class ReportTables {
     static String of(List<Score> rows) {
         List<String> lines = new ArrayList<>(List.of("| | Apache ZooKeeper | Lockstep | Ratio |", "|---|--:|--:|--:|"));
         for (Score row : rows) {
-            String title =
-                    isCount(row) ? row.title() : row.title() + " (" + row.unit().replace("us", "µs") + ")";
-            lines.add(line(title, cell(row, true), cell(row, false), ratio(row)));
+            lines.add(line(titleWithUnit(row), cell(row, true), cell(row, false), ratio(row)));
         }
         return String.join("\n", lines);
+    }
+
+    /** For results that only Lockstep has. */
+    static String candidateOnly(List<Score> rows) {
+        List<String> lines = new ArrayList<>(List.of("| | Lockstep |", "|---|--:|"));
+        rows.forEach(row -> lines.add(line(titleWithUnit(row), cell(row, false))));
+        return String.join("\n", lines);
+    }
+
+    private static String titleWithUnit(Score row) {
+        return isCount(row) ? row.title() : row.title() + " (" + row.unit().replace("us", "µs") + ")";
     }
 
     /** One row per kind of greedy client, followed by any lost connections, hangs and crashes. */

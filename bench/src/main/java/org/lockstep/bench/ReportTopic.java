@@ -13,6 +13,9 @@ enum ReportTopic {
     THREE_SERVERS,
     SICK_SERVER,
     FAILOVER,
+    SIZES,
+    GROWTH,
+    IO_THREADS,
     TLS,
     GREEDY;
 

@@ -6,12 +6,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of the three-server scenarios.
+ * The options of the benchmarks that run only when named.
  *
  * @param turns which servers become the sick one: 1 and 2 are the followers, 3 is the leader
  * @param coldSeconds how long the single writer is measured on new servers
  * @param candidateOnly whether the baseline is left out
  * @param logs receives the servers' logs
+ * @param scale multiplies the numbers of znodes and clients of the {@link SizeLoad}s and of {@link Growth}
  */
 @NullMarked
 record ScenarioOptions(
@@ -19,4 +20,9 @@ record ScenarioOptions(
         double coldSeconds,
         double overloadSeconds,
         boolean candidateOnly,
-        @Nullable Path logs) {}
+        @Nullable Path logs,
+        double scale) {
+    int scaled(int count) {
+        return (int) Math.max(1, Math.round(count * scale));
+    }
+}

@@ -167,7 +167,8 @@ final class ScenarioRunner {
         Score follower = board.row(name + ": " + GAP + ", follower", "ms", Target.valueAtMost(maxGapMillis));
         Score leader = board.row(name + ": " + GAP + ", leader", "ms", Target.valueAtMost(maxGapMillis));
         for (Turn turn : subject.turns(options.scenarios().turns())) {
-            Outage outage = Outage.measure(subject.ensemble(), turn.server(), kind, outages++, warmupMillis, OUTAGE_MARGIN_MILLIS);
+            Outage outage = Outage.measure(
+                    subject.ensemble(), turn.server(), kind, outages++, warmupMillis, OUTAGE_MARGIN_MILLIS);
             board.millis(name + ": " + GAP + ", calm").add(subject.isBaseline(), outage.calmGapMillis());
             subject.log(name + ", server " + (turn.server() + 1) + " (" + turn.role() + ")", "%s", outage.describe());
             (turn.isLeader() ? leader : follower).addWorst(subject.isBaseline(), outage.gapMillis());

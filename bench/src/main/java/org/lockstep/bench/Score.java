@@ -53,7 +53,7 @@ final class Score {
 
     /** How many times better than Apache ZooKeeper Lockstep has to be says nothing about another pair. */
     void forgetRatio() {
-        if (target.kind() != Target.Kind.VALUE_AT_MOST) {
+        if (target.kind() == Target.Kind.RATIO_AT_LEAST || target.kind() == Target.Kind.RATIO_AT_MOST) {
             target = Target.none();
         }
     }

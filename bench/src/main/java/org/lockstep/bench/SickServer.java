@@ -141,7 +141,8 @@ final class SickServer {
             return true;
         });
         try {
-            return measureOthers(subject, turn, Math.min(ONSET_SECONDS, Math.max(MIN_ONSET_SECONDS, options.warmupSeconds())));
+            return measureOthers(
+                    subject, turn, Math.min(ONSET_SECONDS, Math.max(MIN_ONSET_SECONDS, options.warmupSeconds())));
         } finally {
             end.countDown();
             sickness.join();

@@ -109,7 +109,12 @@ enum Side {
 
     /** Starts a server with an empty data directory below {@code parent}. */
     ServerProcess start(Path parent, String policy, Jvm jvm) throws IOException {
-        ServerProcess process = stopped(parent, policy, jvm);
+        return start(parent, policy, jvm, options -> {});
+    }
+
+    /** As the other; {@code more} changes the server's options last. */
+    ServerProcess start(Path parent, String policy, Jvm jvm, Consumer<ServerOptions> more) throws IOException {
+        ServerProcess process = stopped(parent, policy, jvm, more);
         try {
             process.start();
         } catch (IOException e) {
@@ -144,9 +149,14 @@ enum Side {
 
     /** A server with an empty data directory below {@code parent} that is yet to be started. */
     ServerProcess stopped(Path parent, String policy, Jvm jvm) throws IOException {
+        return stopped(parent, policy, jvm, options -> {});
+    }
+
+    private ServerProcess stopped(Path parent, String policy, Jvm jvm, Consumer<ServerOptions> more) throws IOException {
         ServerOptions options = new ServerOptions(Files.createTempDirectory(parent, name().toLowerCase(Locale.ROOT)));
         jvm.apply(options);
         configure(options, policy);
+        more.accept(options);
         return process(options);
     }
 }

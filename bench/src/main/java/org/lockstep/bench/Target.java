@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** What Lockstep must reach in one row of the comparison. */
 record Target(Kind kind, double bound) {
-    enum Kind { RATIO_AT_LEAST, RATIO_AT_MOST, VALUE_AT_MOST, NONE }
+    enum Kind { RATIO_AT_LEAST, RATIO_AT_MOST, VALUE_AT_LEAST, VALUE_AT_MOST, NONE }
 
     static Target ratioAtLeast(double bound) {
         return new Target(Kind.RATIO_AT_LEAST, bound);
@@ -12,6 +12,10 @@ record Target(Kind kind, double bound) {
 
     static Target ratioAtMost(double bound) {
         return new Target(Kind.RATIO_AT_MOST, bound);
+    }
+
+    static Target valueAtLeast(double bound) {
+        return new Target(Kind.VALUE_AT_LEAST, bound);
     }
 
     static Target valueAtMost(double bound) {
@@ -28,6 +32,7 @@ record Target(Kind kind, double bound) {
         return switch (kind) {
             case RATIO_AT_LEAST -> candidate / baseline >= bound;
             case RATIO_AT_MOST -> candidate / baseline <= bound;
+            case VALUE_AT_LEAST -> candidate >= bound;
             case VALUE_AT_MOST -> candidate <= bound;
             case NONE -> true;
         };
@@ -37,6 +42,7 @@ record Target(Kind kind, double bound) {
         return switch (kind) {
             case RATIO_AT_LEAST -> String.format(Locale.ROOT, ">= %.2f x", bound);
             case RATIO_AT_MOST -> String.format(Locale.ROOT, "<= %.2f x", bound);
+            case VALUE_AT_LEAST -> String.format(Locale.ROOT, ">= %.0f %s", bound, unit);
             case VALUE_AT_MOST -> String.format(Locale.ROOT, bound == Math.rint(bound) ? "<= %.0f %s" : "<= %.1f %s", bound, unit);
             case NONE -> "-";
         };

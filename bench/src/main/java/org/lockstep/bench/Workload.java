@@ -47,7 +47,8 @@ abstract class Workload {
             case CREATE -> new Create(options, runId, data);
             case GET -> new Keyed(options, data, Template.setData(stem, data), Template.getData(stem, false), 100);
             case SET -> new Keyed(options, data, Template.setData(stem, data), Template.getData(stem, false), 0);
-            case MIX -> new Keyed(options, data, Template.setData(stem, data), Template.getData(stem, false),
+            case GET_WATCH -> new Keyed(options, data, Template.setData(stem, data), Template.getData(stem, true), 100);
+            case MIX, ZIPF -> new Keyed(options, data, Template.setData(stem, data), Template.getData(stem, false),
                     options.readPercent());
             case WATCH -> new Watch(options, data);
             case MULTI -> new Multi(options, data);
@@ -102,6 +103,8 @@ abstract class Workload {
         private final Template set;
         private final Template get;
         private final int readPercent;
+        /** Null for uniformly random keys. */
+        private final Zipf zipf;
 
         Keyed(BenchOptions options, byte[] data, Template set, Template get, int readPercent) {
             this.options = options;
@@ -109,6 +112,7 @@ abstract class Workload {
             this.set = set;
             this.get = get;
             this.readPercent = readPercent;
+            this.zipf = options.op() == Op.ZIPF ? new Zipf(options.keys()) : null;
         }
 
         @Override
@@ -125,7 +129,8 @@ abstract class Workload {
         void append(ByteBuffer out, int connection, int xid) {
             boolean read = readPercent == 100 || (readPercent > 0 && random(100) < readPercent);
             Template template = read ? get : set;
-            template.number(out, template.append(out, xid), 0, random(options.keys()));
+            int key = zipf == null ? random(options.keys()) : zipf.key(random(Integer.MAX_VALUE) / (double) Integer.MAX_VALUE);
+            template.number(out, template.append(out, xid), 0, key);
         }
     }
 

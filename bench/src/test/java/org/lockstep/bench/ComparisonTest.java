@@ -73,6 +73,20 @@ class ComparisonTest {
         assertNothingIsLeft();
     }
 
+    /** Whatever is measured, a load that failed or measured nothing would show as an error or a zero. */
+    @Test
+    void theLoadsOfLargeInstallationsRun() throws IOException {
+        String table = compare("--sides", "lockstep", "--only", "fan-out,small-beside-large,slow-fsync,growth,io-threads",
+                "--scale", "0.002", "--server-heap", "256");
+        assertEquals(4 + 3 * 6 + 2, table.lines().map(LINE::matcher).filter(Matcher::matches).count(), table);
+        for (String title : List.of(SizeLoad.FAN_OUT.title, "restart after kill -9, 20,000 znodes",
+                "CPU time of the main thread per get, ioThreads=2")) {
+            assertTrue(lastSide(table, title) > 0, title + "\n" + table);
+        }
+        assertTrue(lastSide(table, SizeLoad.SLOW_FSYNC.title) <= 16 * 16 / 0.005 * 2, table);
+        assertNothingIsLeft();
+    }
+
     private static double lastSide(String table, String title) {
         return table.lines().map(LINE::matcher).filter(row -> row.matches() && row.group(1).equals(title))
                 .mapToDouble(row -> Double.parseDouble(row.group(5))).findFirst().orElse(Double.NaN);
