@@ -42,6 +42,9 @@
     <appender-ref ref="AUDIT"/>
   </logger>
 
+  <!-- The RDMA library logs every object that it creates. -->
+  <logger name="com.ibm.disni" level="WARN"/>
+
   <root level="${lockstep.log.level:-INFO}">
     <appender-ref ref="CONSOLE"/>
   </root>

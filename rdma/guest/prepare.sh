@@ -7,9 +7,10 @@ set -euo pipefail
 readonly HERE=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 readonly IMAGE=$HERE/../target/guest
 readonly PACKAGES=(gcc libc6-dev make qemu-system-x86 busybox-static cpio kmod rdma-core librdmacm1 libibverbs1 ibverbs-providers
-    ibverbs-utils rdmacm-utils perftest librdmacm-dev libibverbs-dev iproute2)
+    ibverbs-utils rdmacm-utils perftest librdmacm-dev libibverbs-dev iproute2 systemd python3-kazoo)
 # crc32_generic: Soft-RoCE asks the kernel for crc32 by name, and says only "failed to add" without it.
-readonly MODULES=(crc32_generic virtio_pci 9pnet_virtio 9p overlay rdma_rxe rdma_ucm ib_uverbs dummy veth virtio_net)
+readonly MODULES=(crc32_generic virtio_pci 9pnet_virtio 9p overlay rdma_rxe rdma_ucm ib_uverbs dummy veth bridge sch_netem
+    sch_tbf virtio_net)
 
 as_root() {
     if ((EUID == 0)); then "$@"; else sudo -n "$@"; fi

@@ -29,6 +29,8 @@ enum { INTERFACE_VERSION = 32 };
 /* Scatter and gather elements of one request: DiSNI has no parameter for them, and this many every device has. */
 enum { ELEMENTS_PER_REQUEST = 2 };
 enum { NO_EVENT = -1 };
+/* The device resends a packet that is not acknowledged within 4.096 us * 2^14 = 67 ms. */
+enum { ACK_TIMEOUT_EXPONENT = 14 };
 
 #define NATIVE(type, name) JNIEXPORT type JNICALL Java_com_ibm_disni_verbs_impl_NativeDispatcher__1##name
 #define POINTER(type, handle) ((type *)(intptr_t)(handle))
@@ -273,6 +275,19 @@ NATIVE(void, resolveRoute)(JNIEnv *env, jobject self, jlong id, jint timeout_mil
 }
 
 /*
+ * librdmacm keeps a device open until it sees that the device is gone, and the kernel cannot finish removing some devices while
+ * they are open. Listing the devices makes it look; it then closes the removed one with its last id.
+ */
+static void forget_removed_devices(void)
+{
+    struct ibv_context **devices = rdma_get_devices(NULL);
+
+    if (devices != NULL) {
+        rdma_free_devices(devices);
+    }
+}
+
+/*
  * DiSNI hands back only the number of an event, never the event: so it is acknowledged here. What the event carries besides its
  * ids (private data, a reason) is lost to the Java side.
  */
@@ -297,6 +312,9 @@ NATIVE(jint, getCmEvent)(JNIEnv *env, jobject self, jlong channel, jlong listene
     ids[1] = (int64_t)(intptr_t)event->id;
     if (!went_well(env, "rdma_ack_cm_event", rdma_ack_cm_event(event))) {
         return NO_EVENT;
+    }
+    if (kind == RDMA_CM_EVENT_DEVICE_REMOVAL) {
+        forget_removed_devices();
     }
     memcpy(POINTER(void, listener_out), &ids[0], sizeof ids[0]);
     memcpy(POINTER(void, id_out), &ids[1], sizeof ids[1]);
@@ -323,6 +341,14 @@ static struct rdma_conn_param connection(jint retries, jint receiver_retries)
     return wanted;
 }
 
+/* With the kernel's default of 0.5 to 2 s, one lost packet could cost a view change. Kernels before 5.1 refuse, and keep it. */
+static void set_ack_timeout(struct rdma_cm_id *id)
+{
+    uint8_t exponent = ACK_TIMEOUT_EXPONENT;
+
+    (void)rdma_set_option(id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &exponent, sizeof exponent);
+}
+
 NATIVE(void, connect)(JNIEnv *env, jobject self, jlong id, jint retries, jint receiver_retries, jlong data, jbyte data_length)
 {
     struct rdma_conn_param wanted = connection(retries, receiver_retries);
@@ -332,7 +358,19 @@ NATIVE(void, connect)(JNIEnv *env, jobject self, jlong id, jint retries, jint re
         wanted.private_data = POINTER(void, data);
         wanted.private_data_len = (uint8_t)data_length;
     }
+    set_ack_timeout(target);
     went_well(env, call, rdma_connect(target, &wanted));
+}
+
+/* The dialer alone chooses the packet size. Soft-RoCE accepts one that it cannot send, and then spins in the kernel. */
+static int packets_are_too_large(struct rdma_cm_id *id)
+{
+    struct ibv_qp_attr connection = {.qp_state = IBV_QPS_RTR};
+    struct ibv_port_attr port;
+    int known = 0;
+
+    return rdma_init_qp_attr(id, &connection, &known) == 0 && (known & IBV_QP_PATH_MTU) != 0
+        && ibv_query_port(id->verbs, id->port_num, &port) == 0 && connection.path_mtu > port.active_mtu;
 }
 
 NATIVE(void, accept)(JNIEnv *env, jobject self, jlong id, jint retries, jint receiver_retries)
@@ -340,6 +378,11 @@ NATIVE(void, accept)(JNIEnv *env, jobject self, jlong id, jint retries, jint rec
     struct rdma_conn_param wanted = connection(retries, receiver_retries);
 
     BEGIN_WITH_DEVICE("rdma_accept", id, )
+    if (packets_are_too_large(target)) {
+        fail(env, "the peer has a larger MTU than this server; set the same MTU on both", EMSGSIZE);
+        return;
+    }
+    set_ack_timeout(target);
     went_well(env, call, rdma_accept(target, &wanted));
 }
 

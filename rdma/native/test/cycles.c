@@ -163,6 +163,15 @@ static void refuse(struct end *end)
     badly("no id", "rdma_destroy_id: Invalid argument");
 }
 
+static void check_ack_timeout(const struct end *end)
+{
+    struct ibv_qp_attr now;
+    struct ibv_qp_init_attr first;
+
+    check(ibv_query_qp((struct ibv_qp *)(intptr_t)end->qp, &now, IBV_QP_TIMEOUT, &first) == 0 && now.timeout == 14,
+        "setting the acknowledgement timeout");
+}
+
 static void close_end(struct end *end)
 {
     CALL(modifyQP, end->qp, 0);
@@ -204,6 +213,8 @@ static void cycle(const char *host, int port)
     CALL(accept, taker.id, 5, 5);
     await(channel, RDMA_CM_EVENT_ESTABLISHED, &subject);
     await(channel, RDMA_CM_EVENT_ESTABLISHED, &subject);
+    check_ack_timeout(&dialer);
+    check_ack_timeout(&taker);
     CALL(disconnect, dialer.id);
     await(channel, RDMA_CM_EVENT_DISCONNECTED, &subject);
     close_end(&taker);

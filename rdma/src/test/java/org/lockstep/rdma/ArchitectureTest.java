@@ -30,7 +30,7 @@ class ArchitectureTest {
     void theTransportStandsOnTheCoreAndOnTcp() {
         noClasses().that().resideInAPackage("org.lockstep.rdma.transport")
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.rdma..", "org.lockstep.ensemble.core",
-                        "org.lockstep.ensemble.tcp", "io.netty..", "org.slf4j..", "java..").check(classes);
+                        "org.lockstep.ensemble.tcp", "io.netty..", "org.slf4j..", "org.jspecify..", "java..").check(classes);
         noClasses().that().resideOutsideOfPackage("org.lockstep.rdma.transport")
                 .should().dependOnClassesThat().resideInAPackage("org.lockstep.rdma.transport").check(classes);
     }

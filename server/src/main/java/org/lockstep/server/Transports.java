@@ -19,7 +19,6 @@ import org.lockstep.rdma.transport.LaneCounts;
 import org.lockstep.rdma.transport.PollingSelect;
 import org.lockstep.rdma.transport.RdmaOptions;
 import org.lockstep.rdma.transport.RdmaTransport;
-import org.lockstep.rdma.verbs.QueuePairOptions;
 import org.lockstep.rdma.verbs.RdmaDevices;
 import org.lockstep.rdma.verbs.RdmaUnavailableException;
 import org.lockstep.server.config.TransportConfig;
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /** Opens the transport that the configuration asks for, and says which one that is. */
 final class Transports {
     private static final Logger LOG = LoggerFactory.getLogger(Transports.class);
-    private static final int DIAL_MILLIS = 2000;
 
     private final TransportConfig config;
     private final EventLoop loop;
@@ -90,17 +88,11 @@ final class Transports {
             throw new RdmaUnavailableException("Netty's epoll cannot be loaded (" + Epoll.unavailabilityCause()
                     + "): mount " + System.getProperty("java.io.tmpdir") + " without noexec", Epoll.unavailabilityCause());
         }
-        RdmaDevices devices = RdmaDevices.ofThisMachine();
-        InetAddress address = config.address();
-        if (address == null) {
-            address = devices.addressOf(config.device(), config.gidIndex());
-        } else if (config.device() != null && !devices.isOf(config.device(), address)) {
-            throw new RdmaUnavailableException("rdma.address " + address.getHostAddress() + " does not belong to rdma.device "
-                    + config.device() + ": remove one of the two settings", null);
-        }
-        return new RdmaOptions(new InetSocketAddress(address, config.port()), config.kind() == TransportConfig.Kind.RDMA,
-                config.polling(), TimeUnit.MICROSECONDS.toNanos(config.spinMicros()), config.ringBytes(), tcp.queueBytesMax(),
-                QueuePairOptions.DEFAULT, DIAL_MILLIS);
+        InetAddress address = RdmaDevices.ofThisMachine().select(config.device(), config.gidIndex(), config.address());
+        return RdmaOptions.of(new InetSocketAddress(address, config.port()))
+                .withRequired(config.kind() == TransportConfig.Kind.RDMA)
+                .withPolling(config.polling(), TimeUnit.MICROSECONDS.toNanos(config.spinMicros()))
+                .withBounds(config.ringBytes(), tcp.queueBytesMax());
     }
 
     private void show(LaneCounts counts) {

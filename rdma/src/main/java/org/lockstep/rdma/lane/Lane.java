@@ -23,6 +23,9 @@ import org.lockstep.rdma.verbs.QueuePair;
  * closes the queue pair first, then the memory.
  */
 public final class Lane {
+    /** Eight packets of the largest size that RDMA has. */
+    public static final int PROBE_BYTES = 8 * 4096;
+
     private final QueuePair pair;
     private final LaneMemory memory;
     private final LaneAddress peer;
@@ -61,6 +64,21 @@ public final class Lane {
         this.sums = sums;
         rowImage = ByteBuffer.allocateDirect(RowSlot.bytes(memory.ranks()));
         row = new RowSlot(rowImage, memory.ranks());
+    }
+
+    /**
+     * Tests the path with full packets, before {@link #beginSending}: writes zeros over the start of the peer's ring, which is
+     * still all zeros, with the kind of write that rows use. The peer's device acknowledges it without any help from the peer's
+     * process, so this works with servers of any release.
+     */
+    public void sendProbe() throws IOException {
+        pair.reportNextWrite();
+        pair.write(memory.outgoingRing(), 0, Math.min(PROBE_BYTES, peer.ringBytes()), peer.ring(), peer.ringKey(), notify);
+    }
+
+    /** Whether {@link #checkWrites} has seen the probe acknowledged. */
+    public boolean hasProbeArrived() {
+        return pair.completed() > 0;
     }
 
     /**

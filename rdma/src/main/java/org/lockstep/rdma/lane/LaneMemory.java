@@ -44,6 +44,11 @@ public final class LaneMemory implements AutoCloseable {
         outgoingRows = made[3];
     }
 
+    /** About how much locked memory a lane takes; the parameters are those of the constructor. */
+    public static long lockedBytes(int ringBytes, int ranks, int sendsMax) {
+        return 2L * ringBytes + (long) RowSlot.bytes(ranks) * (sendsMax + 1);
+    }
+
     /** Where the peer is to write. */
     public LaneAddress address() {
         return new LaneAddress(incomingRing.address(), incomingRing.remoteKey(), ringBytes, incomingRow.address(),

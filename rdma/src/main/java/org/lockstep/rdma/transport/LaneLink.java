@@ -36,6 +36,7 @@ final class LaneLink implements Inbound.Sink {
     private final int peerRank;
     private final LaneCounts counts;
     private final RecordSums sums;
+    private final SilenceTimer silence;
     private final ArrayDeque<Message.Data> waiting = new ArrayDeque<>();
     private TransportListener listener;
     private LaneMemory memory;
@@ -50,16 +51,18 @@ final class LaneLink implements Inbound.Sink {
     private long heldSince;
     private long heldAt = -1;
     private String failure;
+    private boolean probed;
     private boolean givenUp;
     private boolean over;
 
-    LaneLink(long number, ViewRecord view, MemberId peer, LaneCounts counts, RecordSums sums) {
+    LaneLink(long number, ViewRecord view, MemberId peer, LaneCounts counts, RecordSums sums, int silenceMillis) {
         this.number = number;
         this.view = view;
         this.peer = peer;
         this.peerRank = view.rankOf(peer);
         this.counts = counts;
         this.sums = sums;
+        this.silence = new SilenceTimer(TimeUnit.MILLISECONDS.toNanos(silenceMillis));
     }
 
     long number() {
@@ -92,10 +95,27 @@ final class LaneLink implements Inbound.Sink {
         return pair;
     }
 
-    /** The peer has told where it wants to be written to. */
+    /** The peer has told where it wants to be written to. Sends the probe. */
     void open(LaneAddress there, boolean wake, TransportListener receiver) {
         listener = receiver;
         lane = new Lane(pair, memory, there, view.viewId(), wake, sums);
+        try {
+            lane.sendProbe();
+        } catch (IOException e) {
+            fail(e.getMessage());
+        }
+    }
+
+    /** Looks whether the probe has arrived. Only this call changes {@link #isProbed}, so its caller can act before any traffic. */
+    boolean checkProbe(long nowNanos) {
+        check(nowNanos);
+        probed = lane.hasProbeArrived();
+        return probed;
+    }
+
+    /** Nothing but the probe is sent before this holds. */
+    boolean isProbed() {
+        return probed;
     }
 
     boolean isOpen() {
@@ -207,6 +227,7 @@ final class LaneLink implements Inbound.Sink {
         }
         boolean come = lane.poll(this, SLOTS_PER_POLL);
         if (come && !isDead()) {
+            silence.reset();
             takeNotices();
             if (isWaiting()) {
                 flush();
@@ -254,16 +275,21 @@ final class LaneLink implements Inbound.Sink {
         }
     }
 
-    /** Called often: takes note of a lane that has failed, or in which a record was damaged and what follows waits for ever. */
+    /** Called often: takes note of a lane that has failed, is silent, or waits for ever behind a damaged record. */
     void check(long nowNanos) {
         if (isDead() || lane == null) {
             return;
         }
         checkWrites(nowNanos);
+        if (lane.consumed() != heldAt) {
+            silence.reset(); // parts of a large slot
+        }
         if (pair.isBroken()) {
             fail(pair.failure());
         } else if (notices != null && notices.failure() != null) {
             fail(notices.failure());
+        } else if (lane.isReceiving() && silence.advance(nowNanos)) {
+            fail("nothing has arrived for " + TimeUnit.NANOSECONDS.toMillis(silence.limitNanos()) + " ms");
         } else if (!lane.isHeld() || lane.consumed() != heldAt) {
             heldSince = nowNanos;
             heldAt = lane.consumed();
@@ -283,7 +309,11 @@ final class LaneLink implements Inbound.Sink {
         }
     }
 
-    private void fail(String why) {
+    boolean isSilent() {
+        return silence.hasExpired();
+    }
+
+    void fail(String why) {
         if (failure == null) {
             failure = why;
         }

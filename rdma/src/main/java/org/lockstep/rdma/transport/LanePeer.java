@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The lanes to one peer: one after the other, each for one view and one TCP connection. The server with the lower id dials; both
- * begin to send when the other has the lane, each for itself. Until then, and where no lane can be made, TCP carries slots
+ * begin to send when their own probe has arrived. Until then, and where no lane can be made, TCP carries slots
  * and rows. On the event loop.
  *
  * <p><b>The order between the two ways.</b> {@link LaneTalk.Begin} goes behind the last slot on TCP, and the lane is not looked
@@ -24,14 +24,13 @@ import org.slf4j.LoggerFactory;
  */
 final class LanePeer {
     private static final Logger LOG = LoggerFactory.getLogger(LanePeer.class);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int DOUBLINGS_MAX = 6;
-    private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(8);
     private static final int RETIRE_MILLIS = 200;
+    private static final int PROBE_CHECK_MILLIS = 2;
 
     private final RdmaTransport transport;
     private final int serverId;
+    private final LaneBackoff backoff = new LaneBackoff(System.nanoTime());
     private LaneLink link;
     private LaneTalk.Hello hello;
     private LaneTalk.Offer offer;
@@ -40,9 +39,6 @@ final class LanePeer {
     private boolean told;
     private boolean withoutRdma;
     private long askedAt;
-    private long sendingSince;
-    private int failures;
-    private long retryAt;
     private long overInView;
     private long dataView;
     private long lastData = -1;
@@ -52,7 +48,6 @@ final class LanePeer {
     LanePeer(RdmaTransport transport, int serverId) {
         this.transport = transport;
         this.serverId = serverId;
-        this.retryAt = System.nanoTime();
     }
 
     /**
@@ -141,14 +136,14 @@ final class LanePeer {
     }
 
     private boolean mayUseLane(long viewId) {
-        if (link == null || !link.isOpen() || link.viewId() != viewId) {
+        if (link == null || !link.isProbed() || link.viewId() != viewId) {
             return false;
         }
         if (!link.isSending() && resumeView == viewId) {
             long previous = Math.max(resumeReceived, dataView == viewId ? lastData : -1);
             say(new LaneTalk.Begin(link.number(), previous));
             link.beginSending(previous);
-            sendingSince = System.nanoTime();
+            backoff.onInUse(System.nanoTime());
             transport.lanesChanged();
             LOG.info("Replicating view {} to server {} over RDMA", viewId, serverId);
         }
@@ -218,13 +213,14 @@ final class LanePeer {
         }
         if (link != null && link.number() == retire.number()) {
             if (retire.over()) {
-                overInView = link.viewId();
+                onViewOver();
             } else if (link.isSending()) {
+                backoff.onFailure(System.nanoTime());
                 // What went into the lane is lost, and still needed.
                 transport.tcp().disconnect(serverId, "it has closed its RDMA connection: " + retire.why());
             } else {
                 LOG.info("Server {} has closed the RDMA connection of view {}: {}", serverId, link.viewId(), retire.why());
-                failedOnce();
+                backoff.onFailure(System.nanoTime());
             }
             drop();
         }
@@ -249,11 +245,12 @@ final class LanePeer {
         }
         ViewRecord view = transport.view();
         if (view != null && hello != null && !transport.isClosed() && view.rankOf(process) >= 0
-                && view.memberOn(transport.selfId()) != null && overInView != view.viewId()) {
-            if (dials() && now - retryAt >= 0) {
+                && view.memberOn(transport.selfId()) != null && overInView != view.viewId() && backoff.mayRetry(now)
+                && transport.end().hasDevice()) {
+            if (dials()) {
                 InetSocketAddress there = hello.port();
                 make(newLink(++dialed, view), () -> transport.end().dial(there));
-            } else if (!dials() && offer != null && offer.viewId() == view.viewId()) {
+            } else if (offer != null && offer.viewId() == view.viewId()) {
                 InetSocketAddress from = offer.pair();
                 make(newLink(offer.number(), view), () -> transport.end().take(from));
             }
@@ -261,7 +258,7 @@ final class LanePeer {
     }
 
     private LaneLink newLink(long number, ViewRecord view) {
-        return new LaneLink(number, view, process, transport.counts(), transport.sums());
+        return new LaneLink(number, view, process, transport.counts(), transport.sums(), transport.options().silenceMillis());
     }
 
     /** On the peer's worker: memory and a queue pair; then {@link #onMade}. */
@@ -323,7 +320,6 @@ final class LanePeer {
                 say(new LaneTalk.Offer(made.number(), made.viewId(), made.address(), pair.localAddress()));
             } else {
                 open(offer);
-                say(new LaneTalk.Offer(made.number(), made.viewId(), made.address(), null));
             }
         } catch (IOException e) {
             giveUp(e.getMessage());
@@ -334,8 +330,28 @@ final class LanePeer {
     private void open(LaneTalk.Offer theirs) {
         try {
             link.open(theirs.memory(), hello.wake(), transport.listener());
+            awaitProbe(link, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(transport.options().dialMillis()));
         } catch (IllegalArgumentException e) {
             giveUp(e.getMessage());
+        }
+    }
+
+    /** The server that was dialed answers only after its probe: a peer of release c6746b5c sends as soon as it has the answer. */
+    private void awaitProbe(LaneLink probing, long deadlineNanos) {
+        if (link != probing) {
+            return;
+        }
+        long now = System.nanoTime();
+        if (probing.checkProbe(now)) {
+            if (!dials()) {
+                say(new LaneTalk.Offer(probing.number(), probing.viewId(), probing.address(), null));
+                transport.tcp().flush();
+            }
+        } else if (probing.failure() == null && now - deadlineNanos < 0) {
+            transport.loop().schedule(() -> awaitProbe(probing, deadlineNanos), PROBE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            probing.fail("no acknowledgement");
+            endIfBroken();
         }
     }
 
@@ -348,16 +364,10 @@ final class LanePeer {
 
     private void giveUp(String why) {
         LOG.warn("No RDMA connection to server {}: {}; using TCP for it and retrying", serverId, why);
-        failedOnce();
+        backoff.onFailure(System.nanoTime());
         offer = null;
         say(new LaneTalk.Retire(link.number(), false, String.valueOf(why)));
         drop();
-    }
-
-    private void failedOnce() {
-        failures = sendingSince != 0 && System.nanoTime() - sendingSince > LASTING_NANOS ? 1 : failures + 1;
-        sendingSince = 0;
-        retryAt = System.nanoTime() + (RETRY_NANOS << Math.min(failures - 1, DOUBLINGS_MAX));
     }
 
     // ---- the end of a lane
@@ -370,18 +380,37 @@ final class LanePeer {
         }
         broken.setGivenUp();
         // A peer that ends its lane says so over TCP: then nothing was lost that counts.
-        transport.loop().schedule(() -> {
-            if (link == broken) {
-                failedOnce();
-                transport.tcp().disconnect(serverId, "its RDMA connection failed: " + broken.failure());
-            }
-        }, RETIRE_MILLIS, TimeUnit.MILLISECONDS);
+        transport.loop().schedule(() -> onBroken(broken), broken.isSilent() ? 0 : RETIRE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void onBroken(LaneLink broken) {
+        if (link != broken) {
+            return;
+        }
+        if (broken.isProbed()) {
+            backoff.onFailure(System.nanoTime());
+            transport.tcp().disconnect(serverId, "its RDMA connection failed: " + broken.failure());
+            return;
+        }
+        if (broken.isReceiving()) {
+            backoff.waitLongest(); // the peer was sending already, so every attempt interrupts replication
+        }
+        onFailed(broken, "a probe of full packets did not arrive (" + broken.failure() + "): check that the MTU is the same on"
+                + " both servers and on the switches between them");
+    }
+
+    /** A lane that ends with its probe still in flight may be why the view has ended, so the next view must not retry at once. */
+    private void onViewOver() {
+        overInView = link.viewId();
+        if (link.isOpen() && !link.isProbed()) {
+            backoff.onFailure(System.nanoTime());
+        }
     }
 
     /** This server has no use for the lane of that view any more: it has left the view, or the peer is out of it. */
     void retire(String why) {
         if (link != null) {
-            overInView = link.viewId();
+            onViewOver();
             say(new LaneTalk.Retire(link.number(), true, why));
             drop();
         }

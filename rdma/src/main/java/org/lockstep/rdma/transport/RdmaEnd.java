@@ -19,26 +19,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This process's end of the RDMA network, which outlives its incarnations: the port, the thread that answers who dials, and for
- * each peer a thread for what blocks, so that one that does not answer delays no other.
+ * each peer a thread for what blocks, so that one that does not answer delays no other. When the device is removed or reset, the
+ * port is reopened at the same address as soon as the device is back.
  */
 final class RdmaEnd implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RdmaEnd.class);
     private static final int ACCEPT_MILLIS = 200;
     private static final long UNCLAIMED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int REOPEN_MILLIS = 1000;
     private static final int CLOSE_SECONDS = 20;
 
     private final RdmaOptions options;
-    private final RdmaPort port;
     private final InetSocketAddress address;
     private final Thread acceptor = new Thread(this::acceptAll, "lockstep-rdma-accept");
     private final Map<Integer, ExecutorService> workers = new TreeMap<>();
     /** Pairs that peers have dialed, by the address they dialed from, until the lane they are for is known. */
     private final Map<InetSocketAddress, Arrived> arrived = new HashMap<>();
+    private volatile RdmaPort port;
     private boolean closed;
 
     private record Arrived(QueuePair pair, long atNanos) {}
 
-    private RdmaEnd(RdmaOptions options, RdmaPort port) throws IOException {
+    private RdmaEnd(RdmaOptions options, RdmaPort port) {
         this.options = options;
         this.port = port;
         this.address = port.address();
@@ -94,6 +96,11 @@ final class RdmaEnd implements AutoCloseable {
         return address;
     }
 
+    /** False from a removal of the device until it is open again. */
+    boolean hasDevice() {
+        return !port.isRemoved();
+    }
+
     /** The thread for what concerns one peer: one task at a time, in order. */
     synchronized ExecutorService worker(int serverId) {
         if (closed) {
@@ -142,16 +149,44 @@ final class RdmaEnd implements AutoCloseable {
                 closeUnclaimed(UNCLAIMED_NANOS);
             } catch (IOException e) {
                 LOG.warn("A peer could not connect over RDMA: {}", e.getMessage());
-                pause();
+                pause(ACCEPT_MILLIS);
+            }
+            if (port.isRemoved()) {
+                reopen();
+            }
+        }
+    }
+
+    /** Returns when the device is back, or this end is closed. */
+    private void reopen() {
+        LOG.warn("The RDMA device at {} was removed or reset; using TCP until it is back", address);
+        try {
+            closeUnclaimed(0);
+        } catch (IOException e) {
+            LOG.debug("Could not release a connection of the removed device", e);
+        }
+        try {
+            port.close();
+        } catch (IOException e) {
+            LOG.debug("Could not release the removed device", e);
+        }
+        while (!isClosed()) {
+            try {
+                port = RdmaPort.open(address, options.pairs());
+                LOG.info("The RDMA device is back: listening on {}", address);
+                return;
+            } catch (IOException e) {
+                LOG.debug("The RDMA device is not back yet: {}", e.getMessage());
+                pause(REOPEN_MILLIS);
             }
         }
     }
 
     /** An error that repeats at once must not fill the log and the processor. */
-    private synchronized void pause() {
+    private synchronized void pause(int millis) {
         try {
             if (!closed) {
-                wait(ACCEPT_MILLIS);
+                wait(millis);
             }
         } catch (InterruptedException e) {
             closed = true;

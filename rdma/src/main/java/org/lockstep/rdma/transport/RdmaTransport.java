@@ -95,6 +95,11 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
         }
     }
 
+    /** Opens the device as {@link #open} would for so many peers, with the same errors, and closes it again. Blocks. */
+    public static void tryDevice(RdmaOptions options, int peers) throws IOException {
+        RdmaEnd.open(options, peers).close();
+    }
+
     /** As {@link TcpTransport#reincarnate}. */
     public RdmaTransport reincarnate(MemberId newSelf, UUID newEnsembleId, TransportListener newListener) {
         closeLanes();

@@ -47,8 +47,8 @@ public final class Bridge {
         try (InputStream library = Bridge.class.getResourceAsStream(place)) {
             if (library == null) {
                 throw new RdmaUnavailableException("this build has no RDMA bridge for " + platform()
-                        + ": build it with 'make -C rdma/native' before the jar, or name one with -D" + FILE_PROPERTY + "=<file>",
-                        null);
+                        + ": install gcc, librdmacm-dev and libibverbs-dev and build again, or name a bridge with -D"
+                        + FILE_PROPERTY + "=<file>", null);
             }
             // A directory of its own, readable by nobody else: nobody can put another library in its place.
             Path directory = Files.createTempDirectory("lockstep-rdma");
@@ -71,7 +71,8 @@ public final class Bridge {
             System.load(file.toAbsolutePath().toString());
         } catch (UnsatisfiedLinkError e) {
             throw new RdmaUnavailableException("the RDMA bridge cannot be loaded (" + e.getMessage()
-                    + "): install the packages librdmacm1 and libibverbs1, and mount " + file.getParent() + " without noexec", e);
+                    + "): install the packages librdmacm1, libibverbs1 and ibverbs-providers, and mount " + file.getParent()
+                    + " without noexec", e);
         }
     }
 

@@ -51,9 +51,11 @@ public final class QueuePair implements AutoCloseable {
     private final SVCPollCq pollReceived;
     private final SVCReqNotify requestEvent;
     private final boolean ownsChannel;
+    private final RdmaPort port;
     private long posted;
     private long completed;
     private long reporting;
+    private boolean reportNext;
     private volatile String failure;
     private volatile boolean open = true;
 
@@ -62,7 +64,8 @@ public final class QueuePair implements AutoCloseable {
      *
      * @param ownsChannel the id's event channel is for this connection only, and ends with it
      */
-    QueuePair(RdmaCmId id, IbvPd domain, QueuePairOptions options, boolean ownsChannel) throws IOException {
+    QueuePair(RdmaPort port, RdmaCmId id, IbvPd domain, QueuePairOptions options, boolean ownsChannel) throws IOException {
+        this.port = port;
         this.id = id;
         this.ownsChannel = ownsChannel;
         sendsMax = options.sendsMax();
@@ -169,7 +172,7 @@ public final class QueuePair implements AutoCloseable {
         }
         WriteCall write = notify ? notifying : plain;
         // Two reports under way at any time, so that room comes back before the queue is full.
-        boolean report = posted + 1 - reporting >= Math.max(1, sendsMax / 2);
+        boolean report = reportNext || posted + 1 - reporting >= Math.max(1, sendsMax / 2);
         write.request.setWr_id(posted + 1);
         write.request.setSend_flags((report ? IbvSendWR.IBV_SEND_SIGNALED : 0)
                 | (bytes <= inlineBytesMax ? IbvSendWR.IBV_SEND_INLINE : 0));
@@ -187,7 +190,13 @@ public final class QueuePair implements AutoCloseable {
         posted++;
         if (report) {
             reporting = posted;
+            reportNext = false;
         }
+    }
+
+    /** Makes the next write report its completion, so that {@link #completed} shows when the peer's device has acknowledged it. */
+    public void reportNextWrite() {
+        reportNext = true;
     }
 
     /** A write is under way that will report that it and those before it are carried out: {@link #poll} may find it. */
@@ -313,6 +322,7 @@ public final class QueuePair implements AutoCloseable {
         open = false;
         breaks("closed");
         Undo undo = new Undo();
+        undo.add(() -> port.release(this));
         undo.add(() -> endId(id, ownsChannel));
         undo.add(events::destroyCompChannel);
         undo.add(sendQueue::destroyCQ);

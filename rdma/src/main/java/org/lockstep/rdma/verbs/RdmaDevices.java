@@ -72,6 +72,23 @@ public final class RdmaDevices {
                         + " network interface, or set rdma.address to the address of its IPoIB interface", null)).address();
     }
 
+    /**
+     * The address that the settings select.
+     *
+     * @param address {@code rdma.address}, or null for {@link #addressOf} the other two
+     * @throws RdmaUnavailableException with the remedy, when they select none or contradict each other
+     */
+    public InetAddress select(String device, int gidIndex, InetAddress address) throws RdmaUnavailableException {
+        if (address == null) {
+            return addressOf(device, gidIndex);
+        }
+        if (device != null && !isOf(device, address)) {
+            throw new RdmaUnavailableException("rdma.address " + address.getHostAddress() + " does not belong to rdma.device "
+                    + device + ": remove one of the two settings", null);
+        }
+        return address;
+    }
+
     /** Whether {@code address} is one of the device, as far as its table tells; true for a device without IPv4 addresses. */
     public boolean isOf(String device, InetAddress address) {
         List<Entry> entries = names().contains(device) ? entries(device) : List.of();

@@ -7,18 +7,24 @@ import com.ibm.disni.verbs.RdmaCmEvent.EventType;
 import com.ibm.disni.verbs.RdmaCmId;
 import com.ibm.disni.verbs.RdmaConnParam;
 import com.ibm.disni.verbs.RdmaEventChannel;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A server's end of the RDMA network: a device, chosen by one of its addresses, at which it can be dialed.
+ *
+ * <p>The device stays open until the port and every pair and region made with it are closed, in any order.
  *
  * <p>{@link #dial} and {@link #register} may be called from any thread, {@link #accept} by one at a time.
  */
 public final class RdmaPort implements AutoCloseable {
     private static final int BACKLOG = 64;
+    private static final String REMOVED = "the RDMA device was removed";
     private static final EventType[] EVENTS = EventType.values();
 
     private final RdmaEventChannel channel;
@@ -29,6 +35,10 @@ public final class RdmaPort implements AutoCloseable {
     private final Map<RdmaCmId, QueuePair> arriving = new HashMap<>();
     private final Map<RdmaCmId, QueuePair> accepted = new HashMap<>();
     private final Undo undo = new Undo();
+    private final InetSocketAddress address;
+    /** What needs the device: this port until it is closed, its pairs and regions, and calls in progress. */
+    private final Set<Object> users = new HashSet<>(Set.of(this));
+    private volatile boolean removed;
 
     private RdmaPort(InetSocketAddress address, QueuePairOptions options) throws IOException {
         this.options = options;
@@ -36,7 +46,8 @@ public final class RdmaPort implements AutoCloseable {
             channel = RdmaEventChannel.createEventChannel();
         } catch (IOException e) {
             throw new RdmaUnavailableException("this machine has no RDMA (" + e.getMessage()
-                    + "): load the kernel module rdma_ucm and the device's driver", e);
+                    + "): load the kernel module rdma_ucm and the device's driver, and give the server access to /dev/infiniband"
+                    + " (under systemd, with the drop-in systemd/rdma.conf)", e);
         }
         undo.add(channel::destroyEventChannel);
         try {
@@ -45,6 +56,7 @@ public final class RdmaPort implements AutoCloseable {
             domain = bind(address);
             undo.add(domain::deallocPd);
             listener.listen(BACKLOG);
+            this.address = (InetSocketAddress) listener.getSource();
         } catch (IOException | RuntimeException e) {
             undo.all(e);
             throw e;
@@ -74,34 +86,80 @@ public final class RdmaPort implements AutoCloseable {
     }
 
     /** Where this port listens. */
-    public InetSocketAddress address() throws IOException {
-        return (InetSocketAddress) listener.getSource();
+    public InetSocketAddress address() {
+        return address;
+    }
+
+    /** Whether {@link #accept} has seen the device removed or reset. If it returns, it needs a new port. */
+    public boolean isRemoved() {
+        return removed;
+    }
+
+    private synchronized void retain(Object user) {
+        users.add(user);
+    }
+
+    /** Keeps the device open until the returned call is closed. */
+    private synchronized Closeable beginCall() throws IOException {
+        if (removed || !users.contains(this)) {
+            throw new IOException(removed ? REMOVED : "the RDMA device is closed");
+        }
+        Object call = new Object();
+        users.add(call);
+        return () -> release(call);
+    }
+
+    /** The last user closes the device. */
+    synchronized void release(Object user) throws IOException {
+        if (users.remove(user) && users.isEmpty()) {
+            undo.all();
+        }
+    }
+
+    private QueuePair newPair(RdmaCmId id, boolean ownsChannel) throws IOException {
+        QueuePair pair = new QueuePair(this, id, domain, options, ownsChannel);
+        retain(pair);
+        return pair;
     }
 
     /** Memory that the device knows; see {@link Region}. */
     public Region register(int bytes, boolean writableByPeers) throws IOException {
-        return Region.register(domain, bytes, writableByPeers);
+        Closeable call = beginCall();
+        try (call) {
+            Region region = Region.register(this, domain, bytes, writableByPeers);
+            retain(region);
+            return region;
+        }
     }
 
     /**
-     * Connects to a peer's port. Blocks.
+     * Connects to a peer's port from this port's address, and so through this device. Blocks.
      *
      * @param timeoutMillis for each of the three steps
      * @throws IOException when there is no way, nobody listens, or the time has run out
      */
     public QueuePair dial(InetSocketAddress peer, int timeoutMillis) throws IOException {
+        Closeable call = beginCall();
+        try (call) {
+            return connect(peer, timeoutMillis);
+        }
+    }
+
+    private QueuePair connect(InetSocketAddress peer, int timeoutMillis) throws IOException {
         RdmaEventChannel own = RdmaEventChannel.createEventChannel();
         Undo made = new Undo();
         made.add(own::destroyEventChannel);
         try {
             RdmaCmId id = own.createId(RdmaCm.RDMA_PS_TCP);
             made.add(id::destroyId);
+            // DiSNI ignores the source address of resolveAddr, and without one the routing table would choose the device.
+            id.bindAddr(new InetSocketAddress(address.getAddress(), 0));
             id.resolveAddr(null, peer, timeoutMillis);
             expect(own, EventType.RDMA_CM_EVENT_ADDR_RESOLVED, peer, timeoutMillis);
             id.resolveRoute(timeoutMillis);
             expect(own, EventType.RDMA_CM_EVENT_ROUTE_RESOLVED, peer, timeoutMillis);
             made = new Undo(); // the id and its channel are the pair's from here on
-            QueuePair pair = new QueuePair(id, domain, options, true);
+            QueuePair pair = newPair(id, true);
             made.add(pair::close);
             id.connect(parameters());
             expect(own, EventType.RDMA_CM_EVENT_ESTABLISHED, peer, timeoutMillis);
@@ -135,7 +193,7 @@ public final class RdmaPort implements AutoCloseable {
     /**
      * Waits for somebody to dial, and takes note of accepted pairs that their peers have ended.
      *
-     * @return the next connection; the caller's to close, before this port. Null when none was made in that time
+     * @return the next connection; the caller's to close. Null when none was made in that time
      */
     public QueuePair accept(int timeoutMillis) throws IOException {
         long deadlineNanos = System.nanoTime() + timeoutMillis * 1_000_000L;
@@ -156,7 +214,7 @@ public final class RdmaPort implements AutoCloseable {
     private QueuePair take(EventType event, RdmaCmId id) throws IOException {
         switch (event) {
             case RDMA_CM_EVENT_CONNECT_REQUEST -> {
-                QueuePair pair = new QueuePair(id, domain, options, false);
+                QueuePair pair = newPair(id, false);
                 arriving.put(id, pair);
                 try {
                     id.accept(parameters());
@@ -171,7 +229,8 @@ public final class RdmaPort implements AutoCloseable {
                 accepted.put(id, pair);
                 return pair;
             }
-            case RDMA_CM_EVENT_DISCONNECTED, RDMA_CM_EVENT_DEVICE_REMOVAL -> {
+            case RDMA_CM_EVENT_DEVICE_REMOVAL -> onRemoved();
+            case RDMA_CM_EVENT_DISCONNECTED -> {
                 QueuePair pair = accepted.remove(id);
                 if (pair != null) {
                     pair.disconnected("the peer closed the connection: " + event);
@@ -186,6 +245,15 @@ public final class RdmaPort implements AutoCloseable {
         return null;
     }
 
+    private synchronized void onRemoved() {
+        removed = true;
+        for (Object user : users) {
+            if (user instanceof QueuePair pair) {
+                pair.disconnected(REMOVED);
+            }
+        }
+    }
+
     private void abandon(RdmaCmId id, IOException cause) {
         QueuePair pair = arriving.remove(id);
         if (pair != null) {
@@ -195,13 +263,15 @@ public final class RdmaPort implements AutoCloseable {
         }
     }
 
-    /** Ends everything but the pairs handed out and the memory registered, which must be closed before. */
+    /** Ends everything but the pairs handed out and the memory registered. Nobody may be in {@link #accept}. */
     @Override
     public void close() throws IOException {
+        Undo closing = new Undo();
+        closing.add(() -> release(this));
         for (QueuePair pair : arriving.values()) {
-            undo.add(pair::close);
+            closing.add(pair::close);
         }
         arriving.clear();
-        undo.all();
+        closing.all();
     }
 }

@@ -17,23 +17,25 @@ import java.nio.ByteBuffer;
 public final class Region implements AutoCloseable {
     private static final int PAGE_BYTES = 4096;
 
+    private final RdmaPort port;
     private final ByteBuffer memory;
     private final IbvMr registration;
     private boolean open = true;
 
-    private Region(ByteBuffer memory, IbvMr registration) {
+    private Region(RdmaPort port, ByteBuffer memory, IbvMr registration) {
+        this.port = port;
         this.memory = memory;
         this.registration = registration;
     }
 
-    static Region register(IbvPd domain, int bytes, boolean writableByPeers) throws IOException {
+    static Region register(RdmaPort port, IbvPd domain, int bytes, boolean writableByPeers) throws IOException {
         int pages = bytes + PAGE_BYTES - 1 & -PAGE_BYTES;
         ByteBuffer memory = ByteBuffer.allocateDirect(pages + PAGE_BYTES).alignedSlice(PAGE_BYTES).slice(0, bytes);
         int access = IbvMr.IBV_ACCESS_LOCAL_WRITE | (writableByPeers ? IbvMr.IBV_ACCESS_REMOTE_WRITE : 0);
         SVCRegMr call = domain.regMr(memory, access);
         try {
             call.execute();
-            return new Region(memory, call.getMr());
+            return new Region(port, memory, call.getMr());
         } catch (IOException e) {
             throw new RdmaUnavailableException("cannot register " + bytes + " bytes with the RDMA device (" + e.getMessage()
                     + "): raise the locked memory limit (ulimit -l, LimitMEMLOCK=infinity) or make the rings smaller", e);
@@ -65,8 +67,12 @@ public final class Region implements AutoCloseable {
     public void close() throws IOException {
         if (open) {
             open = false;
-            SVCDeregMr call = registration.deregMr();
-            call.execute().free();
+            try {
+                SVCDeregMr call = registration.deregMr();
+                call.execute().free();
+            } finally {
+                port.release(this);
+            }
         }
     }
 }

@@ -4,17 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.tcp.TcpMember;
 import org.lockstep.rdma.transport.Inside;
 import org.lockstep.rdma.transport.Polling;
@@ -36,36 +30,7 @@ class EnsembleInGuest {
     }
 
     private void submit(int index, int from, int to) {
-        submit(index, from, to, 64);
-    }
-
-    private void submit(int index, int from, int to, int bytes) {
-        ensemble.on(index, () -> {
-            for (int i = from; i < to; i++) {
-                ensemble.members.get(index).submit(ByteBuffer.allocate(bytes).putInt(index + 1).putInt(i).array());
-            }
-            return null;
-        });
-    }
-
-    private List<Position> positions(int index) {
-        return ensemble.on(index, () -> ensemble.members.get(index).delivered().stream().map(Slot::position).toList());
-    }
-
-    /** Everywhere the same, each server's writes once and in order. */
-    private void assertOneOrder(int... counts) {
-        List<Position> order = positions(0);
-        for (int index = 0; index < RdmaMembers.COUNT; index++) {
-            int at = index;
-            assertEquals(order, positions(index), "the order at server " + (index + 1));
-            List<Map.Entry<Integer, Integer>> all = ensemble.on(index,
-                    () -> ensemble.members.get(at).delivered().stream().map(TcpMember::decode).toList());
-            for (int k = 0; k < counts.length; k++) {
-                int server = k + 1;
-                assertEquals(IntStream.range(0, counts[k]).boxed().toList(), all.stream().filter(e -> e.getKey() == server)
-                        .map(Map.Entry::getValue).toList(), "writes of server " + server + " at " + (index + 1));
-            }
-        }
+        ensemble.submit(index, from, to, 64);
     }
 
     private static long loopbackBytes() throws IOException {
@@ -82,10 +47,10 @@ class EnsembleInGuest {
         long packets = Guest.packetsSent();
         long overTcp = loopbackBytes();
         for (int index = 0; index < RdmaMembers.COUNT; index++) {
-            submit(index, 0, 300, 2000);
+            ensemble.submit(index, 0, 300, 2000);
         }
         ensemble.awaitDelivered(900, 0, 1, 2);
-        assertOneOrder(300, 300, 300);
+        ensemble.assertOneOrder(300, 300, 300);
         long tcpBytes = loopbackBytes() - overTcp;
         long slots = 0;
         long received = 0;
@@ -121,11 +86,11 @@ class EnsembleInGuest {
     void slotsLargerThanTheRingWaitForRoom() throws IOException {
         open(Polling.EVENT);
         for (int index = 0; index < RdmaMembers.COUNT; index++) {
-            submit(index, 0, 6, 150_000);
-            submit(index, 6, 40, 30_000);
+            ensemble.submit(index, 0, 6, 150_000);
+            ensemble.submit(index, 6, 40, 30_000);
         }
         ensemble.awaitDelivered(120, 0, 1, 2);
-        assertOneOrder(40, 40, 40);
+        ensemble.assertOneOrder(40, 40, 40);
     }
 
     @Test
@@ -149,7 +114,7 @@ class EnsembleInGuest {
             RdmaMembers.sleep(300 + random.nextInt(1000));
         }
         ensemble.awaitDelivered(3 * 20 * rounds, 0, 1, 2);
-        assertOneOrder(20 * rounds, 20 * rounds, 20 * rounds);
+        ensemble.assertOneOrder(20 * rounds, 20 * rounds, 20 * rounds);
         ensemble.awaitLanes(0, 1, 2);
     }
 
@@ -170,7 +135,7 @@ class EnsembleInGuest {
         submit(0, 100, 200);
         submit(2, 100, 200);
         ensemble.awaitDelivered(600, 0, 1, 2);
-        assertOneOrder(200, 200, 200);
+        ensemble.assertOneOrder(200, 200, 200);
     }
 
     /** A server that sleeps is voted out; what it has written and goes on to write when it wakes, counts nowhere. */
@@ -201,7 +166,7 @@ class EnsembleInGuest {
                 .map(TcpMember::decode).anyMatch(e -> e.getKey() == 3 && e.getValue() == 49)));
         ensemble.awaitDelivered(ensemble.deliveredCount(2), 0, 1, 2);
         assertEquals(200, ensemble.deliveredCount(1), "a write of an excluded server was delivered");
-        assertOneOrder(50, 100, 50);
+        ensemble.assertOneOrder(50, 100, 50);
     }
 
     private static void join(Thread thread) {

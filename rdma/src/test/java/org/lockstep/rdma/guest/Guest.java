@@ -10,13 +10,12 @@ import org.lockstep.rdma.verbs.RdmaPort;
 
 /** What the tests know of the guest that they run in; {@code rdma/guest/init} makes it so. */
 final class Guest {
-    private static final Path COUNTERS = Path.of("/sys/class/infiniband/rxe0/ports/1/hw_counters");
     static final int TIMEOUT_MILLIS = 30_000;
 
     private Guest() {}
 
-    /** One retry only, so that a device that hears nothing of its peer gives up in seconds. */
-    static final QueuePairOptions OPTIONS = new QueuePairOptions(256, 256, 256, 1);
+    /** With the default of 7 retries, Soft-RoCE never gives up on a peer that does not answer. */
+    static final QueuePairOptions OPTIONS = new QueuePairOptions(256, 256, 256, 6);
 
     static RdmaPort open() throws IOException {
         return RdmaPort.open(new InetSocketAddress("10.9.9.1", 0), OPTIONS);
@@ -24,7 +23,11 @@ final class Guest {
 
     /** Packets that the device has sent over RDMA. */
     static long packetsSent() throws IOException {
-        return Long.parseLong(Files.readString(COUNTERS.resolve("sent_pkts")).trim());
+        return counter("rxe0", "sent_pkts");
+    }
+
+    static long counter(String device, String name) throws IOException {
+        return Long.parseLong(Files.readString(Path.of("/sys/class/infiniband", device, "ports/1/hw_counters", name)).trim());
     }
 
     /** How many system calls of a kind, {@code syscr} or {@code syscw}, this thread has made: those that read or write files. */

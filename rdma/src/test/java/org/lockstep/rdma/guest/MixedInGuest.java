@@ -122,7 +122,7 @@ class MixedInGuest {
     /** The core of a server that demands RDMA never hears of one without, and does of one with. */
     @Test
     void whoDemandsRdmaTakesNobodyWithout() throws IOException {
-        RdmaOptions options = RdmaOptions.of(new InetSocketAddress("10.9.9.1", 0)).withPairs(Guest.OPTIONS);
+        RdmaOptions options = RdmaOptions.of(new InetSocketAddress("10.9.9.1", 0));
         List<PeerAddress> all = servers(3);
         List<Heard> heard = List.of(new Heard(), new Heard(), new Heard());
         Transport demanding = open(all, 1, heard.get(0), options.withRequired(true));

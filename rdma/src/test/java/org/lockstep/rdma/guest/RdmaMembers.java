@@ -1,5 +1,7 @@
 package org.lockstep.rdma.guest;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -9,17 +11,22 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.tcp.TcpMember;
 import org.lockstep.ensemble.tcp.TcpOptions;
@@ -54,13 +61,22 @@ final class RdmaMembers implements AutoCloseable {
     }
 
     RdmaMembers(UnaryOperator<RdmaOptions> how, int loops, int overTcp, EnsembleOptions core) throws IOException {
+        // Tests that count what went over RDMA must not lose a lane to a slow moment of the emulator.
+        this(index -> how == null || index == overTcp ? null
+                : how.apply(optionsAt("10.9.9.1").withFailureTimeout(Guest.TIMEOUT_MILLIS)), loops, core);
+        awaitLanes(0, 1, 2);
+    }
+
+    /**
+     * Starts the servers, and waits for nothing.
+     *
+     * @param optionsOf by index; null for TCP
+     */
+    RdmaMembers(IntFunction<RdmaOptions> optionsOf, int loops, EnsembleOptions core) throws IOException {
         List<PeerAddress> all = new ArrayList<>();
         for (int id = 1; id <= COUNT; id++) {
             all.add(new PeerAddress(id, "127.0.0.1", freePort()));
         }
-        RdmaOptions defaults = RdmaOptions.of(new InetSocketAddress("10.9.9.1", 0)).withPairs(Guest.OPTIONS)
-                .withBounds(RdmaOptions.RING_BYTES_MIN, 64 << 20);
-        RdmaOptions options = how == null ? null : how.apply(defaults);
         PollingSelect select = null;
         for (PeerAddress self : all) {
             if (groups.size() < loops) {
@@ -71,13 +87,17 @@ final class RdmaMembers implements AutoCloseable {
             EventLoopGroup group = groups.get(groups.size() - 1);
             TcpOptions tcp = TcpOptions.of(self, all.stream().filter(peer -> peer != self).toList())
                     .withBounds(QUEUE_BYTES, QUEUE_BYTES);
-            members.add(options == null || members.size() == overTcp ? new TcpMember(group.next(), tcp, core, self.serverId())
+            RdmaOptions options = optionsOf.apply(members.size());
+            members.add(options == null ? new TcpMember(group.next(), tcp, core, self.serverId())
                     : new TcpMember(group.next(), self.serverId(), connector(group.next(), select, tcp, options), core));
         }
         for (TcpMember member : members) {
             member.start();
         }
-        awaitLanes(0, 1, 2);
+    }
+
+    static RdmaOptions optionsAt(String address) {
+        return RdmaOptions.of(new InetSocketAddress(address, 0)).withBounds(RdmaOptions.RING_BYTES_MIN, 64 << 20);
     }
 
     private TcpMember.Connector connector(EventLoop loop, PollingSelect select, TcpOptions tcp, RdmaOptions options) {
@@ -115,6 +135,35 @@ final class RdmaMembers implements AutoCloseable {
             }
             return true;
         });
+    }
+
+    void submit(int index, int from, int to, int bytes) {
+        on(index, () -> {
+            for (int i = from; i < to; i++) {
+                members.get(index).submit(ByteBuffer.allocate(bytes).putInt(index + 1).putInt(i).array());
+            }
+            return null;
+        });
+    }
+
+    private List<Position> positions(int index) {
+        return on(index, () -> members.get(index).delivered().stream().map(Slot::position).toList());
+    }
+
+    /** Everywhere the same, each server's writes once and in order. */
+    void assertOneOrder(int... counts) {
+        List<Position> order = positions(0);
+        for (int index = 0; index < COUNT; index++) {
+            int at = index;
+            assertEquals(order, positions(index), "the order at server " + (index + 1));
+            List<Map.Entry<Integer, Integer>> all = on(index,
+                    () -> members.get(at).delivered().stream().map(TcpMember::decode).toList());
+            for (int k = 0; k < counts.length; k++) {
+                int server = k + 1;
+                assertEquals(IntStream.range(0, counts[k]).boxed().toList(), all.stream().filter(e -> e.getKey() == server)
+                        .map(Map.Entry::getValue).toList(), "writes of server " + server + " at " + (index + 1));
+            }
+        }
     }
 
     int deliveredCount(int index) {

@@ -20,4 +20,11 @@ public final class Inside {
         link.pair().stop("the test stops it");
         return true;
     }
+
+    /** This server's end of the lane stops working, and nothing reports that. */
+    public static void silenceLane(RdmaTransport transport, int serverId) {
+        LaneLink link = transport.peer(serverId).link();
+        link.fail("the test silences it");
+        link.setGivenUp();
+    }
 }

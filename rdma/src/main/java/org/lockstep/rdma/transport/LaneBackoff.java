@@ -1,0 +1,51 @@
+package org.lockstep.rdma.transport;
+
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * When the next lane to a peer may be set up: a second after a failure, and twice as long after each further one, up to 64 seconds.
+ * A lane that worked for a minute clears the count.
+ */
+@NullMarked
+final class LaneBackoff {
+    private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int DOUBLINGS_MAX = 6;
+    private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private int doublings;
+    private boolean inUse;
+    private long inUseSince;
+    private long retryAt;
+
+    LaneBackoff(long nowNanos) {
+        retryAt = nowNanos;
+    }
+
+    /** A lane has started to carry traffic. A view change replaces the lane, but does not restart the minute. */
+    void onInUse(long nowNanos) {
+        if (!inUse) {
+            inUse = true;
+            inUseSince = nowNanos;
+        }
+    }
+
+    void onFailure(long nowNanos) {
+        if (inUse && nowNanos - inUseSince > STABLE_NANOS) {
+            doublings = 0;
+        }
+        inUse = false;
+        retryAt = nowNanos + (FIRST_NANOS << doublings);
+        doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+    }
+
+    /** Makes the next {@link #onFailure} choose the longest wait. */
+    void waitLongest() {
+        inUse = false;
+        doublings = DOUBLINGS_MAX;
+    }
+
+    boolean mayRetry(long nowNanos) {
+        return nowNanos - retryAt >= 0;
+    }
+}

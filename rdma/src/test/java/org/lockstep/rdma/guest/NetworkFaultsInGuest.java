@@ -1,0 +1,243 @@
+package org.lockstep.rdma.guest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.rdma.transport.Inside;
+import org.lockstep.rdma.transport.LaneCounts;
+import org.lockstep.rdma.transport.Polling;
+
+/**
+ * Three members as under {@code transport=auto}, each with its own device on the switch of {@code rdma/guest/switch.sh}. Every
+ * write has 10 kB, so it needs several full packets.
+ */
+class NetworkFaultsInGuest {
+    /** Long, so that a slow emulator causes no view change. Set it to 1000 to measure with the product's default. */
+    private static final int FAILURE_TIMEOUT_MILLIS = Integer.getInteger("guest.failureTimeout", 6000);
+
+    private static final int WRITE_BYTES = 10_000;
+    private static final int WRITES_PER_ROUND = 5;
+    /** Covers a failed probe and at least one retry. */
+    private static final int OBSERVATION_SECONDS = 5;
+
+    private final List<String> repairs = new ArrayList<>();
+    private RdmaMembers ensemble;
+    private long firstViewId;
+    private int writesEach;
+    private long slowestRoundNanos;
+
+    @AfterEach
+    void close() throws Exception {
+        if (ensemble != null) {
+            ensemble.close();
+        }
+        repair();
+    }
+
+    /** All three devices are in one subnet, so the routing table alone would send everything through the first. */
+    @Test
+    void eachServerDialsThroughItsOwnDevice() throws Exception {
+        startWithLanes();
+        long before = Guest.counter("rxe2", "sent_pkts");
+
+        writeRoundOverRdma();
+
+        long packets = Guest.counter("rxe2", "sent_pkts") - before;
+        assertTrue(packets >= 2 * WRITES_PER_ROUND * WRITE_BYTES / 1024, packets + " packets");
+        assertNothingLost("three devices");
+    }
+
+    @Test
+    void unequalMtusSettleOnTcpUntilTheyAreFixed() throws Exception {
+        breakNetwork("ip link set card1 mtu 9000", "ip link set card1 mtu 1500");
+        assertServer1StaysOnTcp("unequal MTUs");
+        repair();
+        writeRoundOverRdma();
+    }
+
+    /** All servers have the same MTU, so only the probe can find this. */
+    @Test
+    void aSwitchThatDropsFullPacketsNeverGetsTraffic() throws Exception {
+        dropLargePacketsAt("port1");
+        assertServer1StaysOnTcp("large packets dropped from the start");
+    }
+
+    private void assertServer1StaysOnTcp(String scenario) throws Exception {
+        start();
+
+        writeDuringRetries();
+
+        ensemble.await("a lane between the other two", () -> counts(1).lanes() == 1 && counts(2).lanes() == 1);
+        assertEquals(0, counts(0).bytesSent());
+        assertEquals(0, counts(0).slotsReceived());
+        assertNothingLost(scenario);
+    }
+
+    /** Heartbeats still fit, so only the first write shows the fault. Server 3's own probes still arrive. */
+    @Test
+    void aPathThatStopsCarryingFullPacketsFallsBackToTcp() throws Exception {
+        startWithLanes();
+        dropLargePacketsAt("port3");
+
+        writeRound();
+        writeDuringRetries();
+
+        assertEquals(0, counts(2).slotsReceived());
+        assertNothingLost("large packets dropped in one direction");
+    }
+
+    @Test
+    void aLaneThatGoesSilentWithoutAnErrorIsReplaced() throws Exception {
+        startWithLanes();
+        long view = viewId();
+        ensemble.on(0, () -> {
+            Inside.silenceLane(ensemble.transport(0), 2);
+            return null;
+        });
+
+        writeRound();
+
+        assertEquals(view, viewId());
+        writeRoundOverRdma();
+        assertNothingLost("silent lane");
+    }
+
+    @Test
+    void lostPacketsAreSentAgain() throws Exception {
+        startWithLanes();
+        long gaps = Guest.counter("rxe2", "out_of_seq_request");
+        breakNetwork("tc qdisc add dev port2 root netem loss 3%", "tc qdisc del dev port2 root");
+
+        for (int round = 0; round < 10; round++) {
+            writeRoundOverRdma();
+        }
+
+        assertTrue(Guest.counter("rxe2", "out_of_seq_request") > gaps, "the device has missed no packet");
+        assertNothingLost("3% packet loss");
+    }
+
+    /** Server 2 dials server 3 and is dialed by server 1, so it needs its listener back too. */
+    @Test
+    void aDeviceThatIsRemovedAndAddedIsUsedAgain() throws Exception {
+        startWithLanes();
+        breakNetwork("rdma link delete rxe2", "rdma link add rxe2 type rxe netdev card2");
+
+        writeRound();
+        assertEquals(0, counts(1).lanes());
+        repair();
+
+        writeRoundOverRdma();
+        assertNothingLost("device removed and added");
+    }
+
+    private void start() throws IOException {
+        EnsembleOptions usual = RdmaMembers.CORE;
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(FAILURE_TIMEOUT_MILLIS);
+        EnsembleOptions core = new EnsembleOptions(
+                usual.voterIds(), usual.policy(), usual.heartbeatNanos(), timeoutNanos, 5 * timeoutNanos,
+                usual.restartGraceNanos(), usual.flushIntervalNanos(), usual.patienceNanos(), usual.minView(),
+                usual.bootstrapExpect(), usual.windowSlots(), usual.windowBytes(), usual.slotBytesMax(),
+                usual.ensembleId());
+        ensemble = new RdmaMembers(
+                index -> RdmaMembers.optionsAt("10.9.8." + (index + 1))
+                        .withPolling(Polling.EVENT, 0)
+                        .withFailureTimeout(FAILURE_TIMEOUT_MILLIS),
+                RdmaMembers.COUNT,
+                core);
+        ensemble.await("a view of three", () -> hasFullView(0) && hasFullView(1) && hasFullView(2));
+        firstViewId = viewId();
+    }
+
+    private void startWithLanes() throws IOException {
+        start();
+        ensemble.awaitLanes(0, 1, 2);
+    }
+
+    private boolean hasFullView(int index) {
+        var view = ensemble.on(index, ensemble.members.get(index)::view);
+        return view != null && view.members().size() == RdmaMembers.COUNT;
+    }
+
+    private long viewId() {
+        return ensemble.on(1, ensemble.members.get(1)::view).viewId();
+    }
+
+    private LaneCounts counts(int index) {
+        return ensemble.transport(index).counts();
+    }
+
+    /** Every member writes, and every member delivers it all. */
+    private void writeRound() {
+        long began = System.nanoTime();
+        for (int index = 0; index < RdmaMembers.COUNT; index++) {
+            ensemble.submit(index, writesEach, writesEach + WRITES_PER_ROUND, WRITE_BYTES);
+        }
+        writesEach += WRITES_PER_ROUND;
+        ensemble.awaitDelivered(RdmaMembers.COUNT * writesEach, 0, 1, 2);
+        slowestRoundNanos = Math.max(slowestRoundNanos, System.nanoTime() - began);
+    }
+
+    private void writeDuringRetries() {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(OBSERVATION_SECONDS);
+        while (System.nanoTime() - end < 0) {
+            writeRound();
+            RdmaMembers.sleep(200);
+        }
+    }
+
+    /** Writes until all slots of a round have gone through lanes. */
+    private void writeRoundOverRdma() {
+        ensemble.await("a round over RDMA", () -> {
+            ensemble.awaitLanes(0, 1, 2);
+            long before = slotsReceived();
+            writeRound();
+            return slotsReceived() - before >= 2 * RdmaMembers.COUNT * WRITES_PER_ROUND;
+        });
+    }
+
+    private long slotsReceived() {
+        return counts(0).slotsReceived() + counts(1).slotsReceived() + counts(2).slotsReceived();
+    }
+
+    private void assertNothingLost(String scenario) {
+        ensemble.assertOneOrder(writesEach, writesEach, writesEach);
+        long viewChanges = viewId() - firstViewId;
+        assertTrue(viewChanges <= 1, viewChanges + " view changes");
+        System.out.printf(
+                "ok: %s: %d writes, %d view changes, the slowest round took %d ms%n",
+                scenario, RdmaMembers.COUNT * writesEach, viewChanges, TimeUnit.NANOSECONDS.toMillis(slowestRoundNanos));
+    }
+
+    /** Lowering the port's MTU would not do: Soft-RoCE spins in the kernel when a veth pair refuses its packet. */
+    private void dropLargePacketsAt(String port) throws IOException, InterruptedException {
+        breakNetwork(
+                "tc qdisc add dev " + port + " root tbf rate 10mbit burst 600 limit 100000",
+                "tc qdisc del dev " + port + " root");
+    }
+
+    private void breakNetwork(String command, String repair) throws IOException, InterruptedException {
+        run(command);
+        repairs.add(repair);
+    }
+
+    private void repair() throws IOException, InterruptedException {
+        while (!repairs.isEmpty()) {
+            run(repairs.remove(0));
+        }
+    }
+
+    private static void run(String command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
+        assertTrue(process.waitFor(Guest.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS), command + " does not return");
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.exitValue(), command + ": " + output);
+    }
+}
