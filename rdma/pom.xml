@@ -7,6 +7,11 @@
   <name>Lockstep RDMA</name>
   <description>The ring and the shared state table over RDMA, and the bridge between DiSNI and the system's verbs.</description>
 
+  <properties>
+    <!-- With "required" the build fails if the bridge cannot be built. Releases are built that way. -->
+    <rdma.bridge>optional</rdma.bridge>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>ensemble</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId></dependency>
@@ -23,8 +28,37 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <!-- The bridge, if `make -C rdma/native` has built it. -->
+      <!-- The bridge, if native/build.sh could build it. -->
       <resource><directory>native/build</directory><targetPath>org/lockstep/rdma/native</targetPath></resource>
     </resources>
   </build>
+
+  <profiles>
+    <profile>
+      <id>rdma-bridge</id>
+      <activation><os><family>unix</family></os></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bridge</id>
+                <phase>generate-resources</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>/bin/sh</executable>
+                  <arguments>
+                    <argument>${basedir}/native/build.sh</argument>
+                    <argument>${java.home}</argument>
+                    <argument>${rdma.bridge}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -13,6 +13,7 @@
     <fileSet><directory>${basedir}/../conf</directory><outputDirectory>conf</outputDirectory><excludes><exclude>zoo.cfg</exclude></excludes></fileSet>
     <fileSet><directory>${basedir}/../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
     <fileSet><directory>${basedir}/..</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>CHANGELOG.md</include></includes></fileSet>
+    <fileSet><directory>${basedir}/src/deb</directory><outputDirectory>systemd</outputDirectory><includes><include>rdma.conf</include></includes></fileSet>
     <fileSet>
       <directory>${basedir}/../server/target</directory><outputDirectory>lib</outputDirectory>
       <includes><include>lockstep-server.jar</include></includes>

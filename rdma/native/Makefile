@@ -1,5 +1,5 @@
 # Builds the bridge between DiSNI and the system's librdmacm and libibverbs. Needs gcc, a JDK's headers, librdmacm-dev and
-# libibverbs-dev. `make` before `mvn package` puts the library into the jar.
+# libibverbs-dev. Maven builds the library too, with the same script.
 JAVA_HOME ?= $(shell readlink -f "$$(command -v javac)" | sed 's,/bin/javac$$,,')
 ARCH := $(shell uname -m)
 BUILD ?= build/linux-$(ARCH)
@@ -9,11 +9,8 @@ WARNINGS := -Wall -Wextra -Wstrict-prototypes -Werror
 ALL_CFLAGS := $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) \
     -I"$(JAVA_HOME)/include" -I"$(JAVA_HOME)/include/linux"
 
-all: $(BUILD)/liblockstep-rdma.so
-
-$(BUILD)/liblockstep-rdma.so: bridge.c Makefile
-	mkdir -p $(BUILD)
-	$(CC) $(ALL_CFLAGS) -fPIC -shared -Wl,-z,defs -o $@ bridge.c -lrdmacm -libverbs -ldl
+all:
+	CC="$(CC)" CFLAGS="$(CFLAGS) $(WARNINGS)" sh build.sh "$(JAVA_HOME)" required "$(BUILD)"
 
 # Opens and closes everything under the address sanitizer, which fails on a leak: run it where there is a device, with its
 # address.

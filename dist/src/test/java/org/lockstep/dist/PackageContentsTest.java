@@ -1,5 +1,6 @@
 package org.lockstep.dist;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,6 +23,9 @@ class PackageContentsTest {
     /** These scripts only say that Lockstep has no snapshots or transaction logs, so there is nothing to complete. */
     private static final Set<String> WITHOUT_OPTIONS =
             Set.of("zkCleanup.sh", "zkSnapShotToolkit.sh", "zkSnapshotComparer.sh", "zkTxnLogToolkit.sh");
+
+    private static final String BRIDGE =
+            "linux-" + System.getProperty("os.arch").replace("amd64", "x86_64") + "/liblockstep-rdma.so";
 
     private static Archive tarball;
     private static Archive deb;
@@ -56,6 +61,22 @@ class PackageContentsTest {
         for (Archive installation : installations()) {
             assertEquals(Files.readString(Build.ROOT.resolve("CHANGELOG.md")), installation.text("CHANGELOG.md"));
         }
+    }
+
+    /** The quick tier must pass without a compiler, so the bridge may be absent here. */
+    @Test
+    void thePackagesCarryTheRdmaBridgeIfItWasBuilt() throws IOException {
+        Path built = Build.ROOT.resolve("rdma/native/build").resolve(BRIDGE);
+        byte[] expected = Files.exists(built) ? Files.readAllBytes(built) : null;
+        for (Archive installation : installations()) {
+            assertArrayEquals(expected, bridgeIn(installation));
+            assertTrue(installation.text("systemd/rdma.conf").contains("\nLimitMEMLOCK=infinity\n"));
+        }
+    }
+
+    private static byte[] bridgeIn(Archive installation) throws IOException {
+        Archive jar = Archive.ofJar(installation.jars().get("rdma-" + Build.VERSION + ".jar"));
+        return jar.below("org/lockstep/rdma/native/").files().get(BRIDGE);
     }
 
     @Test
