@@ -8,27 +8,23 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 # shellcheck source=rdma/guest/classpath.sh
 . rdma/guest/classpath.sh
 
-prepare_tests compat-tests
+prepare_consistency_test
 readonly COUNTER=/sys/class/infiniband/rxe0/ports/1/hw_counters/sent_pkts
 readonly TRANSPORT=transport=rdma,rdma.device=rxe0,rdma.ringBytes=1m,rdma.polling=event
-readonly ARCHIVE=$OUT/classes
-CLASSPATH=$CLASSPATH:$PWD/rdma/target/test-classes:$(<rdma/target/guest.classpath)
+readonly ARCHIVE=$OUT/consistency.jsa
 pack_classpath
-# Servers that start from an archive of their classes start in half the time; here it is made in a moment.
-rm -rf "$ARCHIVE"
-"${JAVA_COMMAND[@]}" "-Dservers.fastStart=$ARCHIVE" -cp "$CLASSPATH" org.lockstep.compat.servers.FastStart
+archive_classes "$ARCHIVE" "$CLASSPATH"
+flags=("${EMULATED_JVM[@]}" "-XX:SharedArchiveFile=$ARCHIVE")
 faults=${SECONDS_OF_FAULTS:-60}
 {
     echo 'set -e'
     printf 'export CLASSPATH=%q\n' "$CLASSPATH"
     echo "packets=\$(<$COUNTER)"
-    # Clients without a server try again and again: servers that start go first.
-    echo '{ while sleep 1; do pgrep -f org.lockstep.server.Main | xargs -r renice -n -15 -p; done; } >/dev/null 2>&1 &'
-    printf '%q ' "${JAVA_COMMAND[@]}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dconsistency.seconds=$faults" \
+    printf '%q ' "${JAVA_COMMAND[@]}" "${flags[@]}" "-Dconsistency.seconds=$faults" \
         "-Dconsistency.seed=${SEED:-18}" "-Dconsistency.policy=${POLICY:-durable}" -Dconsistency.place=loopback \
-        -Dconsistency.writes=2 -Dconsistency.pauseMillis=500 -Dconsistency.backSeconds=300 "-Dservers.fastStart=$ARCHIVE" \
+        -Dconsistency.writes=2 -Dconsistency.pauseMillis=500 -Dconsistency.backSeconds=300 \
         "-Dconsistency.zooCfg=$TRANSPORT,tickTime=1000,failureTimeout=2500,heartbeatMillis=300,lagTimeout=off" \
-        "-Dconsistency.jvmFlags=-Dlockstep.rdma.bridge=$BRIDGE" "$TESTS.GuestTests" \
+        "-Dconsistency.jvmFlags=$(printf %s, "${flags[@]}")-Dlockstep.rdma.bridge=$BRIDGE" "$TESTS.GuestTests" \
         org.lockstep.compat.consistency.ConsistencyTest
     echo
     echo "packets=\$((\$(<$COUNTER) - packets))"

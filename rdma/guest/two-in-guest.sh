@@ -9,36 +9,70 @@ readonly SENT_PACKETS=/sys/class/infiniband/rxe0/ports/1/hw_counters/sent_pkts
 readonly SERVERS=('server.1=10.9.9.1:2888:3888;10.9.9.1:2181' 'server.2=10.9.9.1:2889:3889;10.9.9.1:2182'
     'server.3=10.9.9.2:2888:3888;10.9.9.2:2181')
 
-if [[ $1 == 2 ]]; then
-    start_server 3 rdma.address=10.9.9.2
-    tail -n +1 -F "$WORK/3/logs/out" 2>/dev/null &
+second_guest() {
+    # The others dial, so their smaller MTU counts and RDMA works. The doctor must notice the difference all the same.
+    ip link set eth0 mtu 9000
+    start_service 3
+    tail -n +1 -F "$WORK"/3/logs/{out,systemd} 2>/dev/null &
+
+    await_file run-doctor
+    for _ in 1 2 3; do # on a busy emulator, the doctor's connection can time out
+        env -C / "JAVA_TOOL_OPTIONS=-XX:SharedArchiveFile=$INSTALLED/guest.jsa" "$INSTALLED/bin/zkServer.sh" doctor \
+            >"$WORK/doctor" 2>&1 || true
+        grep -q 'not checked for server 1' "$WORK/doctor" || break
+    done
+    mv "$WORK/doctor" "$GUEST_OUT/doctor.part"
+    mv "$GUEST_OUT/doctor.part" "$GUEST_OUT/doctor"
+
+    await_file stop-service
+    service 3 stop
+    await_file start-service
+    service 3 start
     wait "${PIDS[3]}" || true
-    fail "server 3 has ended"
-fi
-start_server 1 rdma.address=10.9.9.1
-start_server 2 rdma.address=10.9.9.1
-await_metric lockstep_rdma_lanes 2 1 2
-packets=$(<"$SENT_PACKETS")
-begin_cli 1
-commands=("create /a one")
-for i in {1..10}; do commands+=("set /a $(printf 'x%.0s' {1..4000})$i"); done
-cli "${commands[@]}" "set /a two" "get /a" | shows two || fail "server 1 does not show what it was told"
-sent=$(metric 1 lockstep_rdma_bytes_sent) slots=$(metric 1 lockstep_rdma_slots_sent)
-((slots >= 22 && sent > 2 * 10 * 4000)) || fail "server 1 has sent $slots slots, $sent bytes over RDMA"
-(($(<"$SENT_PACKETS") - packets > sent / 4096)) || fail "the device has not sent them"
-echo "ok: after $SECONDS s: three servers in two guests; server 1 has sent $slots slots in $sent bytes over RDMA"
+    fail "systemd has ended"
+}
 
-kill "${PIDS[2]}"
-wait "${PIDS[2]}" || true
-cli "set /a three" >/dev/null
-start_server 2 rdma.address=10.9.9.1 standby=true
-await_metric lockstep_standby 1 2
-cli "connect $(address 2)" "get /a" "set /a four" | shows three || fail "server 2 does not show what it has missed"
-echo "ok: after $SECONDS s: server 2 was stopped, and serves as standby"
+first_guest() {
+    local packets line
+    # Server 2 is dialed by server 1 and dials server 3, so the old release is tested in both roles.
+    start_server 1 rdma.address=10.9.9.1
+    start_old_server 2 rdma.address=10.9.9.1
+    await_metric lockstep_rdma_lanes 2 1 2 3
+    echo "ok: after $SECONDS s: RDMA between a server from the package, one under systemd in the other guest, and one of release c6746b5c"
+    packets=$(<"$SENT_PACKETS")
+    replace_over_rdma 1 '' one
+    replace_over_rdma 2 one two
+    (($(<"$SENT_PACKETS") - packets > 2 * 2 * 10 * 10000 / 4096)) || fail "the device has not sent the writes"
+    echo "ok: after $SECONDS s: both releases have replicated their writes over RDMA"
 
-touch "$GUEST_OUT/ready"
-await_metric lockstep_standby 0 2
-await_metric lockstep_rdma_lanes 1 1 2
-cli "connect $(address 1)" "get /a" "set /a five" "get /a" | grep -cx 'four\|five' | shows 2 \
-    || fail "server 1 does not show what it and server 2 were told"
-echo "ok: after $SECONDS s: the other guest is gone, and the standby has taken its place"
+    touch "$GUEST_OUT/run-doctor"
+    kill "${PIDS[2]}"
+    wait "${PIDS[2]}" || true
+    replace 3 two three
+    start_server 2 rdma.address=10.9.9.1 featureLevel=2 standby=true
+    await_metric lockstep_standby 1 2
+    replace 2 three four
+    echo "ok: after $SECONDS s: server 2 was upgraded, and serves as standby"
+
+    await_file doctor
+    for line in 'ok +RDMA device +10.9.9.2 on eth0 is usable' 'ok +locked memory' 'warn +RDMA MTU +.* server 1 accepts only 1500,'; do
+        grep -Eq "^$line" "$GUEST_OUT/doctor" || fail "the doctor did not print '$line': $(<"$GUEST_OUT/doctor")"
+    done
+    echo "ok: after $SECONDS s: the doctor has checked the device, the MTU and locked memory"
+
+    touch "$GUEST_OUT/stop-service"
+    await_metric lockstep_standby 0 2
+    touch "$GUEST_OUT/start-service"
+    await_metric lockstep_standby 1 2
+    await_metric lockstep_rdma_lanes 1 1 3
+    echo "ok: after $SECONDS s: systemd has stopped and started server 3, and the standby stood in meanwhile"
+
+    touch "$GUEST_OUT/ready"
+    await_metric lockstep_standby 0 2
+    await_metric lockstep_rdma_lanes 1 1 2
+    replace 1 four five
+    echo "ok: after $SECONDS s: the other guest is gone, and the standby has taken its place"
+}
+
+install_package
+if [[ $1 == 1 ]]; then first_guest; else second_guest; fi

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Three servers in two guests that are wired together, with transport=rdma; one server is restarted as a standby. Then the
-# other guest is killed outright: no packet says good-bye. The two servers that are left must go on. Takes the server and zkCli as
-# they are built.
+# Three servers in two guests that are wired together, with transport=rdma. They come from the Debian package in dist/target, and
+# one runs under systemd. One starts with release c6746b5c, and is upgraded and restarted as a standby. At the end the second guest
+# is killed outright: no packet says good-bye. The two servers that are left must go on.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 
@@ -21,7 +21,7 @@ trap finish EXIT
 in_guest() {
     mkdir -p "$work/$1"
     GUEST_OUT=$work/$1 exec rdma/guest/run.sh -m 1536 -t "${GUEST_SECONDS:-720}" -n "$1,$2" \
-        env "${SERVER_ENVIRONMENT[@]}" bash rdma/guest/two-in-guest.sh "$1"
+        env ${JAVA_HOME:+"JAVA_HOME=$JAVA_HOME"} bash rdma/guest/two-in-guest.sh "$1"
 }
 
 # fail_in_second TEXT: says why, and what the second guest has printed, its server's log at the end.
@@ -41,6 +41,10 @@ in_guest 2 "connect=127.0.0.1:$port" >"$work/second" 2>&1 &
 second=$!
 while [[ ! -e $work/1/ready ]] && kill -0 "$first" 2>/dev/null; do
     kill -0 "$second" 2>/dev/null || fail_in_second "the second guest has ended"
+    for sign in run-doctor stop-service start-service; do
+        [[ ! -e $work/1/$sign ]] || mv "$work/1/$sign" "$work/2/"
+    done
+    [[ ! -e $work/2/doctor ]] || mv "$work/2/doctor" "$work/1/"
     sleep 0.5
 done
 [[ -e $work/1/ready ]] || fail_in_second "the first guest has ended"
