@@ -215,8 +215,8 @@ public final class LockstepServer implements AutoCloseable {
         pulse = new Pulse(loop);
         DataDirectory directory = keep(ServerResources.openDirectory(config, configured));
         PeerSecurity security = openPeerSecurity();
-        PeerPort port = keep(new PeerPort(new Transports(configured.transport(), loop, select, metrics), security, configured,
-                config.peerPortAttempts()));
+        Transports transports = new Transports(configured.transport(), configured.failureTimeoutMillis(), loop, select, metrics);
+        PeerPort port = keep(new PeerPort(transports, security, configured, config.peerPortAttempts()));
         ServerMembership membership = new ServerMembership(config, configured, port, remembered, this::ensembleChanged);
         ServerResources resources = new ServerResources(config, membership, port, directory, metrics, exclusions, this::startOver);
         membershipWatch = new MembershipWatch(loop, membership, resources::core, () -> started.complete(null), () -> startOver(0),

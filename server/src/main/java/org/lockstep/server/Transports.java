@@ -30,13 +30,15 @@ final class Transports {
     private static final Logger LOG = LoggerFactory.getLogger(Transports.class);
 
     private final TransportConfig config;
+    private final int failureTimeoutMillis;
     private final EventLoop loop;
     private final PollingSelect select;
     private final MetricRegistry metrics;
 
     /** @param select what {@code loop} was made with */
-    Transports(TransportConfig config, EventLoop loop, PollingSelect select, MetricRegistry metrics) {
+    Transports(TransportConfig config, int failureTimeoutMillis, EventLoop loop, PollingSelect select, MetricRegistry metrics) {
         this.config = config;
+        this.failureTimeoutMillis = failureTimeoutMillis;
         this.loop = loop;
         this.select = select;
         this.metrics = metrics;
@@ -92,7 +94,8 @@ final class Transports {
         return RdmaOptions.of(new InetSocketAddress(address, config.port()))
                 .withRequired(config.kind() == TransportConfig.Kind.RDMA)
                 .withPolling(config.polling(), TimeUnit.MICROSECONDS.toNanos(config.spinMicros()))
-                .withBounds(config.ringBytes(), tcp.queueBytesMax());
+                .withBounds(config.ringBytes(), tcp.queueBytesMax())
+                .withFailureTimeout(failureTimeoutMillis);
     }
 
     private void show(LaneCounts counts) {
