@@ -26,6 +26,7 @@ public final class Doctor {
             MembershipCheck.run(config, report);
             PortCheck.run(config, report);
             PeerCheck.run(config, report);
+            RdmaCheck.run(config, report);
             MachineCheck.run(report);
         } catch (ConfigException e) {
             e.getMessage().lines().forEach(line -> report.fail("configuration", line));
