@@ -41,14 +41,6 @@ public final class FastStart {
         this.jvmFlags = jvmFlags;
     }
 
-    /** Prepares Lockstep's start ahead, for processes that have little time. */
-    public static void main(String[] none) throws IOException {
-        Path directory = Files.createDirectories(Path.of(DIRECTORY, "ahead"));
-        try (LockstepProcess server = new LockstepProcess(new ServerOptions(directory))) {
-            server.start();
-        }
-    }
-
     /**
      * For servers with that class path. Thread-safe.
      *
