@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * When the next lane to a peer may be set up: a second after a failure, and twice as long after each further one, up to 64 seconds.
- * A lane that worked for a minute clears the count.
+ * When the next lane to a peer may be set up: a second after a failure, and twice as long after each further one,
+ * up to 64 seconds. A lane that worked for a minute clears the count.
  */
 @NullMarked
 final class LaneBackoff {

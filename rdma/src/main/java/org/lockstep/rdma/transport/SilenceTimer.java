@@ -3,8 +3,8 @@ package org.lockstep.rdma.transport;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Measures how long a lane has delivered nothing. One step counts for a quarter of the limit at most, so that a pause of this
- * process is not blamed on the lane.
+ * Measures how long a lane has delivered nothing. One step counts for a quarter of the limit at most, so that a
+ * pause of this process is not blamed on the lane.
  */
 @NullMarked
 final class SilenceTimer {

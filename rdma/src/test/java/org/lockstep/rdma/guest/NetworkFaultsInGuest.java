@@ -16,8 +16,8 @@ import org.lockstep.rdma.transport.LaneCounts;
 import org.lockstep.rdma.transport.Polling;
 
 /**
- * Three members as under {@code transport=auto}, each with its own device on the switch of {@code rdma/guest/switch.sh}. Every
- * write has 10 kB, so it needs several full packets.
+ * Three members as under {@code transport=auto}, each with its own device on the switch of
+ * {@code rdma/guest/switch.sh}. Every write has 10 kB, so it needs several full packets.
  */
 class NetworkFaultsInGuest {
     /** Long, so that a slow emulator causes no view change. Set it to 1000 to measure with the product's default. */
@@ -75,7 +75,9 @@ class NetworkFaultsInGuest {
 
         writeDuringRetries();
 
-        ensemble.await("a lane between the other two", () -> counts(1).lanes() == 1 && counts(2).lanes() == 1);
+        ensemble.await(
+                "a lane between the other two",
+                () -> counts(1).lanes() == 1 && counts(2).lanes() == 1);
         assertEquals(0, counts(0).bytesSent());
         assertEquals(0, counts(0).slotsReceived());
         assertNothingLost(scenario);
@@ -142,9 +144,19 @@ class NetworkFaultsInGuest {
         EnsembleOptions usual = RdmaMembers.CORE;
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(FAILURE_TIMEOUT_MILLIS);
         EnsembleOptions core = new EnsembleOptions(
-                usual.voterIds(), usual.policy(), usual.heartbeatNanos(), timeoutNanos, 5 * timeoutNanos,
-                usual.restartGraceNanos(), usual.flushIntervalNanos(), usual.patienceNanos(), usual.minView(),
-                usual.bootstrapExpect(), usual.windowSlots(), usual.windowBytes(), usual.slotBytesMax(),
+                usual.voterIds(),
+                usual.policy(),
+                usual.heartbeatNanos(),
+                timeoutNanos,
+                5 * timeoutNanos,
+                usual.restartGraceNanos(),
+                usual.flushIntervalNanos(),
+                usual.patienceNanos(),
+                usual.minView(),
+                usual.bootstrapExpect(),
+                usual.windowSlots(),
+                usual.windowBytes(),
+                usual.slotBytesMax(),
                 usual.ensembleId());
         ensemble = new RdmaMembers(
                 index -> RdmaMembers.optionsAt("10.9.8." + (index + 1))
@@ -213,7 +225,10 @@ class NetworkFaultsInGuest {
         assertTrue(viewChanges <= 1, viewChanges + " view changes");
         System.out.printf(
                 "ok: %s: %d writes, %d view changes, the slowest round took %d ms%n",
-                scenario, RdmaMembers.COUNT * writesEach, viewChanges, TimeUnit.NANOSECONDS.toMillis(slowestRoundNanos));
+                scenario,
+                RdmaMembers.COUNT * writesEach,
+                viewChanges,
+                TimeUnit.NANOSECONDS.toMillis(slowestRoundNanos));
     }
 
     /** Lowering the port's MTU would not do: Soft-RoCE spins in the kernel when a veth pair refuses its packet. */
@@ -235,7 +250,8 @@ class NetworkFaultsInGuest {
     }
 
     private static void run(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
+        Process process =
+                new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
         assertTrue(process.waitFor(Guest.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS), command + " does not return");
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.exitValue(), command + ": " + output);

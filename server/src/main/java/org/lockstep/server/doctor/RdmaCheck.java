@@ -56,7 +56,8 @@ final class RdmaCheck {
             // Any free port, because a running server may hold rdma.port.
             RdmaOptions options =
                     RdmaOptions.of(new InetSocketAddress(address, 0)).withBounds(transport.ringBytes(), 0);
-            checkLockedMemory(Files.readAllLines(Path.of("/proc/self/limits")), options.lockedBytes(peers.size()), report);
+            checkLockedMemory(
+                    Files.readAllLines(Path.of("/proc/self/limits")), options.lockedBytes(peers.size()), report);
             RdmaTransport.tryDevice(options, peers.size());
             checkInterface(address, peers, report);
         } catch (IOException e) {
@@ -85,8 +86,10 @@ final class RdmaCheck {
         if (limitKilobytes >= neededKilobytes) {
             report.ok("locked memory", line);
         } else {
-            report.warn("locked memory", line + ": raise ulimit -l (under systemd, with the drop-in systemd/rdma.conf),"
-                    + " or lower rdma.ringBytes");
+            report.warn(
+                    "locked memory",
+                    line + ": raise ulimit -l (under systemd, with the drop-in systemd/rdma.conf),"
+                            + " or lower rdma.ringBytes");
         }
     }
 
@@ -103,18 +106,22 @@ final class RdmaCheck {
             report.warn("RDMA device", name + " is down, so the server will use TCP; check 'rdma link' and the cable");
         }
         for (EnsembleServer peer : peers) {
-            Route route = routeTo(new InetSocketAddress(peer.address().host(), peer.address().quorumPort()));
+            Route route = routeTo(
+                    new InetSocketAddress(peer.address().host(), peer.address().quorumPort()));
             checkMtu(link, peer.id(), route, report);
         }
     }
 
     static void checkMtu(NetworkInterface link, int serverId, @Nullable Route route, Report report) throws IOException {
         if (route == null || link.inetAddresses().noneMatch(route.from()::equals)) {
-            report.ok("RDMA MTU", "not checked for server " + serverId + ": it is not reachable by TCP through "
-                    + link.getName());
+            report.ok(
+                    "RDMA MTU",
+                    "not checked for server " + serverId + ": it is not reachable by TCP through " + link.getName());
         } else if (route.mtu() < link.getMTU()) {
-            report.warn("RDMA MTU", link.getName() + " has MTU " + link.getMTU() + ", but server " + serverId
-                    + " accepts only " + route.mtu() + ", so replication may fall back to TCP; set the same MTU everywhere");
+            report.warn(
+                    "RDMA MTU",
+                    link.getName() + " has MTU " + link.getMTU() + ", but server " + serverId + " accepts only "
+                            + route.mtu() + ", so replication may fall back to TCP; set the same MTU everywhere");
         } else {
             report.ok("RDMA MTU", "server " + serverId + " accepts the MTU of " + link.getMTU());
         }

@@ -91,7 +91,11 @@ class RdmaCheckTest {
     private void checkWithoutDevice(String transport) throws Exception {
         Path file = Files.write(
                 directory.resolve("zoo.cfg"),
-                List.of("dataDir=" + directory, "clientPort=2181", "transport=" + transport, "rdma.device=no_such_device"));
+                List.of(
+                        "dataDir=" + directory,
+                        "clientPort=2181",
+                        "transport=" + transport,
+                        "rdma.device=no_such_device"));
         RdmaCheck.run(ServerConfig.ofArguments(file.toString()), report);
     }
 
