@@ -48,7 +48,8 @@ final class ImportCommand extends Tool {
 
     @Option(
             names = "--trust-empty-snapshot",
-            description = "Without a snapshot, assume that the first log began with an empty tree (snapshot.trust.empty).")
+            description =
+                    "Without a snapshot, assume that the first log began with an empty tree (snapshot.trust.empty).")
     private boolean trustEmptySnapshot;
 
     @Override
@@ -62,7 +63,8 @@ final class ImportCommand extends Tool {
             ZooKeeperData data = read(progress);
             if (!checkOnly) {
                 Path dataDir = target == null ? source : target;
-                new Importer(data, progress).importAlone(dataDir, dataDir, ServerIds.internal(serverId), new SecureRandom());
+                new Importer(data, progress)
+                        .importAlone(dataDir, dataDir, ServerIds.internal(serverId), new SecureRandom());
                 double seconds = (System.nanoTime() - start) / 1e9;
                 out().printf("Imported and verified %d znodes in %s (%.1f s)%n", data.nodeCount(), dataDir, seconds);
             }

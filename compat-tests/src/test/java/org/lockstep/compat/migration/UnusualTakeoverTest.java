@@ -114,7 +114,9 @@ class UnusualTakeoverTest {
 
         start(lockstep);
 
-        assertTrue(lockstep.get(0).log().contains("There is no snapshot"), lockstep.get(0).logTail());
+        assertTrue(
+                lockstep.get(0).log().contains("There is no snapshot"),
+                lockstep.get(0).logTail());
         for (ServerProcess server : lockstep.subList(1, 3)) {
             ZooKeeper other = connect(server);
             assertEquals(client.getSessionId(), other.exists("/lock", false).getEphemeralOwner());

@@ -101,7 +101,8 @@ class LargeServerIdsTest {
                 JuteWriter body = new JuteWriter().writeString(ensemble.line(1001, "observer"));
                 body.writeString(null).writeString(null).writeLong(-1);
                 assertEquals(
-                        ErrorCode.BAD_ARGUMENTS, client.call(OpCode.RECONFIG, body).err());
+                        ErrorCode.BAD_ARGUMENTS,
+                        client.call(OpCode.RECONFIG, body).err());
             }
         }
     }
