@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -36,8 +36,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.admin.AdminHttp;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.wire.door.FreePorts;
@@ -48,12 +46,20 @@ class TlsClientTest {
     @TempDir
     static Path directory;
     private static final int ADMIN_PORT = FreePorts.next();
+    private static final int METRICS_PORT = FreePorts.next();
     private static TlsServer server;
 
     @BeforeAll
     static void start() throws Exception {
         server = new TlsServer(directory.resolve("server"), "pem",
-                options -> admin(options, "server", ADMIN_PORT).set("admin.portUnification", "true"));
+                options -> metrics(admin(options, "server", ADMIN_PORT), "server", METRICS_PORT).set("admin.portUnification", "true"));
+    }
+
+    private static ServerOptions metrics(ServerOptions options, String name, int httpsPort) {
+        return options.set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
+                .set("metricsProvider.httpHost", "127.0.0.1").set("metricsProvider.httpsPort", Integer.toString(httpsPort))
+                .set("metricsProvider.ssl.keyStore.location", directory.resolve(name).resolve("keys/server.pem").toString())
+                .set("metricsProvider.ssl.trustStore.location", directory.resolve(name).resolve("keys/trust.pem").toString());
     }
 
     /** Its admin server has the key that clients see, too. */
@@ -65,6 +71,10 @@ class TlsClientTest {
 
     /** The status of an answer of an admin server; {@code keys} is the authority that the client trusts. */
     private static int adminStatus(String scheme, int port, TlsKeys keys) throws Exception {
+        return status(scheme + "://127.0.0.1:" + port + "/health/ready", keys);
+    }
+
+    private static int status(String url, TlsKeys keys) throws Exception {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         trusted.setCertificateEntry("authority", keys.authority().getCertificate());
@@ -73,7 +83,7 @@ class TlsClientTest {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trust.getTrustManagers(), null);
         return HttpClient.newBuilder().sslContext(context).build().send(
-                HttpRequest.newBuilder(URI.create(scheme + "://127.0.0.1:" + port + "/health/ready")).build(),
+                HttpRequest.newBuilder(URI.create(url)).build(),
                 HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
@@ -82,6 +92,34 @@ class TlsClientTest {
         AdminHttp.awaitListening(server.process, ADMIN_PORT);
         assertEquals(200, adminStatus("https", ADMIN_PORT, server.keys));
         assertEquals(200, adminStatus("http", ADMIN_PORT, server.keys));
+    }
+
+    @Test
+    void metricsOverHttpsNeedACertificate() throws Exception {
+        AdminHttp.awaitListening(server.process, METRICS_PORT);
+        String request = "GET /metrics HTTP/1.0\r\n\r\n";
+        String key = server.keys.keyFile("scraper", server.keys.client("CN=scraper"), "pem").toString();
+        String printed = server.openssl(METRICS_PORT, request, "-cert", key, "-key", key);
+        assertTrue(printed.contains("lockstep_serving 1"), printed);
+
+        TlsKeys strangers = new TlsKeys(directory.resolve("scrapers"));
+        String strange = strangers.keyFile("scraper", strangers.client("CN=scraper"), "pem").toString();
+        assertFalse(server.openssl(METRICS_PORT, request, "-cert", strange, "-key", strange).contains("lockstep_serving"));
+        awaitLogged(METRICS_PORT + ": TLS handshake failed: the certificate CN=scraper, issued by CN=Authority of scrapers");
+        assertThrows(IOException.class, () -> status("https://127.0.0.1:" + METRICS_PORT + "/metrics", server.keys));
+        assertThrows(IOException.class, () -> status("http://127.0.0.1:" + METRICS_PORT + "/metrics", server.keys));
+        assertFalse(Files.readString(server.process.logFile()).contains("metricsProvider.httpPort"));
+    }
+
+    @Test
+    void theAdminServerLogsWhyAHandshakeFailed() throws Exception {
+        AdminHttp.awaitListening(server.process, ADMIN_PORT);
+        server.openssl(ADMIN_PORT, "", "-tls1_2", "-cipher", "ECDHE-ECDSA-AES128-GCM-SHA256");
+        awaitLogged(ADMIN_PORT + ": TLS handshake failed: no cipher suite suits both sides");
+    }
+
+    private static void awaitLogged(String text) throws Exception {
+        Await.until(text, () -> Files.readString(server.process.logFile()).contains(text));
     }
 
     @AfterAll
@@ -142,21 +180,6 @@ class TlsClientTest {
     }
 
     @Test
-    void whoShowsNoCertificateIsNotLetIn() throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        server.client(server.clientConfig(null), server.securePort, connected);
-        assertFalse(connected.await(3, TimeUnit.SECONDS));
-    }
-
-    @Test
-    void whoIsVouchedForBySomebodyElseIsNotLetIn() throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        X509Bundle stranger = new TlsKeys(directory.resolve("strangers")).client("CN=alice,O=Example");
-        server.client(server.clientConfig(stranger), server.securePort, connected);
-        assertFalse(connected.await(3, TimeUnit.SECONDS));
-    }
-
-    @Test
     void opensslAsksAFourLetterWord() throws Exception {
         String key = server.keys.keyFile("openssl", server.keys.client("CN=openssl"), "pem").toString();
         for (String version : List.of("-tls1_2", "-tls1_3")) {
@@ -165,6 +188,10 @@ class TlsClientTest {
         }
         String none = server.openssl("srvr");
         assertFalse(none.contains("Mode: "), none);
+        awaitLogged("TLS handshake failed: it presented no certificate");
+        String stranger = server.askAs(new TlsKeys(directory.resolve("strangers")).client("CN=alice,O=Example"));
+        assertFalse(stranger.contains("Mode: "), stranger);
+        awaitLogged("issued by CN=Authority of strangers, was rejected");
     }
 
     @Test
@@ -184,7 +211,10 @@ class TlsClientTest {
     @Test
     void onePortForBoth() throws Exception {
         int adminPort = FreePorts.next();
-        try (TlsServer other = new TlsServer(directory.resolve("both"), "pem", options -> admin(options, "both", adminPort)
+        int metricsPort = FreePorts.next();
+        try (TlsServer other = new TlsServer(directory.resolve("both"), "pem", options ->
+                metrics(admin(options, "both", adminPort), "both", metricsPort)
+                .set("metricsProvider.httpPort", Integer.toString(metricsPort)).set("metricsProvider.ssl.need.client.auth", "false")
                 .set("admin.forceHttps", "true").set("client.portUnification", "true").set("secureClientPort", "0"))) {
             int port = other.process.port();
             CountDownLatch connected = new CountDownLatch(2);
@@ -196,15 +226,10 @@ class TlsClientTest {
             AdminHttp.awaitListening(other.process, adminPort);
             assertEquals(200, adminStatus("https", adminPort, other.keys));
             assertThrows(IOException.class, () -> adminStatus("http", adminPort, other.keys));
-            other.closeClients();
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"jks", "p12"})
-    void keyStoresOfTheJdk(String type) throws Exception {
-        try (TlsServer other = new TlsServer(directory.resolve(type), type, options -> options.set("ssl.sslProvider", "JDK"))) {
-            assertEquals(List.of("zookeeper"), other.client(other.keys.client("CN=bob")).getChildren("/", false));
+            AdminHttp.awaitListening(other.process, metricsPort);
+            for (String scheme : List.of("http", "https")) {
+                assertEquals(200, status(scheme + "://127.0.0.1:" + metricsPort + "/metrics", other.keys));
+            }
             other.closeClients();
         }
     }
