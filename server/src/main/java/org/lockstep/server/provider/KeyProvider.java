@@ -55,7 +55,8 @@ public final class KeyProvider implements AuthProvider {
     }
 
     private static boolean accepts(ServerFacts facts, byte[] proof) {
-        byte[] request = new JuteWriter().writeString("/key").writeBoolean(false).toByteArray();
+        byte[] request =
+                new JuteWriter().writeString("/key").writeBoolean(false).toByteArray();
         JuteWriter reply = new JuteWriter();
         int error = facts.read(OpCode.GET_DATA, Identities.NONE.with(List.of(DigestAuth.SUPER)), request, reply);
         if (error != ErrorCode.OK) {

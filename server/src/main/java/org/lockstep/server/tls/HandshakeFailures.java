@@ -28,7 +28,8 @@ final class HandshakeFailures {
     private static final Pattern GAVE_UP = Pattern.compile("alert.*internal_error");
     private static final Pattern REJECTED = Pattern.compile("alert.*(certificate|unknown_ca)");
     private static final Pattern NO_CIPHER = Pattern.compile("no_shared_cipher|no cipher suites in common");
-    private static final Pattern NO_PROTOCOL = Pattern.compile("unsupported_protocol|protocol_version|protocol versions");
+    private static final Pattern NO_PROTOCOL =
+            Pattern.compile("unsupported_protocol|protocol_version|protocol versions");
     private static final Pattern NO_KEY = Pattern.compile("find key material|no available authentication scheme");
 
     private HandshakeFailures() {}
@@ -53,8 +54,9 @@ final class HandshakeFailures {
         }
         String root = rootMessage(failure);
         String outer = failure.getMessage();
-        String message =
-                outer == null || outer.contains(NETTY_WRAPPER) ? root : outer.contains(root) ? outer : outer + ": " + root;
+        String message = outer == null || outer.contains(NETTY_WRAPPER)
+                ? root
+                : outer.contains(root) ? outer : outer + ": " + root;
         String meaning = meaningOf(message.toLowerCase(Locale.ROOT));
         return meaning.isEmpty() ? message : meaning + " (" + message + ")";
     }
@@ -77,7 +79,8 @@ final class HandshakeFailures {
     /** Whether the client may have a key that it was not allowed to use. Java's then aborts if it is on P-521. */
     static boolean mayBeKeyType(Throwable failure) {
         String message = rootMessage(failure).toLowerCase(Locale.ROOT);
-        return NO_CERTIFICATE.matcher(message).find() || GAVE_UP.matcher(message).find();
+        return NO_CERTIFICATE.matcher(message).find()
+                || GAVE_UP.matcher(message).find();
     }
 
     /** The message of the innermost cause that has one. */
@@ -102,7 +105,8 @@ final class HandshakeFailures {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             context.fireUserEventTriggered(
-                    event instanceof SslHandshakeCompletionEvent handshake && handshake.cause() instanceof SSLException failure
+                    event instanceof SslHandshakeCompletionEvent handshake
+                                    && handshake.cause() instanceof SSLException failure
                             ? new SslHandshakeCompletionEvent(explained(failure))
                             : event);
         }

@@ -24,10 +24,13 @@ record KeyEntry(PrivateKey key, List<X509Certificate> chain) {
     /** Moves the key's own certificate to the front: files are concatenated in any order. */
     static KeyEntry ofUnordered(PrivateKey key, List<X509Certificate> certificates) {
         List<X509Certificate> chain = new ArrayList<>(certificates);
-        chain.stream().filter(each -> isPair(key, each.getPublicKey())).findFirst().ifPresent(own -> {
-            chain.remove(own);
-            chain.add(0, own);
-        });
+        chain.stream()
+                .filter(each -> isPair(key, each.getPublicKey()))
+                .findFirst()
+                .ifPresent(own -> {
+                    chain.remove(own);
+                    chain.add(0, own);
+                });
         return new KeyEntry(key, List.copyOf(chain));
     }
 

@@ -22,8 +22,8 @@ import org.lockstep.wire.TextFiles;
  */
 @NullMarked
 record PemBlock(String label, Map<String, String> headers, String base64) {
-    private static final Pattern BLOCK = Pattern.compile(
-            "-BEGIN\\s+([A-Z0-9 #]+)-+(.*?)-+END\\s", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    private static final Pattern BLOCK =
+            Pattern.compile("-BEGIN\\s+([A-Z0-9 #]+)-+(.*?)-+END\\s", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
     /** The blocks of a file. Text between them, such as OpenSSL's "Bag Attributes", is ignored. */
     static List<PemBlock> parse(byte[] file) {

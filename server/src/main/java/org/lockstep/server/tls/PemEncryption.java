@@ -100,7 +100,9 @@ final class PemEncryption {
                 parameters.child(0).content(),
                 parameters.child(1).integer().intValue(),
                 cipher.keyBytes * Byte.SIZE);
-        byte[] key = SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash).generateSecret(spec).getEncoded();
+        byte[] key = SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash)
+                .generateSecret(spec)
+                .getEncoded();
         return decrypting(cipher, key, encryption.child(1).content());
     }
 

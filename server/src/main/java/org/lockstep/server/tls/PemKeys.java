@@ -71,6 +71,9 @@ final class PemKeys {
         // The fields are version, p, q, g, y and x.
         return KeyFactory.getInstance("DSA")
                 .generatePrivate(new DSAPrivateKeySpec(
-                        key.child(5).integer(), key.child(1).integer(), key.child(2).integer(), key.child(3).integer()));
+                        key.child(5).integer(),
+                        key.child(1).integer(),
+                        key.child(2).integer(),
+                        key.child(3).integer()));
     }
 }

@@ -59,7 +59,8 @@ record ProviderChoice(boolean isBoringSsl, String name, List<String> ciphers, Li
                 .filter(key -> key instanceof ECPublicKey ec
                         && ec.getParams().getOrder().bitLength() > BORINGSSL_CURVE_BITS_MAX)
                 .map(key -> "P-521");
-        Stream<String> algorithms = Stream.concat(keys.stream().flatMap(entry -> entry.chain().stream()), authorities.stream())
+        Stream<String> algorithms = Stream.concat(
+                        keys.stream().flatMap(entry -> entry.chain().stream()), authorities.stream())
                 .map(X509Certificate::getPublicKey)
                 .map(PublicKey::getAlgorithm)
                 .filter(algorithm -> !BORINGSSL_ALGORITHMS.contains(algorithm));
@@ -84,7 +85,8 @@ record ProviderChoice(boolean isBoringSsl, String name, List<String> ciphers, Li
 
     private static boolean jdkHas(String suite) {
         try {
-            return List.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites()).contains(suite);
+            return List.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites())
+                    .contains(suite);
         } catch (NoSuchAlgorithmException e) {
             return true; // the default context is misconfigured; building ours will tell
         }

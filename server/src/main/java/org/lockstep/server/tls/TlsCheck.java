@@ -20,7 +20,10 @@ public final class TlsCheck {
         List<String> problems = new ArrayList<>();
         PeerTlsConfig peers = config.peerTls();
         List<TlsConfig> all = Stream.of(
-                        config.tls(), peers == null ? null : peers.keys(), config.admin().tls(), config.admin().metricsTls())
+                        config.tls(),
+                        peers == null ? null : peers.keys(),
+                        config.admin().tls(),
+                        config.admin().metricsTls())
                 .filter(Objects::nonNull)
                 .toList();
         for (TlsConfig each : all) {

@@ -88,7 +88,10 @@ final class TlsMaterial {
         store.load(null, null);
         for (KeyEntry entry : keys) {
             store.setKeyEntry(
-                    "key" + store.size(), entry.key(), IN_MEMORY_PASSWORD, entry.chain().toArray(X509Certificate[]::new));
+                    "key" + store.size(),
+                    entry.key(),
+                    IN_MEMORY_PASSWORD,
+                    entry.chain().toArray(X509Certificate[]::new));
         }
         KeyManagerFactory factory = keys.size() > 1
                 ? KeyManagerFactory.getInstance("PKIX")
@@ -104,7 +107,11 @@ final class TlsMaterial {
             throw new IllegalStateException("a supplier class has its own trust manager");
         }
         return new CertificateChecker(
-                trust, config.trustStore() == null ? "the JDK's trust store" : config.trustStore().toString(), anyUsage);
+                trust,
+                config.trustStore() == null
+                        ? "the JDK's trust store"
+                        : config.trustStore().toString(),
+                anyUsage);
     }
 
     /** Whether this server could authenticate as a client. */
@@ -151,10 +158,13 @@ final class TlsMaterial {
         if (keys.isEmpty()) {
             return Optional.of(config.keyStore() + ": the file contains no private key with a certificate; check that "
                     + "it is not the trust store, or create it with openssl pkcs12 -export -inkey KEY -in CERTIFICATE "
- + "(without -keypbe NONE)");
+                    + "(without -keypbe NONE)");
         }
-        List<String> problems = keys.stream().flatMap(entry -> entry.problem().stream()).toList();
-        return problems.size() < keys.size() ? Optional.empty() : Optional.of(config.keyStore() + ": " + problems.get(0));
+        List<String> problems =
+                keys.stream().flatMap(entry -> entry.problem().stream()).toList();
+        return problems.size() < keys.size()
+                ? Optional.empty()
+                : Optional.of(config.keyStore() + ": " + problems.get(0));
     }
 
     /** Refuses to replace a key that works by one that does not. An emptied trust store may be intended. */
