@@ -3,6 +3,7 @@ package org.lockstep.server.doctor;
 import java.io.PrintStream;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.tls.TlsCheck;
 
 /** What {@code zkServer.sh doctor} runs, with the JVM flags of the server. Changes nothing; the server may run meanwhile. */
 public final class Doctor {
@@ -27,6 +28,7 @@ public final class Doctor {
             PortCheck.run(config, report);
             PeerCheck.run(config, report);
             RdmaCheck.run(config, report);
+            TlsCheck.problems(config).forEach(problem -> report.fail("TLS", problem));
             MachineCheck.run(report);
         } catch (ConfigException e) {
             e.getMessage().lines().forEach(line -> report.fail("configuration", line));
