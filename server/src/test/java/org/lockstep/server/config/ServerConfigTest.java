@@ -326,12 +326,12 @@ class ServerConfigTest {
     @Test
     void namesIgnoredAndUnknownKeysOnce() throws ConfigException {
         ServerConfig config = read("snapCount=5", "autopurge.purgeInterval=1", "initLimit=10", "admin.serverPort=8080",
-            "metricsProvider.httpsPort=7443", "metricsProvider.className=x", "DataDir=/y", "my.plugin=1", "ssl.keyStore.location=/k");
+            "metricsProvider.maxQueueSize=7", "metricsProvider.className=x", "DataDir=/y", "my.plugin=1", "ssl.keyStore.location=/k");
         assertEquals(1, config.notices().size());
         String notice = config.notices().get(0);
         assertTrue(notice.contains("autopurge.purgeInterval, initLimit, snapCount, ssl.keyStore.location"), notice);
         String warnings = String.join("\n", config.warnings());
-        assertTrue(warnings.contains("metricsProvider.httpsPort"), warnings);
+        assertTrue(warnings.contains("metricsProvider.maxQueueSize"), warnings);
         assertTrue(warnings.contains("metricsProvider.className=x is not supported"), warnings);
         assertTrue(warnings.contains("unknown key DataDir") && warnings.contains("did you mean dataDir?"), warnings);
         assertTrue(warnings.contains("unknown key my.plugin (kept as system property zookeeper.my.plugin)"), warnings);
