@@ -148,7 +148,9 @@ final class ReadStage implements Stage {
         StreamedReply streamed = large.take(out);
         if (streamed == null) {
             read.connection.channel.reply(read.xid(), zxid, error, out);
-        } else if (!streams.send(read.connection, read.xid(), zxid, streamed)) {
+        } else if (streams.send(read.connection, read.xid(), zxid, streamed)) {
+            read.connection.channel.stats().lastReplyBytes = 0; // the stream counts its size once that is known
+        } else {
             return false;
         }
         finish(read, zxid, state.refusedWatchCount() != refusedWatches);

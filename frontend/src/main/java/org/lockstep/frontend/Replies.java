@@ -156,7 +156,9 @@ final class Replies {
         ConnectionStats ofConnection = request.connection.channel.stats();
         long latencyMillis = (clock.nanos() - request.receivedNanos()) / 1_000_000;
         stats.sent();
-        stats.replied(ofConnection.lastReplyBytes);
+        if (ofConnection.lastReplyBytes > 0) {
+            stats.replied(ofConnection.lastReplyBytes);
+        }
         stats.answered(latencyMillis, request.isOrdered() && request.opcode() != OpCode.SYNC);
         ofConnection.answered(request.opcode(), request.xid(), zxid, clock.wallMillis(), latencyMillis);
     }
