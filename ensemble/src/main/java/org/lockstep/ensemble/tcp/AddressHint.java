@@ -42,11 +42,4 @@ record AddressHint(int serverId, InetAddress ip) {
             throw new MalformedMessageException("an IP address of " + address.length + " bytes");
         }
     }
-
-    /** Hints from unlisted servers are ignored. */
-    void deliver(TcpTransport transport, Peer sender) {
-        if (!sender.isGuest() && transport.peers().stream().anyMatch(listed -> listed.serverId() == serverId)) {
-            transport.peer(serverId).onHint(ip);
-        }
-    }
 }

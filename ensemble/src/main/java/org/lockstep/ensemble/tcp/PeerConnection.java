@@ -218,7 +218,7 @@ final class PeerConnection extends FrameReader {
                 in.end("a failed callback");
                 peer.streamAwaitingCallback().ifPresent(stream -> stream.onCallbackFailed(why));
             }
-            case Frames.ADDRESS_HINT -> AddressHint.decode(frame).deliver(transport, peer);
+            case Frames.ADDRESS_HINT -> transport.onHint(peer, AddressHint.decode(frame));
             default -> throw new MalformedMessageException("unknown frame " + type);
         }
     }

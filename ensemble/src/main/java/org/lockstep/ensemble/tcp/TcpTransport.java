@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +47,7 @@ public final class TcpTransport implements Transport {
     private final RateLimitedLog rareLog = new RateLimitedLog(LOG, System::nanoTime);
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private Peer[] peerList;
+    private final Map<Integer, AddressHint> unusedHints = new LinkedHashMap<>();
     private final Set<Channel> arrivals = new HashSet<>();
     private UUID ensembleId;
     private int featureLevel = SharedSettings.LEVEL_MIN;
@@ -196,6 +198,10 @@ public final class TcpTransport implements Transport {
                 Peer added = new Peer(this, other);
                 peers.put(other.serverId(), added);
                 added.dial();
+                AddressHint hint = unusedHints.remove(other.serverId());
+                if (hint != null) {
+                    added.onHint(hint.ip());
+                }
             } else {
                 known.setAddress(other);
             }
@@ -285,6 +291,22 @@ public final class TcpTransport implements Transport {
                 AddressHint.send(frames, newcomer, other);
                 AddressHint.send(frames, other, newcomer);
             }
+        }
+    }
+
+    /** Hints from guests are ignored. One about an unlisted server is kept, because that server may be about to be added. */
+    void onHint(Peer sender, AddressHint hint) {
+        if (sender.isGuest()) {
+            return;
+        }
+        Peer subject = peers.get(hint.serverId());
+        if (subject != null) {
+            subject.onHint(hint.ip());
+            return;
+        }
+        unusedHints.put(hint.serverId(), hint);
+        if (unusedHints.size() > GUESTS_MAX) {
+            unusedHints.remove(unusedHints.keySet().iterator().next());
         }
     }
 

@@ -57,6 +57,18 @@ class AddressHintTest {
                 }));
     }
 
+    @Test
+    void aHintIsKeptUntilItsServerIsListed() throws IOException {
+        TestNode one = open(1);
+        TestNode two = open(2, all.subList(0, 1));
+        TestNode three = open(3, all.subList(0, 1));
+        TestNode.awaitConnected(one, two);
+        TestNode.awaitConnected(one, three);
+
+        two.run(() -> two.transport.setPeers(TestNode.others(all, all.get(1))));
+        TestNode.awaitConnected(two, three);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.9", "::1"})
     void aHintSurvivesEncoding(String ip) throws Exception {
@@ -74,10 +86,14 @@ class AddressHintTest {
     }
 
     private TestNode open(int id) throws IOException {
+        return open(id, all);
+    }
+
+    private TestNode open(int id, List<PeerAddress> listed) throws IOException {
         PeerAddress self = all.get(id - 1);
         PeerAddress listening = new PeerAddress(id, LOOPBACK.getHostAddress(), self.port());
         TestNode node = new TestNode(
-                id, TestNode.patient(listening, TestNode.others(all, self)).withLookup(this::lookUp));
+                id, TestNode.patient(listening, TestNode.others(listed, self)).withLookup(this::lookUp));
         nodes.add(node);
         return node.open();
     }
