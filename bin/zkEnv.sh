@@ -39,6 +39,10 @@ if [[ -f $ZOOCFGDIR/java.env ]]; then
 fi
 ZOO_LOG_DIR=${ZOO_LOG_DIR:-$LOCKSTEP_HOME/logs}
 
+# The image's entry point writes the configuration there if the configuration directory is read-only.
+if [[ -z ${ZOOCFG:-} && ! -e $ZOOCFGDIR/zoo.cfg && -n ${ZOO_DATA_DIR:-} && -f $ZOO_DATA_DIR/zoo.generated.cfg ]]; then
+    ZOOCFG=$ZOO_DATA_DIR/zoo.generated.cfg
+fi
 [[ ${ZOOCFG:-} == /* ]] || ZOOCFG=$ZOOCFGDIR/${ZOOCFG:-zoo.cfg}
 
 if [[ -f $LOCKSTEP_HOME/lib/lockstep-server.jar ]]; then
@@ -134,6 +138,21 @@ find_opens() {
     if ((JAVA_MAJOR >= 23)); then
         OPENS+=(--sun-misc-unsafe-memory-access=allow)
     fi
+}
+
+# Sets NATIVE_DIR, where 'zkServer.sh prepare' unpacks a package's native libraries. Its name changes with the jars that contain
+# them, so that an upgrade never loads old ones. False in a clone, and for another build's jars.
+find_native_dir() {
+    local sum
+    [[ $SERVER_LIB == */lib && -z ${LOCKSTEP_SERVER_JAR:-}${LOCKSTEP_CLI_CLASSPATH:-} ]] || return 1
+    sum=$(cat "$SERVER_LIB"/{jffi-,native-,netty-*-linux-,rdma-}*.jar 2>/dev/null | cksum)
+    NATIVE_DIR=$SERVER_LIB/native/$MACHTYPE-${sum%% *}
+}
+
+# Lets the JVM find those libraries. Unlike -Djava.library.path, this keeps the JVM's own directories.
+use_native_dir() {
+    find_native_dir && [[ -x $NATIVE_DIR/liblockstep-lmdb.so ]] || return 0
+    export LD_LIBRARY_PATH=$NATIVE_DIR${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 }
 
 # build NAME MAVEN_ARGUMENT...: builds a part of the source tree that is not built yet.

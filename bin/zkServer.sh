@@ -35,7 +35,7 @@ Commands:
   status            show the server's mode
   doctor            check the configuration, disks, ports and system limits
   recover           make a new ensemble from this server's data; see recover --help
-  prepare           build the class archive that speeds up later starts
+  prepare           unpack the native libraries, and speed up later starts
   version           print the version
   print-cmd         print the java command that start would run
   print-classpath   print the server's class path
@@ -113,9 +113,14 @@ usable_cpus() {
     echo "$cpus"
 }
 
+# A container's user may have only a number.
+user_name() {
+    echo "${USER:-$(id -un 2>/dev/null)}"
+}
+
 # Sets CMD, the server's whole command line.
 build_command() {
-    local log_file=zookeeper-${USER:-$(id -un)}-server-${HOSTNAME:-$(uname -n)}.log
+    local log_file=zookeeper-$(user_name)-server-${HOSTNAME:-$(uname -n)}.log
     local -a flags=("${OPENS[@]}" "-Xmx${ZK_SERVER_HEAP:-1000}m" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR"
         "-XX:OnOutOfMemoryError=kill -9 %p" "-Dlockstep.home=$LOCKSTEP_HOME" "-Dzookeeper.log.dir=$ZOO_LOG_DIR"
         "-Dzookeeper.log.file=$log_file")
@@ -156,6 +161,22 @@ build_command() {
 ready_server() {
     require_server
     find_archive
+    use_native_dir
+}
+
+# Unpacks the native libraries into the installation. The server then needs no directory that is both writable and executable.
+unpack_native_libraries() {
+    local dir
+    find_native_dir && [[ -w $SERVER_LIB && ! -d $NATIVE_DIR ]] || return 0
+    rm -rf "$SERVER_LIB/native/$MACHTYPE"-*
+    mkdir -p "$SERVER_LIB/native" && dir=$(mktemp -d "$SERVER_LIB/native/.new.XXXXXX") || return 1
+    if "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$SERVER_CLASSPATH" org.lockstep.server.natives.Unpack "$dir"; then
+        chmod 755 "$SERVER_LIB/native" "$dir" "$dir"/*
+        # Another prepare may have been faster.
+        mv -T "$dir" "$NATIVE_DIR" 2>/dev/null
+    fi
+    rm -rf "$dir"
+    use_native_dir
 }
 
 # Sets ARCHIVE to the file that spares the JVM half of its start: the server's classes, already parsed and verified. It belongs to
@@ -171,7 +192,7 @@ find_archive() {
 # Writes that file in a trial start on a directory that is thrown away. Without it the server runs just as well, only later.
 make_archive() {
     local dir pid tenth
-    [[ -w $SERVER_LIB ]] && dir=$(mktemp -d) || return 0
+    [[ -w $SERVER_LIB ]] && dir=$(mktemp -d 2>/dev/null || mktemp -d "$SERVER_LIB/.prepare.XXXXXX") || return 0
     printf '%s\n' "dataDir=$dir/data" clientPort=0 clientPortAddress=127.0.0.1 admin.serverPort=0 admin.serverAddress=127.0.0.1 >"$dir/zoo.cfg"
     "$JAVA" "${OPENS[@]}" -XX:ArchiveClassesAtExit="$dir/classes.jsa" \
         -Dlogback.configurationFile="$LOCKSTEP_HOME/conf/logback.xml" \
@@ -210,7 +231,7 @@ start() {
     if [[ ! ${ZOO_DATADIR_AUTOCREATE_DISABLE:-} ]]; then
         mkdir -p "$(dirname "$PID_FILE")" || die 1 "FAILED TO WRITE PID"
     fi
-    local out=$ZOO_LOG_DIR/zookeeper-${USER:-$(id -un)}-server-${HOSTNAME:-$(uname -n)}.out
+    local out=$ZOO_LOG_DIR/zookeeper-$(user_name)-server-${HOSTNAME:-$(uname -n)}.out
     # The last words of the run before are often the reason for this one.
     [[ ! -s $out ]] || mv "$out" "$out.1"
     echo -n "Starting zookeeper ... "
@@ -285,7 +306,7 @@ stop() {
 
 # Makes the server read CFG again, and prints what its log says to that where the log is the one that start has opened.
 reload() {
-    local out=$ZOO_LOG_DIR/zookeeper-${USER:-$(id -un)}-server-${HOSTNAME:-$(uname -n)}.out lines=0 tenths=$RELOAD_TENTHS said
+    local out=$ZOO_LOG_DIR/zookeeper-$(user_name)-server-${HOSTNAME:-$(uname -n)}.out lines=0 tenths=$RELOAD_TENTHS said
     find_pid_file
     if ! is_running; then
         # systemd and containers run it by start-foreground: there is no pid file, and they have the log.
@@ -446,6 +467,7 @@ case $command in
         ;;
     prepare)
         ready_server
+        unpack_native_libraries
         [[ -n $ARCHIVE ]] || make_archive
         ;;
     print-classpath) echo "$CLASSPATH" ;;

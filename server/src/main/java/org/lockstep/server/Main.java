@@ -4,10 +4,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.LmdbLibrary;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.natives.NativeLibraries;
 import org.lockstep.wire.door.ClientDoor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,10 +46,11 @@ public final class Main {
         Hangup.handle(() -> reload(running.join(), arguments));
         try {
             JdkAccess.open();
-            load(ClientDoor::load);
+            load(() -> NativeLibraries.ifNoDirectoryIsNeeded(ClientDoor::load));
             ServerConfig config = ServerConfig.ofArguments(arguments);
             config.notices().forEach(LOG::info);
             config.warnings().forEach(LOG::warn);
+            NativeLibraries.loadFromDataDirectory(config).ifPresent(LOG::info);
             FatalHandler halt = haltOnFailure();
             Thread.setDefaultUncaughtExceptionHandler((thread, e) -> halt.onFatal(thread.getName(), e));
             Surfaces surfaces = new Surfaces(config, arguments);
@@ -63,6 +66,8 @@ public final class Main {
             return refuse(ExitCode.INVALID_INVOCATION, e.getMessage());
         } catch (StartException e) {
             return refuse(e.exitCode(), e.getMessage());
+        } catch (DataDirectoryException e) {
+            return refuse(LockstepServer.exitCodeOf(e), e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.UNEXPECTED_ERROR;

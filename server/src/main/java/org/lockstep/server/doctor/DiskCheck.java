@@ -3,6 +3,7 @@ package org.lockstep.server.doctor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.lockstep.server.config.ServerConfig;
 
 /** Whether the directories can be written, what space they have, and how long a flush takes there. */
@@ -39,9 +41,12 @@ final class DiskCheck {
             there = there.getParent();
         }
         if (!Files.isDirectory(there) || !Files.isWritable(there)) {
-            report.fail("disk", there + " is not writable by " + System.getProperty("user.name") + "; change its owner, or run the"
+            report.fail("disk", there + " is not writable by " + HostCheck.user() + "; change its owner, or run the"
                     + " server as its owner");
             return;
+        }
+        if (there.equals(directory)) {
+            ownership(directory, report);
         }
         FileStore store = Files.getFileStore(there);
         space(directory, store, report);
@@ -54,6 +59,34 @@ final class DiskCheck {
         if (holdsLog) {
             flushes(directory, there, report);
         }
+    }
+
+    /** A volume that another user has written can be writable at the top, and still be unusable. */
+    private static void ownership(Path directory, Report report) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, "lockstep{-3,.lock}")) {
+            for (Path entry : entries) {
+                Path denied = isDenied(entry) ? entry : firstDeniedIn(entry);
+                if (denied != null) {
+                    report.fail("disk", denied + " is not writable by " + HostCheck.user() + "; change the owner of everything in "
+                            + directory + ", or run the server as that owner");
+                    return;
+                }
+            }
+        }
+    }
+
+    private static Path firstDeniedIn(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return null;
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(DiskCheck::isDenied).findFirst().orElse(null);
+        }
+    }
+
+    /** A running server may delete a file meanwhile. */
+    private static boolean isDenied(Path file) {
+        return !(Files.isReadable(file) && Files.isWritable(file)) && Files.exists(file);
     }
 
     private static void space(Path directory, FileStore store, Report report) throws IOException {

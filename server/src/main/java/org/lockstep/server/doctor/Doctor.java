@@ -23,6 +23,7 @@ public final class Doctor {
                 report.warn("configuration", "fsyncPolicy=" + config.fsyncPolicy().key()
                         + ": a power loss can lose acknowledged writes; use durable to prevent that");
             }
+            HostCheck.run(config, report);
             DiskCheck.run(config, report);
             MembershipCheck.run(config, report);
             PortCheck.run(config, report);
