@@ -34,6 +34,24 @@ require_packages() {
     apt_install "$@" || fail "apt-get could not install all of: $*; see target/ci-apt.log"
 }
 
+# require_conda_program PROGRAM PACKAGE VERSION: installs that version from conda-forge, and puts only PROGRAM on the PATH.
+require_conda_program() {
+    local program=$1 package=$2 version=$3
+    local prefix=$PWD/target/tools/$package-$version
+    if [[ ! -x $prefix/bin/$program ]]; then
+        command -v micromamba >/dev/null ||
+            fail "micromamba is not on the PATH. It installs $program $version, which Debian lacks, from conda-forge. Install micromamba, or copy that program to $prefix/bin"
+        step "installing $package $version"
+        mkdir -p target/tools
+        rm -rf "$prefix"
+        micromamba create -y -q -p "$prefix" -c conda-forge "$package=$version" </dev/null >target/ci-conda.log 2>&1 ||
+            fail "micromamba could not install $package $version; see target/ci-conda.log"
+    fi
+    mkdir -p target/tools/bin
+    ln -sf "$prefix/bin/$program" target/tools/bin/
+    export PATH=$PWD/target/tools/bin:$PATH
+}
+
 # Prints the home of a JDK of that major version under /usr/lib/jvm.
 jdk_home() {
     local home

@@ -1,14 +1,23 @@
-# After mvn package, from the root of the source tree: docker build -t lockstep -f dist/src/docker/Dockerfile dist
+# After mvn package, from the root of the source tree: docker build -t lockstep -t lockstep:0.1.0-SNAPSHOT -f dist/src/docker/Dockerfile dist
 FROM eclipse-temurin:17-jre
 
 ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \
     ZOOCFGDIR=/conf PATH=$PATH:/lockstep/bin
 
+# For transport=rdma.
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends librdmacm1 libibverbs1 ibverbs-providers \
+    && rm -rf /var/lib/apt/lists/*
+
 COPY src/docker/docker-entrypoint.sh /
 ADD target/lockstep-*.tar.gz /
+# The user has uid 1000, as in ZooKeeper's official image; Ubuntu's base image gives that number to a user of its own.
+# Group 0 may write too, because Docker and OpenShift put a user without a passwd entry in that group.
 RUN mv /lockstep-* /lockstep \
-    && useradd --system --user-group --home-dir /data --shell /usr/sbin/nologin zookeeper \
-    && install -d -o zookeeper -g zookeeper /conf /data /datalog /logs \
+    && if user=$(id -un 1000 2>/dev/null); then userdel "$user"; fi \
+    && groupadd --non-unique --gid 1000 zookeeper \
+    && useradd --uid 1000 --gid 1000 --no-create-home --home-dir /data --shell /usr/sbin/nologin zookeeper \
+    && install -d -o zookeeper -g root -m 775 /conf /data /datalog /logs \
     && cp /lockstep/conf/logback*.xml /conf/ \
     && zkServer.sh prepare
 

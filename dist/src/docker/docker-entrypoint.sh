@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Writes zoo.cfg and myid from the variables that ZooKeeper's official image knows, unless they are there already, and runs the
-# command as the user zookeeper. docs/install.md lists the variables.
+# command; as the user zookeeper if this is root. docs/install.md lists the variables.
 set -eu
 
 CONF=${ZOO_CONF_DIR:-/conf}
 export ZOOCFGDIR=$CONF
 DATA=${ZOO_DATA_DIR:-/data}
 DATA_LOG=${ZOO_DATA_LOG_DIR:-/datalog}
+LOGS=${ZOO_LOG_DIR:-/logs}
 
 digest() {
     # shellcheck disable=SC2059
@@ -91,11 +92,27 @@ if [[ -n ${ZOO_SELF:-} ]] && ! is_listed; then
     fi
     ZOO_SERVERS+=" $ZOO_SELF"
 fi
-[[ -e $CONF/zoo.cfg ]] || print_config >"$CONF/zoo.cfg"
-[[ -e $DATA/myid ]] || echo "${ZOO_MY_ID:-1}" >"$DATA/myid"
+
+# The server and 'zkServer.sh doctor' report a directory that is missing or not writable. Other commands may not need it.
+mkdir -p "$CONF" "$DATA" "$DATA_LOG" "$LOGS" 2>/dev/null || :
+if [[ ! -e $CONF/zoo.cfg ]]; then
+    config=$CONF/zoo.cfg
+    # zkEnv.sh looks there too. The file outlives the container, so every start writes it again.
+    [[ -w $CONF ]] || config=$DATA/zoo.generated.cfg
+    if [[ ! -w ${config%/*} ]]; then
+        echo "Error: uid $EUID can write zoo.cfg neither to $CONF nor to $DATA. Mount a volume at $DATA and make that user its owner (in Kubernetes, set fsGroup)." >&2
+        exit 3
+    fi
+    rm -f "$config"
+    print_config >"$config"
+fi
+[[ -e $DATA/myid || ! -w $DATA ]] || echo "${ZOO_MY_ID:-1}" >"$DATA/myid"
 
 if ((EUID == 0)); then
-    chown -R zookeeper:zookeeper "$DATA" "$DATA_LOG" "${ZOO_LOG_DIR:-/logs}"
+    # Earlier images gave the user another uid.
+    for directory in "$DATA" "$DATA_LOG" "$LOGS"; do
+        [[ ! -w $directory ]] || find "$directory/" ! -user zookeeper -exec chown -h zookeeper:zookeeper {} +
+    done
     exec setpriv --reuid zookeeper --regid zookeeper --clear-groups "$@"
 fi
 exec "$@"

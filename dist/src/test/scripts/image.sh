@@ -1,17 +1,20 @@
 # In a scratch machine that is laid out as the image is: the entry point writes the configuration and starts the server.
-command=$(readlink -f "$(command -v java)")
-export JAVA_HOME=${command%/bin/java}
-cp /tmp/given/docker-entrypoint.sh /
-tar -xzf /tmp/given/lockstep-*.tar.gz -C /
-mv /lockstep-* /lockstep
-useradd --system --user-group --shell /usr/sbin/nologin zookeeper
-install -d -o zookeeper -g zookeeper /conf /data /datalog /logs
-
-export PATH=$PATH:/lockstep/bin
-zkServer.sh prepare
+. /tmp/given/build-image.sh
 compgen -G '/lockstep/lib/*.jsa'
 ls /lockstep/THIRD-PARTY-NOTICES.txt /lockstep/CHANGELOG.md
-export ZOO_LOG_DIR=/logs
+# Earlier images had a system user, and their volumes belong to it.
+printf '%s\n' dataDir=/data dataLogDir=/datalog clientPort=2181 >/tmp/old.cfg
+chown 999:999 /data /datalog
+(umask 077; exec setpriv --reuid 999 --regid 999 --clear-groups zkServer.sh start-foreground /tmp/old.cfg) >/tmp/old.log 2>&1 &
+server=$!
+until grep -qs 'serves ZooKeeper clients' /tmp/old.log; do
+    kill -0 "$server" || { cat /tmp/old.log; exit 1; }
+    sleep 0.1
+done
+zkCli.sh create /hello world 2>&1 | grep Created
+kill "$server"
+wait "$server" || true
+
 export ZOO_MY_ID=2 ZOO_TICK_TIME=1500 ZOO_4LW_COMMANDS_WHITELIST='*' ZOO_CFG_EXTRA='maxSessionTimeout=50000 fsyncPolicy=no-sync'
 /docker-entrypoint.sh zkServer.sh start-foreground >/tmp/server.log 2>&1 &
 server=$!
@@ -19,7 +22,7 @@ until grep -q 'serves ZooKeeper clients' /tmp/server.log; do
     kill -0 "$server" || { cat /tmp/server.log; exit 1; }
     sleep 0.1
 done
-zkCli.sh create /hello world 2>&1 | grep Created
+zkCli.sh get /hello 2>/dev/null | grep world
 exec 3<>/dev/tcp/127.0.0.1/2181
 printf conf >&3
 grep -E '^(tickTime|maxSessionTimeout|fsyncPolicy|dataDir)=' <&3
@@ -30,7 +33,7 @@ for path in live ready; do
     echo "$path: $(head -n 1 <&4 | tr -d '\r')"
 done
 [[ $(</data/myid) == 2 ]]
-[[ $(stat -c %U /proc/$server) == zookeeper ]]
+[[ $(stat -c %U:%u:%g /proc/$server) == zookeeper:1000:1000 ]]
 kill "$server"
 wait "$server" || true
 

@@ -30,6 +30,17 @@ final class Commands {
         return succeed(command);
     }
 
+    /** The same for a script that sources build-image.sh and may use container.sh. */
+    static String withImage(String script, List<Path> directories, Path... files) throws Exception {
+        List<Path> all = new ArrayList<>(List.of(files));
+        all.add(Build.TARBALL);
+        all.add(Build.DIST.resolve("src/docker/Dockerfile"));
+        all.add(Build.DIST.resolve("src/docker/docker-entrypoint.sh"));
+        all.add(SCRIPTS.resolve("build-image.sh"));
+        all.add(SCRIPTS.resolve("container.sh"));
+        return onScratchMachine(script, directories, all.toArray(Path[]::new));
+    }
+
     /** Runs shell commands, and throws away their changes to the checkout and to Maven's repository. Needs root. */
     static String onOverlay(String commands) throws Exception {
         return succeed(List.of(
