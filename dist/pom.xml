@@ -32,6 +32,19 @@
     </dependency>
     <!-- Kubernetes' schema as classes. -->
     <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>25.0.0</version><scope>test</scope></dependency>
+    <!-- The same for the Prometheus Operator's ServiceMonitor. Only the classes' fields are read. -->
+    <dependency>
+      <groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><version>7.3.1</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId><version>7.3.1</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId><artifactId>kubernetes-model-common</artifactId><version>7.3.1</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.5</version><scope>test</scope></dependency>
   </dependencies>
 

@@ -11,6 +11,7 @@
       <excludes><exclude>simulate.sh</exclude><exclude>zkBench.sh</exclude></excludes>
     </fileSet>
     <fileSet><directory>${basedir}/../conf</directory><outputDirectory>conf</outputDirectory><excludes><exclude>zoo.cfg</exclude></excludes></fileSet>
+    <fileSet><directory>${basedir}/src/helm</directory><outputDirectory>helm</outputDirectory></fileSet>
     <fileSet><directory>${basedir}/../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
     <fileSet><directory>${basedir}/..</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>CHANGELOG.md</include></includes></fileSet>
     <fileSet><directory>${basedir}/src/deb</directory><outputDirectory>systemd</outputDirectory><includes><include>rdma.conf</include></includes></fileSet>
