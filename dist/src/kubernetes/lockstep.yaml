@@ -54,6 +54,14 @@ spec:
       labels: {app: lockstep}
     spec:
       terminationGracePeriodSeconds: 60
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -64,7 +72,12 @@ spec:
                   matchLabels: {app: lockstep}
       containers:
         - name: lockstep
-          image: lockstep
+          image: lockstep:0.1.0-SNAPSHOT
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           # lockstep-0 is server 1.
           command: ["/bin/bash", "-c"]
           args:
@@ -108,9 +121,13 @@ spec:
             - {name: data, mountPath: /data, subPath: data}
             - {name: data, mountPath: /datalog, subPath: log}
             - {name: super, mountPath: /run/secrets/super, readOnly: true}
+            - {name: logs, mountPath: /logs}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - {name: logs, emptyDir: {}}
+        - {name: tmp, emptyDir: {}}
         - name: super
-          secret: {secretName: lockstep-super, defaultMode: 256, optional: true}
+          secret: {secretName: lockstep-super, defaultMode: 288, optional: true}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -3,15 +3,9 @@ package org.lockstep.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonElement;
-import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
-import io.kubernetes.client.openapi.models.V1Service;
-import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,12 +14,6 @@ import org.yaml.snakeyaml.Yaml;
 /** The manifests against Kubernetes' own schema, as its official client has it: no field that it does not know, none missing. */
 class ManifestsTest {
     private static final Path SOURCE = Path.of(System.getProperty("basedir", System.getProperty("user.dir"))).resolve("src");
-    private static final Map<String, Schema> SCHEMAS = Map.of("Service", V1Service::validateJsonElement,
-            "StatefulSet", V1StatefulSet::validateJsonElement, "PodDisruptionBudget", V1PodDisruptionBudget::validateJsonElement);
-
-    private interface Schema {
-        void check(JsonElement document) throws IOException;
-    }
 
     @Test
     void kubernetesKnowsEveryField() throws IOException {
@@ -35,18 +23,21 @@ class ManifestsTest {
     }
 
     @Test
+    void theChartAndTheManifestNameThisVersion() throws IOException {
+        Node chart = Node.parse(Archive.ofTarball(Build.TARBALL).text("lockstep-" + Build.VERSION + "/helm/lockstep/Chart.yaml")).get(0);
+        assertEquals(Build.VERSION, chart.text("version"));
+        assertEquals(Build.VERSION, chart.text("appVersion"));
+        Node set = Node.ofKind(Node.parse(Files.readString(SOURCE.resolve("kubernetes/lockstep.yaml"))), "StatefulSet");
+        assertEquals("lockstep:" + Build.VERSION, set.text("spec/template/spec/containers/0/image"));
+    }
+
+    @Test
     void composeNamesThreeServers() throws IOException {
         Map<String, Map<String, ?>> compose = new Yaml().load(Files.readString(SOURCE.resolve("docker/compose.yaml")));
         assertEquals(List.of("zoo1", "zoo2", "zoo3"), List.copyOf(compose.get("services").keySet()));
     }
 
     private static List<String> check(String manifests) throws IOException {
-        List<String> kinds = new ArrayList<>();
-        for (Object document : new Yaml().loadAll(manifests)) {
-            String kind = (String) ((Map<?, ?>) document).get("kind");
-            SCHEMAS.get(kind).check(new Gson().toJsonTree(document));
-            kinds.add(kind);
-        }
-        return kinds;
+        return KubernetesSchema.check(manifests);
     }
 }

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chooses where LMDB, Netty's epoll, BoringSSL and the RDMA bridge are loaded from: a prepared package, the temporary
- * directory, or else a data directory. Most of them load in a static initializer, which a JVM runs only once, so nothing
- * may use them before the choice is made.
+ * directory, or else a data directory. Most of them load in a static initializer, which a JVM runs only once, so
+ * nothing may use them before the choice is made.
  */
 @NullMarked
 public final class NativeLibraries {

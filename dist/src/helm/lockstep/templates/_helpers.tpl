@@ -1,0 +1,105 @@
+{{/* A StatefulSet's name may have 52 characters; Services and the Job add a suffix. */}}
+{{- define "lockstep.name" -}}
+{{- $name := contains "lockstep" .Release.Name | ternary .Release.Name (printf "%s-lockstep" .Release.Name) -}}
+{{- $name | replace "." "-" | trunc 52 | trimSuffix "-" -}}
+{{- end }}
+
+{{- define "lockstep.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "lockstep.selector" -}}
+app.kubernetes.io/name: lockstep
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "lockstep.labels" -}}
+{{ include "lockstep.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{- define "lockstep.superSecret" -}}
+{{ .Values.superUser.existingSecret | default (printf "%s-super" (include "lockstep.name" .)) }}
+{{- end }}
+
+{{/* Not empty if port 2181 is open. */}}
+{{- define "lockstep.plaintext" -}}
+{{ if or (not .Values.tls.enabled) .Values.tls.allowPlaintext }}true{{ end }}
+{{- end }}
+
+{{- define "lockstep.clientAddress" -}}
+{{ include "lockstep.name" . }}.{{ include "lockstep.domain" . }}:{{ .Values.tls.enabled | ternary 2281 2181 }}
+{{- end }}
+
+{{/* What the servers and the Job share. */}}
+{{- define "lockstep.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{- define "lockstep.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
+{{- end }}
+
+{{- define "lockstep.tlsVolume" -}}
+- name: tls
+  secret:
+    secretName: {{ required "tls.enabled needs tls.existingSecret: a Secret with tls.key, tls.crt and ca.crt" .Values.tls.existingSecret | quote }}
+    defaultMode: 288
+{{- end }}
+
+{{/*
+A single server runs as an ensemble of one, so that new pods can join it and become ready before it restarts.
+The name of a new pod does not resolve at first, so a server cannot bind to it.
+*/}}
+{{- define "lockstep.zooCfg" -}}
+{{- $name := include "lockstep.name" . -}}
+{{- $settings := dict "dataDir" "/data" "dataLogDir" "/datalog" "standaloneEnabled" false "reconfigEnabled" true "quorumListenOnAllIPs" true -}}
+{{- if include "lockstep.plaintext" . -}}
+  {{- $_ := set $settings "clientPort" 2181 -}}
+{{- end -}}
+{{- if .Values.metrics.enabled -}}
+  {{- $_ := set $settings "metricsProvider.className" "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider" -}}
+{{- end -}}
+{{- if .Values.tls.enabled -}}
+  {{- $_ := set $settings "secureClientPort" 2281 -}}
+  {{- $_ := set $settings "ssl.clientAuth" .Values.tls.clientAuth -}}
+  {{- $_ := set $settings "sslQuorum" true -}}
+  {{- range list "ssl" "ssl.quorum" -}}
+    {{- $_ := set $settings (print . ".keyStore.location") "/conf/keystore.pem" -}}
+    {{- $_ := set $settings (print . ".trustStore.location") "/run/secrets/tls/ca.crt" -}}
+    {{- $_ := set $settings (print . ".trustStore.type") "PEM" -}}
+  {{- end -}}
+{{- end -}}
+{{- range $key, $value := .Values.config -}}
+  {{- if regexMatch `^(server\..*|dynamicConfigFile|dataDir|dataLogDir|clientPort|secureClientPort|standaloneEnabled|reconfigEnabled|admin\.(enableServer|serverPort|serverAddress)|metricsProvider\.httpPort|DigestAuthenticationProvider\.superDigest)$` $key -}}
+    {{- fail (printf "config.%s cannot be set: the chart's volumes, probes, Services or scaling depend on it" $key) -}}
+  {{- end -}}
+  {{- $_ := set $settings $key $value -}}
+{{- end -}}
+{{- range $key, $value := $settings -}}
+{{ $key }}={{ kindIs "string" $value | ternary $value (toJson $value) }}
+{{ end -}}
+{{- range until (int .Values.replicas) -}}
+server.{{ add1 . }}={{ $name }}-{{ . }}.{{ $name }}-servers.{{ include "lockstep.domain" $ }}:2888:3888
+{{ end -}}
+{{- end }}

@@ -1,0 +1,106 @@
+{{- $name := include "lockstep.name" . }}
+{{- $scheme := eq (toString (get .Values.config "admin.forceHttps")) "true" | ternary ", scheme: HTTPS" "" }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "lockstep.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ $name }}-servers
+  replicas: {{ .Values.replicas }}
+  # No server of a new ensemble is ready before all of them run.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "lockstep.selector" . | nindent 8 }}
+      annotations:
+        checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      {{- include "lockstep.pod" . | nindent 6 }}
+      terminationGracePeriodSeconds: 60
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      affinity:
+        {{- if .Values.affinity }}
+        {{- toYaml .Values.affinity | nindent 8 }}
+        {{- else }}
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "lockstep.selector" . | nindent 20 }}
+        {{- end }}
+      containers:
+        - name: lockstep
+          {{- include "lockstep.container" . | nindent 10 }}
+          command: [/bin/bash, /chart/start.sh]
+          env:
+            - {name: ZK_SUPER_PASSWORD_FILE, value: /run/secrets/super/password}
+            - {name: ZK_SERVER_HEAP, value: {{ int .Values.heapMegabytes | quote }}}
+            - name: SERVER_JVMFLAGS
+              value: {{ prepend .Values.jvmFlags "-Djava.security.properties=/chart/java.security" | join " " | replace "$" "$$" | quote }}
+          ports:
+            {{- if include "lockstep.plaintext" . }}
+            - {name: client, containerPort: 2181}
+            {{- end }}
+            {{- if .Values.tls.enabled }}
+            - {name: client-tls, containerPort: 2281}
+            {{- end }}
+            - {name: server, containerPort: 2888}
+            - {name: election, containerPort: 3888}
+            - {name: admin, containerPort: 8080}
+            {{- if .Values.metrics.enabled }}
+            - {name: metrics, containerPort: 7000}
+            {{- end }}
+          startupProbe:
+            httpGet: {path: /health/live, port: admin{{ $scheme }}}
+            periodSeconds: 2
+            failureThreshold: 300
+          livenessProbe:
+            httpGet: {path: /health/live, port: admin{{ $scheme }}}
+            periodSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /health/ready, port: admin{{ $scheme }}}
+            periodSeconds: 2
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /data, subPath: data}
+            - {name: data, mountPath: /datalog, subPath: log}
+            - {name: super, mountPath: /run/secrets/super, readOnly: true}
+            - {name: logs, mountPath: /logs}
+            - {name: tmp, mountPath: /tmp}
+            - {name: conf, mountPath: /conf}
+            - {name: chart, mountPath: /chart, readOnly: true}
+            {{- if .Values.tls.enabled }}
+            - {name: tls, mountPath: /run/secrets/tls, readOnly: true}
+            {{- end }}
+      volumes:
+        - {name: logs, emptyDir: {}}
+        - {name: tmp, emptyDir: {}}
+        - {name: conf, emptyDir: {}}
+        - name: chart
+          configMap: {name: {{ $name }}}
+        - name: super
+          secret: {secretName: {{ include "lockstep.superSecret" . | quote }}, defaultMode: 288}
+        {{- if .Values.tls.enabled }}
+        {{- include "lockstep.tlsVolume" . | nindent 8 }}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }}}

@@ -1,0 +1,80 @@
+# docs/kubernetes.md explains installing, scaling and TLS.
+
+# The number of servers. Change it with 'helm upgrade', never with 'kubectl scale'.
+replicas: 3
+
+image:
+  repository: lockstep
+  # Empty means the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+# One volume per server. Kubernetes does not allow changing these after the installation.
+storage:
+  size: 10Gi
+  # Empty means the cluster's default.
+  className: ""
+
+resources:
+  requests: {cpu: "1", memory: 2Gi}
+  limits: {memory: 2Gi}
+# Keep this at half of the memory limit or less: the data files are read through the page cache.
+heapMegabytes: 1000
+jvmFlags: []
+
+# Settings for zoo.cfg, which override the chart's own. See docs/settings.md.
+config: {}
+
+superUser:
+  # A Secret with the key 'password'. If empty, the chart generates one, which needs access to the cluster:
+  # set this with 'helm template' and Argo CD.
+  existingSecret: ""
+
+tls:
+  # TLS between the servers, and for clients on port 2281.
+  enabled: false
+  # A Secret with the keys tls.key, tls.crt and ca.crt.
+  existingSecret: ""
+  # Whether clients must present a certificate: need, want or none.
+  clientAuth: need
+  # Keep port 2181 open too.
+  allowPlaintext: false
+
+metrics:
+  # Serves /metrics on port 7000.
+  enabled: true
+  # Needs the Prometheus Operator.
+  serviceMonitor:
+    enabled: false
+    interval: 15s
+    labels: {}
+
+# Lets a node drain evict only one server at a time.
+disruptionBudget:
+  enabled: true
+  maxUnavailable: 1
+
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+# Empty means that the servers prefer different nodes.
+affinity: {}
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+podAnnotations: {}
+
+clusterDomain: cluster.local

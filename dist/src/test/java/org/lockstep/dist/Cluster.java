@@ -1,0 +1,221 @@
+package org.lockstep.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Acts out what Helm and Kubernetes do with one release: hooks, the StatefulSet controller with parallel pod
+ * management, readiness probes and DNS. The name of a new pod keeps its old address, or none, for a while.
+ */
+final class Cluster {
+    private static final String DOMAIN = ".test.svc.cluster.local";
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int POLL_MILLIS = 100;
+
+    private final Path directory = Files.createTempDirectory(Path.of("/run"), "cluster");
+    private final Duration dnsDelay;
+    private final Map<String, Map<String, String>> sources = new HashMap<>();
+    private final NavigableMap<Integer, Pod> pods = new ConcurrentSkipListMap<>();
+    private final List<Pod> allPods = new CopyOnWriteArrayList<>();
+    private final Map<String, String> records = new HashMap<>();
+    private final ScheduledExecutorService background = Executors.newScheduledThreadPool(2);
+    private volatile List<Pod> ready = List.of();
+    private volatile Node statefulSet;
+
+    /** Something that the test waits for. */
+    interface Step {
+        void await() throws Exception;
+    }
+
+    /** @param dnsDelay how late names resolve; if zero, they stay stale until a pod has no other way to join */
+    Cluster(Duration dnsDelay) throws IOException {
+        this.dnsDelay = dnsDelay;
+        directory.toFile().setExecutable(true, false);
+        background.scheduleWithFixedDelay(this::probe, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void probe() {
+        ready = pods.values().stream()
+                .filter(pod -> pod.passes("readinessProbe"))
+                .toList();
+    }
+
+    /** The endpoints of the clients' Service. */
+    List<Pod> readyPods() {
+        return ready.stream().filter(pod -> !pod.isTerminating()).toList();
+    }
+
+    String serviceName() {
+        return statefulSet.text("metadata/name") + DOMAIN;
+    }
+
+    void createSecret(String name, Map<String, String> files) {
+        sources.put(name, files);
+    }
+
+    void install(List<Node> manifests) throws Exception {
+        apply(manifests);
+        publishAll();
+        for (Pod pod : pods.values()) {
+            awaitReady(pod);
+        }
+    }
+
+    /** @param progress waits until clients have written again */
+    void upgrade(List<Node> manifests, Step progress) throws Exception {
+        runHook(Node.ofKind(manifests, "Job"));
+        apply(manifests);
+        // The controller does not wait for surplus pods to end before it starts the rolling update.
+        List<Pod> surplus = List.copyOf(pods.tailMap(replicas()).values());
+        surplus.forEach(Pod::terminate);
+        for (int ordinal = replicas() - 1; ordinal >= 0; ordinal--) {
+            if (!pods.get(ordinal).template.equals(statefulSet.at("spec/template"))) {
+                delete(pods.get(ordinal));
+                create(ordinal);
+            }
+            if (dnsDelay.isZero() && pods.values().stream().noneMatch(this::resolves)) {
+                progress.await();
+                publishAll();
+            }
+            awaitReady(pods.get(ordinal));
+        }
+        for (Pod pod : surplus) {
+            delete(pod);
+        }
+        pods.tailMap(replicas()).clear();
+        await("all names resolve", () -> pods.values().stream().allMatch(this::resolves));
+    }
+
+    private int replicas() {
+        return Integer.parseInt(statefulSet.text("spec/replicas"));
+    }
+
+    private void apply(List<Node> manifests) throws Exception {
+        Node.allOfKind(manifests, "ConfigMap").forEach(map -> sources.put(map.text("metadata/name"), map.map("data")));
+        for (Node secret : Node.allOfKind(manifests, "Secret")) {
+            Map<String, String> files = secret.map("data");
+            files.replaceAll((key, value) -> new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8));
+            // With a cluster, the chart looks its Secret up and keeps it.
+            sources.putIfAbsent(secret.text("metadata/name"), files);
+        }
+        Node next = Node.ofKind(manifests, "StatefulSet");
+        assertEquals("Parallel", next.text("spec/podManagementPolicy"));
+        for (String immutable : List.of("spec/selector", "spec/serviceName", "spec/volumeClaimTemplates")) {
+            assertEquals((statefulSet == null ? next : statefulSet).at(immutable), next.at(immutable));
+        }
+        statefulSet = next;
+        for (int ordinal = pods.size(); ordinal < replicas(); ordinal++) {
+            create(ordinal);
+        }
+    }
+
+    private void runHook(Node job) throws Exception {
+        assertTrue(job.map("metadata/annotations").get("helm.sh/hook").contains("pre-upgrade"));
+        Pod pod = new Pod(job.text("metadata/name"), job.at("spec/template"), directory);
+        String service = " " + serviceName() + "\n";
+        pod.setHosts(String.join(
+                "", readyPods().stream().map(server -> server.ip + service).toList()));
+        pod.start(sources);
+        allPods.add(pod);
+        await(pod.name + " ends", () -> !pod.isAlive());
+        assertEquals(0, pod.exitCode());
+        pod.releaseAddress();
+    }
+
+    private void create(int ordinal) throws Exception {
+        Pod pod = new Pod(statefulSet.text("metadata/name") + "-" + ordinal, statefulSet.at("spec/template"), directory);
+        pods.put(ordinal, pod);
+        writeHosts();
+        pod.start(sources);
+        allPods.add(pod);
+        if (!dnsDelay.isZero()) {
+            background.schedule(() -> publish(pod), dnsDelay.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void delete(Pod pod) throws Exception {
+        pod.terminate();
+        await(pod.name + " stops", () -> !pod.isAlive());
+        pod.releaseAddress();
+    }
+
+    private void awaitReady(Pod pod) throws Exception {
+        await(pod.name + " is ready", () -> ready.contains(pod));
+        await(pod.name + " is live", () -> pod.passes("startupProbe") && pod.passes("livenessProbe"));
+    }
+
+    private synchronized boolean resolves(Pod pod) {
+        return !pod.isTerminating() && pod.ip.equals(records.get(pod.name));
+    }
+
+    private void publishAll() {
+        pods.values().forEach(this::publish);
+    }
+
+    private synchronized void publish(Pod pod) {
+        records.put(pod.name, pod.ip);
+        writeHosts();
+    }
+
+    private synchronized void writeHosts() {
+        String service = "." + statefulSet.text("spec/serviceName");
+        try {
+            for (Pod pod : pods.values()) {
+                // The kubelet writes a pod's own name to its hosts file.
+                Map<String, String> visible = new HashMap<>(records);
+                visible.put(pod.name, pod.ip);
+                List<String> lines = new ArrayList<>();
+                visible.forEach((name, ip) -> lines.add(ip + " " + name + service + DOMAIN + " " + name + service));
+                pod.setHosts(String.join("\n", lines) + "\n");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Fails at once if a server exits by itself. */
+    void await(String what, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.call()) {
+            for (Pod pod : pods.values()) {
+                assertTrue(pod.isAlive() || pod.isTerminating(), pod.name + " has exited");
+            }
+            assertTrue(System.nanoTime() < deadline, "Timed out waiting until " + what);
+            Thread.sleep(POLL_MILLIS / 5);
+        }
+    }
+
+    void printLogs() throws IOException {
+        for (Pod pod : allPods) {
+            System.out.println("-- " + pod.name + " at " + pod.ip);
+            pod.log().forEach(System.out::println);
+        }
+    }
+
+    void uninstall() throws Exception {
+        background.shutdownNow();
+        pods.values().forEach(Pod::terminate);
+        for (Pod pod : pods.values()) {
+            delete(pod);
+        }
+    }
+}

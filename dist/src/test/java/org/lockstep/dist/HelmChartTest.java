@@ -1,0 +1,192 @@
+package org.lockstep.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The Helm chart, rendered by the helm on the PATH. The last test needs root. */
+@Tag("slow")
+class HelmChartTest {
+    private static final String CHART = Build.DIST.resolve("src/helm/lockstep").toString();
+    private static final Path MANIFEST = Build.DIST.resolve("src/kubernetes/lockstep.yaml");
+    private static final String TLS =
+            "tls: {enabled: true, existingSecret: certificate}, metrics: {serviceMonitor: {enabled: true}}";
+    private static final String POD = "spec/template/spec/";
+    private static final String CONTAINER = POD + "containers/0/";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void everyValueRendersToValidObjects() throws Exception {
+        Commands.succeed(List.of("helm", "lint", "--strict", CHART));
+        String text = render("""
+                replicas: 5, heapMegabytes: 4000, jvmFlags: ['-Da=$(b)'], clusterDomain: example.org,
+                image: {repository: example.org/lockstep, tag: '7', pullPolicy: Always, pullSecrets: [pull]},
+                storage: {size: 1Ti, className: fast}, resources: {limits: {memory: 8Gi}},
+                config: {jute.maxbuffer: 10000000, admin.forceHttps: true, superUser: 'a b: "c" #$(d)'},
+                superUser: {existingSecret: mine}, disruptionBudget: {maxUnavailable: 2},
+                tls: {enabled: true, existingSecret: certificate, clientAuth: want, allowPlaintext: true},
+                metrics: {serviceMonitor: {enabled: true, interval: 1m, labels: {release: prometheus}}},
+                podSecurityContext: {runAsUser: null}, nodeSelector: {disk: ssd}, tolerations: [{operator: Exists}],
+                affinity: {nodeAffinity: {}}, priorityClassName: high, podAnnotations: {a: b},
+                topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]
+                """);
+        assertEquals(
+                List.of("ConfigMap", "Job", "PodDisruptionBudget", "Service", "Service", "ServiceMonitor", "StatefulSet"),
+                KubernetesSchema.check(text).stream().sorted().toList());
+        for (String field : List.of(" interval:", " activeDeadlineSeconds:", " storageClassName:")) {
+            assertThrows(IllegalArgumentException.class, () -> KubernetesSchema.check(text.replace(field, " typo:")));
+        }
+
+        List<Node> objects = Node.parse(text);
+        Node set = Node.ofKind(objects, "StatefulSet");
+        assertEquals("example.org/lockstep:7", set.text(CONTAINER + "image"));
+        assertEquals("8Gi", set.text(CONTAINER + "resources/limits/memory"));
+        assertEquals("1Ti", set.text("spec/volumeClaimTemplates/0/spec/resources/requests/storage"));
+        assertEquals("HTTPS", set.text(CONTAINER + "readinessProbe/httpGet/scheme"));
+        assertFalse(set.at(POD + "securityContext/runAsUser").exists());
+        assertTrue(set.named(CONTAINER + "env", "SERVER_JVMFLAGS").text("value").endsWith(" -Da=$$(b)"));
+        List<String> config =
+                Node.ofKind(objects, "ConfigMap").text("data/zoo.cfg").lines().toList();
+        assertTrue(
+                config.containsAll(List.of(
+                        "jute.maxbuffer=10000000",
+                        "superUser=a b: \"c\" #$(d)",
+                        "clientPort=2181",
+                        "ssl.clientAuth=want",
+                        "server.5=zk-lockstep-4.zk-lockstep-servers.test.svc.example.org:2888:3888")),
+                config.toString());
+    }
+
+    @Test
+    void selectorsMatchOnlyWhatTheyShould() throws Exception {
+        List<Node> objects = Node.parse(render(TLS));
+        Map<String, String> server = Node.ofKind(objects, "StatefulSet").map("spec/template/metadata/labels");
+        Map<String, String> hook = Node.ofKind(objects, "Job").map("spec/template/metadata/labels");
+        List<Node> services = Node.allOfKind(objects, "Service");
+        for (Map<String, String> selector : List.of(
+                services.get(0).map("spec/selector"),
+                services.get(1).map("spec/selector"),
+                Node.ofKind(objects, "StatefulSet").map("spec/selector/matchLabels"),
+                Node.ofKind(objects, "PodDisruptionBudget").map("spec/selector/matchLabels"))) {
+            assertTrue(selects(selector, server) && !selects(selector, hook), selector.toString());
+        }
+        Node monitor = Node.ofKind(objects, "ServiceMonitor");
+        List<Node> scraped = services.stream()
+                .filter(service -> selects(monitor.map("spec/selector/matchLabels"), service.map("metadata/labels")))
+                .toList();
+        assertEquals(1, scraped.size());
+        assertEquals("7000", scraped.get(0).named("spec/ports", monitor.text("spec/endpoints/0/port")).text("port"));
+    }
+
+    private static boolean selects(Map<String, String> selector, Map<String, String> labels) {
+        return labels.entrySet().containsAll(selector.entrySet());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replicas: 0                                                 | replicas
+            replicaCount: 5                                             | replicaCount
+            storage: {size: ten}                                        | size
+            config: {tickTime: "1\\nskipACL=yes"}                       | tickTime
+            config: {server.9: x}                                       | config.server.9 cannot be set
+            tls: {enabled: true}                                        | needs tls.existingSecret
+            metrics: {enabled: false, serviceMonitor: {enabled: true}}  | needs metrics.enabled
+            """)
+    void badValuesAreRefused(String values, String message) throws Exception {
+        Commands.Result result = template(values);
+        assertNotEquals(0, result.exitCode());
+        assertTrue(result.output().contains(message), result.output());
+    }
+
+    /** Names, labels and the way of scaling differ: Kubernetes cannot change those of an installed manifest. */
+    @Test
+    void thePlainManifestAgreesWithTheChart() throws Exception {
+        String text = render("metrics: {enabled: false}");
+        assertTrue(KubernetesSchema.check(text).contains("Secret"));
+        List<Node> chart = Node.parse(text);
+        List<Node> plain = Node.parse(Files.readString(MANIFEST));
+        List<String> paths = new ArrayList<>(List.of(
+                "spec/replicas", "spec/podManagementPolicy", "spec/volumeClaimTemplates", POD + "securityContext"));
+        paths.addAll(List.of(POD + "terminationGracePeriodSeconds", POD + "automountServiceAccountToken"));
+        for (String field : List.of("image", "imagePullPolicy", "securityContext", "ports", "resources")) {
+            paths.add(CONTAINER + field);
+        }
+        List.of("startup", "liveness", "readiness").forEach(probe -> paths.add(CONTAINER + probe + "Probe"));
+        assertAgree(chart, plain, "StatefulSet", paths);
+        assertAgree(chart, plain, "Service", List.of("spec/ports", "spec/clusterIP", "spec/publishNotReadyAddresses"));
+        assertAgree(chart, plain, "PodDisruptionBudget", List.of("spec/maxUnavailable"));
+        assertTrue(Node.ofKind(chart, "StatefulSet")
+                .list(CONTAINER + "volumeMounts")
+                .containsAll(Node.ofKind(plain, "StatefulSet").list(CONTAINER + "volumeMounts")));
+    }
+
+    private static void assertAgree(List<Node> chart, List<Node> plain, String kind, List<String> paths) {
+        for (String path : paths) {
+            List<Node> expected = valuesAt(chart, kind, path);
+            assertTrue(expected.stream().anyMatch(Node::exists), path);
+            assertEquals(expected, valuesAt(plain, kind, path), path);
+        }
+    }
+
+    private static List<Node> valuesAt(List<Node> objects, String kind, String path) {
+        return Node.allOfKind(objects, kind).stream().map(each -> each.at(path)).toList();
+    }
+
+    /** -Dchart.dnsDelay=SECONDS makes names resolve that late; -Dchart.scenarios selects scenarios. */
+    @Test
+    void scalingAndRollingUpdatesKeepEverySessionAndWrite() throws Exception {
+        Map<String, String> releases = Map.of(
+                "one", "replicas: 1",
+                "three", "replicas: 3",
+                "five", "replicas: 5",
+                "tls", TLS,
+                "tls-changed", TLS + ", config: {maxClientCnxns: 100}",
+                "tls-one", TLS + ", replicas: 1");
+        List<Path> files = new ArrayList<>(List.of(MANIFEST));
+        for (Map.Entry<String, String> release : releases.entrySet()) {
+            files.add(Files.writeString(directory.resolve(release.getKey() + ".yaml"), render(release.getValue())));
+        }
+        String scenarios = System.getProperty("chart.scenarios", "scaling,rolling,manifest");
+        files.add(Files.write(
+                directory.resolve("arguments"),
+                List.of(
+                        "-Dlogback.configurationFile=/lockstep/conf/logback-cli.xml",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ChartScenarios.class.getName(),
+                        System.getProperty("chart.dnsDelay", "0"),
+                        scenarios)));
+
+        String output = Commands.withImage(
+                "cluster.sh", List.of(Build.ROOT, Build.LOCAL_REPOSITORY), files.toArray(Path[]::new));
+        for (String scenario : scenarios.split(",")) {
+            assertTrue(output.contains("passed: " + scenario), output);
+        }
+    }
+
+    private String render(String values) throws Exception {
+        Commands.Result result = template(values);
+        assertEquals(0, result.exitCode(), result.output());
+        return result.output();
+    }
+
+    private Commands.Result template(String values) throws Exception {
+        Path file = Files.writeString(directory.resolve("values"), "{" + values + "}");
+        return Commands.run(List.of("helm", "template", "zk", CHART, "--namespace=test", "--values=" + file));
+    }
+}
