@@ -77,4 +77,14 @@ topologySpreadConstraints: []
 priorityClassName: ""
 podAnnotations: {}
 
+# For the servers' container, such as a JAAS file, a keytab or a provider's jar.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# The Job that runs before each upgrade and removes surplus servers.
+shrinkJob:
+  # With a service mesh, keep the sidecar out or make it exit: otherwise the Job never ends.
+  podAnnotations: {}
+
 clusterDomain: cluster.local

@@ -17,6 +17,9 @@ spec:
       labels:
         app.kubernetes.io/name: lockstep-shrink
         app.kubernetes.io/instance: {{ .Release.Name | quote }}
+      {{- with .Values.shrinkJob.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       {{- include "lockstep.pod" . | nindent 6 }}
       restartPolicy: Never

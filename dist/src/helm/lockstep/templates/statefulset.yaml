@@ -47,6 +47,9 @@ spec:
             - {name: ZK_SERVER_HEAP, value: {{ int .Values.heapMegabytes | quote }}}
             - name: SERVER_JVMFLAGS
               value: {{ prepend .Values.jvmFlags "-Djava.security.properties=/chart/java.security" | join " " | replace "$" "$$" | quote }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             {{- if include "lockstep.plaintext" . }}
             - {name: client, containerPort: 2181}
@@ -80,6 +83,9 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: conf, mountPath: /conf}
             - {name: chart, mountPath: /chart, readOnly: true}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
             {{- if .Values.tls.enabled }}
             - {name: tls, mountPath: /run/secrets/tls, readOnly: true}
             {{- end }}
@@ -91,6 +97,9 @@ spec:
           configMap: {name: {{ $name }}}
         - name: super
           secret: {secretName: {{ include "lockstep.superSecret" . | quote }}, defaultMode: 288}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         {{- if .Values.tls.enabled }}
         {{- include "lockstep.tlsVolume" . | nindent 8 }}
         {{- end }}

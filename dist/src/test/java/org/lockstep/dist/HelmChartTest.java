@@ -43,6 +43,8 @@ class HelmChartTest {
                 metrics: {serviceMonitor: {enabled: true, interval: 1m, labels: {release: prometheus}}},
                 podSecurityContext: {runAsUser: null}, nodeSelector: {disk: ssd}, tolerations: [{operator: Exists}],
                 affinity: {nodeAffinity: {}}, priorityClassName: high, podAnnotations: {a: b},
+                extraEnv: [{name: A, value: b}], shrinkJob: {podAnnotations: {inject: "false"}},
+                extraVolumes: [{name: jaas, secret: {secretName: s}}], extraVolumeMounts: [{name: jaas, mountPath: /j}],
                 topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]
                 """);
         assertEquals(
@@ -59,6 +61,10 @@ class HelmChartTest {
         assertEquals("1Ti", set.text("spec/volumeClaimTemplates/0/spec/resources/requests/storage"));
         assertEquals("HTTPS", set.text(CONTAINER + "readinessProbe/httpGet/scheme"));
         assertFalse(set.at(POD + "securityContext/runAsUser").exists());
+        assertEquals("b", set.named(CONTAINER + "env", "A").text("value"));
+        assertEquals("s", set.named(POD + "volumes", "jaas").text("secret/secretName"));
+        assertEquals("/j", set.named(CONTAINER + "volumeMounts", "jaas").text("mountPath"));
+        assertEquals("false", Node.ofKind(objects, "Job").text("spec/template/metadata/annotations/inject"));
         assertTrue(set.named(CONTAINER + "env", "SERVER_JVMFLAGS").text("value").endsWith(" -Da=$$(b)"));
         List<String> config =
                 Node.ofKind(objects, "ConfigMap").text("data/zoo.cfg").lines().toList();
