@@ -66,8 +66,8 @@ final class Replies {
                     connection.channel.remoteAddress(), order.appliedRequest(), write.receivedNanos(), clock.nanos());
         }
         if (write.opcode() == OpCode.CLOSE_SESSION) {
-            stats.pipeline().closeSessionMillis.update((clock.nanos() - write.receivedNanos()) / 1_000_000);
             connection.closeAfterOutput();
+            stats.pipeline().closeSessionMillis.update((clock.nanos() - write.receivedNanos()) / 1_000_000);
         }
     }
 
