@@ -142,7 +142,8 @@ final class Cluster {
     }
 
     private void create(int ordinal) throws Exception {
-        Pod pod = new Pod(statefulSet.text("metadata/name") + "-" + ordinal, statefulSet.at("spec/template"), directory);
+        Pod pod =
+                new Pod(statefulSet.text("metadata/name") + "-" + ordinal, statefulSet.at("spec/template"), directory);
         pods.put(ordinal, pod);
         writeHosts();
         pod.start(sources);

@@ -48,7 +48,14 @@ class HelmChartTest {
                 topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]
                 """);
         assertEquals(
-                List.of("ConfigMap", "Job", "PodDisruptionBudget", "Service", "Service", "ServiceMonitor", "StatefulSet"),
+                List.of(
+                        "ConfigMap",
+                        "Job",
+                        "PodDisruptionBudget",
+                        "Service",
+                        "Service",
+                        "ServiceMonitor",
+                        "StatefulSet"),
                 KubernetesSchema.check(text).stream().sorted().toList());
         for (String field : List.of(" interval:", " activeDeadlineSeconds:", " storageClassName:")) {
             assertThrows(IllegalArgumentException.class, () -> KubernetesSchema.check(text.replace(field, " typo:")));
@@ -96,7 +103,11 @@ class HelmChartTest {
                 .filter(service -> selects(monitor.map("spec/selector/matchLabels"), service.map("metadata/labels")))
                 .toList();
         assertEquals(1, scraped.size());
-        assertEquals("7000", scraped.get(0).named("spec/ports", monitor.text("spec/endpoints/0/port")).text("port"));
+        assertEquals(
+                "7000",
+                scraped.get(0)
+                        .named("spec/ports", monitor.text("spec/endpoints/0/port"))
+                        .text("port"));
     }
 
     private static boolean selects(Map<String, String> selector, Map<String, String> labels) {
@@ -157,12 +168,18 @@ class HelmChartTest {
     @Test
     void scalingAndRollingUpdatesKeepEverySessionAndWrite() throws Exception {
         Map<String, String> releases = Map.of(
-                "one", "replicas: 1",
-                "three", "replicas: 3",
-                "five", "replicas: 5",
-                "tls", TLS,
-                "tls-changed", TLS + ", config: {maxClientCnxns: 100}",
-                "tls-one", TLS + ", replicas: 1");
+                "one",
+                "replicas: 1",
+                "three",
+                "replicas: 3",
+                "five",
+                "replicas: 5",
+                "tls",
+                TLS,
+                "tls-changed",
+                TLS + ", config: {maxClientCnxns: 100}",
+                "tls-one",
+                TLS + ", replicas: 1");
         List<Path> files = new ArrayList<>(List.of(MANIFEST));
         for (Map.Entry<String, String> release : releases.entrySet()) {
             files.add(Files.writeString(directory.resolve(release.getKey() + ".yaml"), render(release.getValue())));

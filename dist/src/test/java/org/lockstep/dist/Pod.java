@@ -45,17 +45,14 @@ final class Pod {
 
     /** @param sources the files of each ConfigMap and Secret, by its name */
     void start(Map<String, Map<String, String>> sources) throws Exception {
-        shell(
-                """
+        shell("""
                 ip netns add $1
                 ip link add $1 type veth peer name eth0 netns $1
                 ip link set $1 up
                 ip route add $2 dev $1
                 nsenter --net=/run/netns/$1 sh -ec "ip link set lo up; ip link set eth0 up; ip address add $2 dev eth0
                     ip route add default via 10.42.0.1 dev eth0 onlink"
-                """,
-                link,
-                ip);
+                """, link, ip);
         List<String> command = new ArrayList<>(List.of("nsenter", "--net=/run/netns/" + link));
         command.addAll(List.of("unshare", "--pid", "--fork", "--mount-proc", "--uts"));
         command.addAll(List.of("sh", "-ec", "hostname $0; exec /tmp/given/container.sh \"$@\"", name));
@@ -105,10 +102,7 @@ final class Pod {
             path = path.resolve(mount.text("subPath"));
         }
         Files.createDirectories(path);
-        shell(
-                "chgrp $2 $1; chmod 2770 $1",
-                path.toString(),
-                template.text("spec/securityContext/fsGroup"));
+        shell("chgrp $2 $1; chmod 2770 $1", path.toString(), template.text("spec/securityContext/fsGroup"));
         boolean isSecret = volume.at("secret").exists();
         if (isSecret || volume.at("configMap").exists()) {
             Node source = volume.at(isSecret ? "secret" : "configMap");

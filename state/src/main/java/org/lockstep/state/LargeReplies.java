@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.wire.JuteWriter;
 
 /**
- * Collects the parts that a read leaves out of its reply because of their size, turns them into a {@link StreamedReply},
- * and limits the heap that all open replies take.
+ * Collects the parts that a read leaves out of its reply because of their size, turns them into a
+ * {@link StreamedReply}, and limits the heap that all open replies take.
  */
 @NullMarked
 public final class LargeReplies {
-    /** Only a multiRead has several. Each costs every write to its znode a little, so further ones are built in place. */
+    /** Only a multiRead has several. Each slows down writes to its znode, so further ones are built in place. */
     private static final int PARTS_PER_REPLY_MAX = 16;
 
     /** A part that belongs at {@code offset} of what the read has written. */

@@ -64,7 +64,7 @@ public final class StreamedReply {
         owner.charge(costBytes - before);
     }
 
-    /** True after {@link #close}, which {@link LargeReplies} also calls when memory is short. Nothing can be written then. */
+    /** True after {@link #close}, which {@link LargeReplies} also calls when memory is short.  */
     public boolean isClosed() {
         return closed;
     }

@@ -25,7 +25,7 @@ import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
-/** Lockstep starts in the directories of ZooKeeper 3.4 servers that have large ids and have never written a snapshot. */
+/** Lockstep starts in the directories of ZooKeeper 3.4 servers that have large ids and no snapshot. */
 @Tag("slow")
 class UnusualTakeoverTest {
     private static final List<Long> IDS = List.of(1001L, 255L, 192_168_001_010L);

@@ -24,7 +24,7 @@ final class ContentScan implements TreeCheck.EntryVisitor {
     private final ContentCheck content = new ContentCheck();
     private final NodeCodec codec = new NodeCodec();
     private final NodeRecords records;
-    /** By epoch, oldest first. The scan meets the delta tables before the main table, because it goes by their names. */
+    /** By epoch, oldest first. The scan goes by table name, so it meets these before the main table. */
     private final SortedMap<Integer, DeltaHashes> deltas = new TreeMap<>();
 
     private final byte[] nodeKey = new byte[NodeKeys.KEY_BYTES_MAX];

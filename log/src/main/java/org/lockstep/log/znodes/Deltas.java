@@ -112,8 +112,8 @@ final class Deltas {
     }
 
     /**
-     * Reserves positions for a run with these sorted keys, at the end of the table that is returned. The next commit must
-     * write them, and call {@link #storeSizes}.
+     * Reserves positions for a run with these sorted keys, at the end of the table that is returned. The next commit
+     * must write them, and call {@link #storeSizes}.
      */
     DeltaTable addRun(List<byte[]> keys) {
         DeltaTable table = tableToAppendTo();
