@@ -136,7 +136,7 @@ build_command() {
             -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
     fi
     # On few CPUs, the optimizing compiler would delay a member's writes for a minute after each start. Less inlining cuts its
-    # work to a third, and costs some peak throughput.
+    # work, and costs some peak throughput.
     if (($(usable_cpus) <= FEW_CPUS)) && grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
         flags+=(-XX:+IgnoreUnrecognizedVMOptions -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5)
     fi
