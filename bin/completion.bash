@@ -22,7 +22,7 @@ _lockstep_words() {
         doctor:*) echo --config ;;
         backup:*) echo --to --server --timeout --rate --follow ;;
         restore:*) echo --subtree --server --dry-run --delete --to-time --to-zxid --verify ;;
-        import:*) echo --log-dir --id --check ;;
+        import:*) echo --log-dir --id --check --trust-empty-snapshot ;;
         export:*) echo --log-dir --zoo-cfg ;;
         recover:*) echo --config --dry-run --yes --join ;;
         migrate:*)
