@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.FastStart;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -95,7 +96,7 @@ enum Side {
      * a trial start. {@code directory} is for what that takes.
      */
     Jvm startingFast(Path directory, Jvm jvm) throws IOException {
-        if (kind == EnsembleProcesses.Kind.APACHE) {
+        if (kind == EnsembleProcesses.Kind.APACHE || FastStart.isEnabled()) {
             return jvm;
         }
         Path archive = directory.resolve(name().toLowerCase(Locale.ROOT) + ".jsa");

@@ -41,6 +41,11 @@ public final class FastStart {
         this.jvmFlags = jvmFlags;
     }
 
+    /** Whether servers already get a class archive, so that a caller must not add another. */
+    public static boolean isEnabled() {
+        return DIRECTORY != null;
+    }
+
     /**
      * For servers with that class path. Thread-safe.
      *
@@ -48,7 +53,7 @@ public final class FastStart {
      * @throws IOException when the trial fails, or leaves no archive
      */
     static synchronized FastStart of(String classPath, Function<ServerOptions, ServerProcess> trial) throws IOException {
-        if (DIRECTORY == null) {
+        if (!isEnabled()) {
             return NONE;
         }
         FastStart prepared = PREPARED.get(classPath);
