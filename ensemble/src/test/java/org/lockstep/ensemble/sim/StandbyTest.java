@@ -141,6 +141,22 @@ class StandbyTest {
     }
 
     @Test
+    void queuesOnOverloadedServersDoNotCountAsDistance() {
+        start(1, 3);
+        for (int serverId = 1; serverId <= 3; serverId++) {
+            sickness.stutter(serverId, 70 * MILLI, (200 + 37 * serverId) * MILLI, Long.MAX_VALUE);
+        }
+        runFor(4 * SECOND); // until the delays count as usual
+        long views = simulation.checker().views();
+
+        sickness.moveAway(3, 10 * MILLI, Long.MAX_VALUE); // a queue that never empties
+        runFor(10 * SECOND);
+
+        assertEquals(views, simulation.checker().views());
+        assertEquals(List.of(1, 2, 3), members());
+    }
+
+    @Test
     void aStandbyReplacesAMemberThatFreezes() {
         start(1, 3);
         sickness.moveAway(3, 20 * MILLI, Long.MAX_VALUE);

@@ -145,12 +145,13 @@ public final class LagMeter {
         if (configured != LagOptions.MEASURED) {
             return configured == LagOptions.DISABLED ? context.options.failureTimeoutNanos() : configured;
         }
-        long usual = Math.max(0, ofReplacements(serverId, view, false));
-        if (serverId != context.self.serverId()) {
-            usual = Math.max(usual, own.delays.largest(DELAY_OUTLIERS));
-        }
-        long timeout = Math.max(TIMEOUT_NANOS_MIN, TIMEOUT_PER_USUAL_DELAY * usual);
+        long timeout = Math.max(TIMEOUT_NANOS_MIN, TIMEOUT_PER_USUAL_DELAY * usualDelayWithout(serverId, view));
         return Math.min(timeout, context.options.failureTimeoutNanos());
+    }
+
+    private long usualDelayWithout(int serverId, ViewRecord view) {
+        long usual = Math.max(0, ofReplacements(serverId, view, false));
+        return serverId == context.self.serverId() ? usual : Math.max(usual, own.delays.largest(DELAY_OUTLIERS));
     }
 
     /** How long nothing has come from this server. */
@@ -163,14 +164,19 @@ public final class LagMeter {
         return isEnabledIn(view) && silenceOf(serverId) > timeoutOf(serverId, view) + USUAL_SILENCE_NANOS;
     }
 
-    /** Whether this server's round trip alone would make commits much slower. */
+    /**
+     * Whether this server's round trip alone would make commits much slower. Under overload a queue may never empty, so
+     * the round trip must also exceed the usual delay of the others.
+     */
     public boolean isDistant(int serverId, ViewRecord view) {
         long roundTrip = roundTripOf(server(serverId));
         if (roundTrip == UNKNOWN || roundTrip <= DISTANT_MARGIN_NANOS) {
             return false;
         }
         long without = ofReplacements(serverId, view, true);
-        return without >= 0 && without != UNKNOWN && roundTrip > DISTANT_FACTOR * without + DISTANT_MARGIN_NANOS;
+        return without >= 0
+                && without != UNKNOWN
+                && roundTrip > DISTANT_FACTOR * without + DISTANT_MARGIN_NANOS + usualDelayWithout(serverId, view);
     }
 
     private static long roundTripOf(Server server) {
