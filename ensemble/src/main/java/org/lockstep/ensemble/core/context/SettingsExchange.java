@@ -68,7 +68,15 @@ public final class SettingsExchange {
 
     /** Whether the successor of {@code view} would have other settings, so that a view change is worthwhile. */
     public boolean isChangeDue(ViewRecord view) {
-        return !Objects.equals(next(view, context.electorate.voterIds()), view.settings());
+        List<Integer> voterIds = context.electorate.voterIds();
+        for (int serverId : voterIds) {
+            ServerSettings settings = of(serverId);
+            // Runs on every tick, and nearly always all voters want what is in force.
+            if (settings != null && !settings.wanted().equals(view.settings())) {
+                return !Objects.equals(next(view, voterIds), view.settings());
+            }
+        }
+        return false;
     }
 
     /**
