@@ -176,7 +176,7 @@ final class CompareCommand implements BenchCommand {
                 "",
                 "These loads need one server and run only when named; --only " + SizeLoad.ALL + " runs them all:"));
         for (SizeLoad load : SizeLoad.values()) {
-            lines.add(String.format(Locale.ROOT, "  %-19s %s", load.word(), load.title));
+            lines.add(String.format(Locale.ROOT, "  %-19s %s", load.word(), load.title.replace("%", "%%")));
         }
         lines.addAll(List.of(
                 "--only " + Growth.NAME + " grows Lockstep's tree to 10 million znodes, and needs 5 GB of disk.",
