@@ -11,6 +11,8 @@ final class BytesCache<T> {
     private final int mask;
     private final int lengthMax;
     private final int[] missed;
+    /** Spares a miss the two memory accesses that comparing the key would take. */
+    private final int[] hashes;
     private final byte[][] keys;
     private final Object[] values;
 
@@ -19,6 +21,7 @@ final class BytesCache<T> {
         this.mask = slots - 1;
         this.lengthMax = lengthMax;
         this.missed = new int[slots];
+        this.hashes = new int[slots];
         this.keys = new byte[slots][];
         this.values = new Object[slots];
     }
@@ -45,7 +48,7 @@ final class BytesCache<T> {
     T get(int hash, byte[] bytes, int offset, int length) {
         int slot = hash & mask;
         byte[] key = keys[slot];
-        if (key == null || key.length != length || !Arrays.equals(key, 0, length, bytes, offset, offset + length)) {
+        if (hashes[slot] != hash || key == null || key.length != length || !Arrays.equals(key, 0, length, bytes, offset, offset + length)) {
             return null;
         }
         return (T) values[slot];
@@ -57,6 +60,7 @@ final class BytesCache<T> {
         if (missed[slot] != hash) {
             missed[slot] = hash;
         } else if (length <= lengthMax) {
+            hashes[slot] = hash;
             keys[slot] = Arrays.copyOfRange(bytes, offset, offset + length);
             values[slot] = value;
         }

@@ -2,9 +2,9 @@ package org.lockstep.state;
 
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The watches of one table on one path: watchers, each with a set of modes. Small sets are arrays, large ones a map. */
 final class PathWatches {
@@ -13,76 +13,62 @@ final class PathWatches {
     static final int RECURSIVE = 4;
     private static final int ARRAY_MAX = 16;
 
+    final String path;
+    /** Repeats the owner of each watch, so that a search reads one array and none of the other watches. */
     private WatcherState[] watchers = new WatcherState[1];
-    private byte[] modes = new byte[1];
+    private Watch[] watches = new Watch[1];
     private int size;
-    private Map<WatcherState, Byte> many;
+    private Map<WatcherState, Watch> many;
 
-    /** Adds {@code mode}; false when it was there already. */
-    boolean add(WatcherState watcher, int mode) {
-        int before = modesOf(watcher);
-        if ((before & mode) != 0) {
-            return false;
-        }
-        put(watcher, before | mode);
-        return true;
+    PathWatches(String path) {
+        this.path = path;
     }
 
-    int modesOf(WatcherState watcher) {
+    /** Null if {@code watcher} has no watch here. */
+    Watch of(WatcherState watcher) {
         if (many != null) {
-            Byte found = many.get(watcher);
-            return found == null ? 0 : found;
+            return many.get(watcher);
         }
         int i = indexOf(watcher);
-        return i < 0 ? 0 : modes[i];
+        return i < 0 ? null : watches[i];
     }
 
-    /** Sets the modes; 0 removes the watcher. */
-    void put(WatcherState watcher, int newModes) {
-        if (many != null) {
-            if (newModes == 0) {
-                many.remove(watcher);
-            } else {
-                many.put(watcher, (byte) newModes);
-            }
-            return;
-        }
-        int i = indexOf(watcher);
-        if (newModes == 0) {
-            removeAt(i);
-        } else if (i >= 0) {
-            modes[i] = (byte) newModes;
-        } else {
-            append(watcher, newModes);
-        }
-    }
-
-    private void append(WatcherState watcher, int newModes) {
-        if (size == ARRAY_MAX) {
+    /** Its owner must have no watch here yet. */
+    void add(Watch watch) {
+        if (many == null && size == ARRAY_MAX) {
             many = new HashMap<>();
             for (int i = 0; i < size; i++) {
-                many.put(watchers[i], modes[i]);
+                many.put(watchers[i], watches[i]);
             }
             watchers = null;
-            modes = null;
-            many.put(watcher, (byte) newModes);
+            watches = null;
+        }
+        if (many != null) {
+            many.put(watch.owner, watch);
             return;
         }
         if (size == watchers.length) {
             watchers = Arrays.copyOf(watchers, size * 2);
-            modes = Arrays.copyOf(modes, size * 2);
+            watches = Arrays.copyOf(watches, size * 2);
         }
-        watchers[size] = watcher;
-        modes[size++] = (byte) newModes;
+        watchers[size] = watch.owner;
+        watches[size++] = watch;
+    }
+
+    void remove(Watch watch) {
+        if (many != null) {
+            many.remove(watch.owner);
+        } else {
+            removeAt(indexOf(watch.owner));
+        }
     }
 
     private void removeAt(int i) {
-        if (i >= 0) {
-            size--;
-            watchers[i] = watchers[size];
-            modes[i] = modes[size];
-            watchers[size] = null;
-        }
+        size--;
+        watchers[i] = watchers[size];
+        watches[i] = watches[size];
+        watchers[size] = null;
+        watches[size] = null;
     }
 
     private int indexOf(WatcherState watcher) {
@@ -94,41 +80,23 @@ final class PathWatches {
         return -1;
     }
 
-    /** Decides, for each watcher, with which modes it goes on. */
-    @FunctionalInterface
-    interface Firing {
-        /** Called once per watcher; returns the modes that stay. */
-        int fire(WatcherState watcher, int modes);
-    }
-
-    /** Visits every watcher. Nothing else may change this object meanwhile. */
-    void forEach(Firing firing) {
+    /** Tests every watch once. Nothing else may change this object meanwhile. */
+    void removeIf(Predicate<Watch> isOver) {
         if (many != null) {
-            for (Iterator<Map.Entry<WatcherState, Byte>> it = many.entrySet().iterator(); it.hasNext();) {
-                Map.Entry<WatcherState, Byte> entry = it.next();
-                int stay = firing.fire(entry.getKey(), entry.getValue());
-                if (stay == 0) {
-                    it.remove();
-                } else {
-                    entry.setValue((byte) stay);
-                }
-            }
+            many.values().removeIf(isOver);
             return;
         }
         for (int i = size - 1; i >= 0; i--) {
-            int stay = firing.fire(watchers[i], modes[i]);
-            if (stay == 0) {
+            if (isOver.test(watches[i])) {
                 removeAt(i);
-            } else {
-                modes[i] = (byte) stay;
             }
         }
     }
 
-    void visit(BiConsumer<WatcherState, Integer> visitor) {
-        forEach((watcher, have) -> {
-            visitor.accept(watcher, have);
-            return have;
+    void forEach(Consumer<Watch> visitor) {
+        removeIf(watch -> {
+            visitor.accept(watch);
+            return false;
         });
     }
 

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import org.lockstep.wire.EventType;
 import org.lockstep.wire.Perms;
@@ -86,8 +85,8 @@ final class Watches {
             dropLeft(dropped -> bytes <= bytesWanted);
         }
         PathWatches watches = table.byPath.get(path);
-        int before = watches == null ? 0 : watches.modesOf(state);
-        if (before == 0) {
+        Watch watch = watches == null ? null : watches.of(state);
+        if (watch == null) {
             long cost = HeapShare.costBytes(path);
             if (!limits.haveRoom(cost, state.bytes, bytes)) {
                 refusedCount++;
@@ -95,21 +94,20 @@ final class Watches {
             }
             state.bytes += cost;
             bytes += cost;
-            pathsOf(table, state).add(path);
+            watch = new Watch(state, watches != null ? watches : table.byPath.computeIfAbsent(path, PathWatches::new));
+            watch.on.add(watch);
+            chainOf(table, state).add(watch);
             table.watchCount++;
         }
-        if (watches == null) {
-            watches = new PathWatches();
-            table.byPath.put(path, watches);
-        }
-        if (watches.add(state, mode) && mode == PathWatches.RECURSIVE) {
+        if ((mode & ~watch.modes) == PathWatches.RECURSIVE) {
             recursive.add(path);
         }
+        watch.modes |= mode;
         return true;
     }
 
-    private Set<String> pathsOf(Table table, WatcherState state) {
-        return table == data ? state.dataPaths : state.childPaths;
+    private Watch.Chain chainOf(Table table, WatcherState state) {
+        return table == data ? state.dataWatches : state.childWatches;
     }
 
     /** Whether {@code watcher} has a watch of {@code type} on {@code path}. */
@@ -128,9 +126,14 @@ final class Watches {
         return remove(data, path, state, dataModes(type)) | remove(child, path, state, childModes(type));
     }
 
-    private static int modes(Table table, String path, WatcherState state) {
+    private static Watch find(Table table, String path, WatcherState state) {
         PathWatches watches = table.byPath.get(path);
-        return watches == null ? 0 : watches.modesOf(state);
+        return watches == null ? null : watches.of(state);
+    }
+
+    private static int modes(Table table, String path, WatcherState state) {
+        Watch watch = find(table, path, state);
+        return watch == null ? 0 : watch.modes;
     }
 
     private static int dataModes(int type) {
@@ -153,30 +156,33 @@ final class Watches {
     }
 
     private boolean remove(Table table, String path, WatcherState state, int unwanted) {
-        PathWatches watches = table.byPath.get(path);
-        int have = watches == null ? 0 : watches.modesOf(state);
-        if ((have & unwanted) == 0) {
+        Watch watch = find(table, path, state);
+        if (watch == null || (watch.modes & unwanted) == 0) {
             return false;
         }
-        int stay = have & ~unwanted;
-        watches.put(state, stay);
-        if ((have & unwanted & PathWatches.RECURSIVE) != 0) {
-            recursive.remove(path);
-        }
-        if (stay == 0) {
-            unlink(table, path, state);
-            if (watches.size() == 0) {
-                table.byPath.remove(path);
-            }
-        }
+        remove(table, watch, unwanted);
         return true;
     }
 
-    private void unlink(Table table, String path, WatcherState state) {
-        pathsOf(table, state).remove(path);
+    private void remove(Table table, Watch watch, int unwanted) {
+        if ((watch.modes & unwanted & PathWatches.RECURSIVE) != 0) {
+            recursive.remove(watch.on.path);
+        }
+        watch.modes &= ~unwanted;
+        if (watch.modes == 0) {
+            watch.on.remove(watch);
+            unlink(table, watch);
+            if (watch.on.size() == 0) {
+                table.byPath.remove(watch.on.path);
+            }
+        }
+    }
+
+    private void unlink(Table table, Watch watch) {
+        chainOf(table, watch.owner).remove(watch);
         table.watchCount--;
-        long cost = HeapShare.costBytes(path);
-        state.bytes -= cost;
+        long cost = HeapShare.costBytes(watch.on.path);
+        watch.owner.bytes -= cost;
         bytes -= cost;
     }
 
@@ -187,7 +193,7 @@ final class Watches {
             return true;
         }
         state.isGone = true;
-        if (state.dataPaths.size() + state.childPaths.size() > DROPPED_AT_ONCE_MAX) {
+        if (state.dataWatches.size() + state.childWatches.size() > DROPPED_AT_ONCE_MAX) {
             leaving.add(state);
             return false;
         }
@@ -203,9 +209,9 @@ final class Watches {
     }
 
     private boolean drop(Table table, WatcherState state, Turn turn) {
-        Set<String> paths = pathsOf(table, state);
-        while (!paths.isEmpty()) {
-            remove(table, paths.iterator().next(), state, ALL_MODES);
+        Watch.Chain chain = chainOf(table, state);
+        while (chain.size() > 0) {
+            remove(table, chain.first(), ALL_MODES);
             if (turn.isOver(1)) {
                 return false;
             }
@@ -255,13 +261,13 @@ final class Watches {
         if (watches == null) {
             return;
         }
-        watches.forEach((state, modes) -> {
-            target(state);
-            int stay = modes & ~PathWatches.STANDARD;
-            if (stay == 0) {
-                unlink(table, path, state);
+        watches.removeIf(watch -> {
+            target(watch.owner);
+            watch.modes &= ~PathWatches.STANDARD;
+            if (watch.modes == 0) {
+                unlink(table, watch);
             }
-            return stay;
+            return watch.modes == 0;
         });
         if (watches.size() == 0) {
             table.byPath.remove(path);
@@ -271,9 +277,9 @@ final class Watches {
     private void collectRecursive(String path) {
         PathWatches watches = data.byPath.get(path);
         if (watches != null) {
-            watches.visit((state, modes) -> {
-                if ((modes & PathWatches.RECURSIVE) != 0) {
-                    target(state);
+            watches.forEach(watch -> {
+                if ((watch.modes & PathWatches.RECURSIVE) != 0) {
+                    target(watch.owner);
                 }
             });
         }
@@ -333,13 +339,13 @@ final class Watches {
     int dataWatcherCount() {
         int count = 0;
         for (WatcherState state : watchers.values()) {
-            count += state.dataPaths.isEmpty() ? 0 : 1;
+            count += state.dataWatches.size() == 0 ? 0 : 1;
         }
         return count;
     }
 
     /** Hands out every watch of the data table, path by path. */
     void forEachData(BiConsumer<String, Watcher> visitor) {
-        data.byPath.forEach((path, watches) -> watches.visit((state, modes) -> visitor.accept(path, state.watcher)));
+        data.byPath.forEach((path, watches) -> watches.forEach(watch -> visitor.accept(path, watch.owner.watcher)));
     }
 }
