@@ -759,6 +759,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     public void stop() throws InterruptedException {
         onLoop(() -> {
             incarnation.turnToTheEnd();
+            log.stopGathering();
             stopping = true;
         });
         log.settle();

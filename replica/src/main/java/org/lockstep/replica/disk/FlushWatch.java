@@ -31,10 +31,12 @@ public final class FlushWatch {
         flushBeganNanos = nowNanos;
     }
 
-    void flushEnds(long nowNanos) {
+    /** Returns how long the flush took. */
+    long flushEnds(long nowNanos) {
         long nanos = nowNanos - flushBeganNanos;
         flushBeganNanos = NONE;
         took(nanos);
+        return nanos;
     }
 
     /**

@@ -48,6 +48,7 @@ public final class LogSide implements LogThread.Listener {
     private List<Effect> taken = new ArrayList<>();
     private MemberLog log;
     private LogThread thread;
+    private GroupCommit groupCommit;
     private volatile ExecutorService reopening;
 
     /**
@@ -74,6 +75,7 @@ public final class LogSide implements LogThread.Listener {
     public void start() {
         log.onFailure(e -> fatal.onFatal("the log failed", e));
         thread = new LogThread("lockstep-log", loop, log, this, watch, fatal);
+        groupCommit = new GroupCommit(loop::schedule, thread::lastSyncNanos, thread::add);
     }
 
     /**
@@ -105,7 +107,7 @@ public final class LogSide implements LogThread.Listener {
         log.secure(securing);
         securing.clear();
         listener.onSecured(slots);
-        boolean flushesHere = !lazy && here && thread.isIdle();
+        boolean flushesHere = !lazy && here && groupCommit.isEmpty() && thread.isIdle();
         if (flushesHere) {
             watch.flushBegins(startNanos);
             log.sync();
@@ -114,7 +116,7 @@ public final class LogSide implements LogThread.Listener {
             watch.took(loop.nanoTime() - startNanos);
         }
         if (!lazy && !flushesHere) {
-            thread.add(slots);
+            groupCommit.add(slots);
             return false;
         }
         return true;
@@ -145,7 +147,13 @@ public final class LogSide implements LogThread.Listener {
         if (!heldBack.isEmpty() && !effects.stream().allMatch(effect -> effect instanceof Effect.Flush)) {
             takeAllHeldBack();
         }
+        stopGathering();
         thread.add(effects);
+    }
+
+    /** Hands the slots that wait for a {@link GroupCommit} to the log thread now. */
+    public void stopGathering() {
+        groupCommit.release();
     }
 
     public void deleteBelow(Position position) {
@@ -154,6 +162,7 @@ public final class LogSide implements LogThread.Listener {
 
     /** Runs {@code job} on the log thread, behind all that was handed in before. */
     public void execute(Consumer<MemberLog> job) {
+        stopGathering();
         thread.execute(() -> job.accept(log));
     }
 
@@ -168,6 +177,7 @@ public final class LogSide implements LogThread.Listener {
     /** Slots that were held back are of no use any more: this incarnation is over. */
     public void dropHeldBack() {
         heldBack.clear();
+        stopGathering();
     }
 
     /** Ends the log thread, opens the log anew, and hands what is found to {@code then} on the main event loop. */
@@ -229,6 +239,7 @@ public final class LogSide implements LogThread.Listener {
             taken = swapped;
         }
         try {
+            groupCommit.onDone(taken);
             listener.onLogDone(taken);
         } catch (Throwable e) {
             fatal.onFatal("the main loop failed", e);

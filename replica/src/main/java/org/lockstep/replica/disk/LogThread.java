@@ -38,6 +38,7 @@ final class LogThread {
     private boolean busy;
     private boolean stopping;
     private volatile boolean failed;
+    private volatile long lastSyncNanos;
 
     LogThread(String threadName, MainLoop loop, MemberLog log, Listener listener, FlushWatch watch, FatalHandler fatal) {
         this.loop = loop;
@@ -77,6 +78,11 @@ final class LogThread {
         synchronized (lock) {
             return !busy;
         }
+    }
+
+    /** How long the last fsync of slots took. */
+    long lastSyncNanos() {
+        return lastSyncNanos;
     }
 
     /** Runs {@code task} when all that was handed in is done, or has failed. */
@@ -156,7 +162,7 @@ final class LogThread {
         if (effect instanceof Effect.Secure) {
             next = endOfSlots(first); // they are in the log already, and wait for the medium
             log.sync();
-            watch.flushEnds(loop.nanoTime());
+            lastSyncNanos = watch.flushEnds(loop.nanoTime());
             listener.onDone(lastOfEachSender(first, next));
             return next;
         }
