@@ -1,20 +1,16 @@
 package org.lockstep.compat.crash;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,74 +39,33 @@ class MemberLogPowerLossTest {
     private static final long SEED = Long.getLong("lockstep.crash.seed", 1);
     private static final int LYING_IMAGES = 60;
     private static final int STEPS = 250;
-    private static final String BOOT_ID = "lockstep.bootId";
 
     @TempDir Path scratch;
-    private final long[] doneAt = new long[STEPS + 10];
-    private int reported;
-
-    @AfterEach
-    void forgetBootId() {
-        System.clearProperty(BOOT_ID);
-    }
 
     @ParameterizedTest
     @EnumSource(value = FsyncPolicy.class, names = {"DURABLE", "NO_SYNC"})
     void everyImageHoldsWhatWasDone(FsyncPolicy policy) throws Exception {
-        DiskImages images = record(policy, 0);
-        assertEquals(List.of(), images.differences(scratch.resolve("data").toRealPath()),
-                "the trace rebuilds the real files byte for byte");
-        Set<Long> views = checkImages(policy, images, IMAGES);
+        Set<Long> views = checkImages(policy, record(policy, 0), IMAGES);
         assertTrue(views.size() > 5, "few views seen: " + views);
     }
 
     /** The check can fail: a disk that lies about every third flush is found out. */
     @Test
     void aSkippedFlushIsFoundOut() throws Exception {
-        DiskImages images = record(FsyncPolicy.DURABLE, 3);
-        assertThrows(Throwable.class, () -> checkImages(FsyncPolicy.DURABLE, images, LYING_IMAGES));
+        RecordedSteps recorded = record(FsyncPolicy.DURABLE, 3);
+        assertThrows(Throwable.class, () -> checkImages(FsyncPolicy.DURABLE, recorded, LYING_IMAGES));
     }
 
-    private Set<Long> checkImages(FsyncPolicy policy, DiskImages images, int count) throws Exception {
+    private Set<Long> checkImages(FsyncPolicy policy, RecordedSteps recorded, int count) throws Exception {
         MemberSteps steps = new MemberSteps(policy.isLazy(), SEED, STEPS);
-        assertEquals(steps.count() + 1, reported);
-        Random random = new Random(SEED);
+        assertEquals(steps.count(), recorded.steps());
         Set<Long> views = new HashSet<>();
-        int[] behind = random.ints(count, 0, reported - 1).sorted().toArray();
-        long cut = 0;
-        for (int i = 0; i < count; i++) {
-            int step = behind[i];
-            // Just after a step, or at any moment of the next one.
-            long moment = i % 3 == 0 ? 1 : (long) (random.nextDouble() * (doneAt[step + 1] - doneAt[step]));
-            cut = Math.max(cut, doneAt[step] + moment); // images are made in the order of time
-            Loss.Kind kind = Loss.POWER.get(i % Loss.POWER.size());
-            Path image = Files.createDirectory(scratch.resolve("image" + i));
-            images.write(cut, new Loss(kind, i), image);
-            System.setProperty(BOOT_ID, "after the power cut " + i);
-            views.add(check(policy, image, steps, step, "image " + i + ", " + kind + " behind step " + step));
-        }
+        recorded.checkImages(SEED, count, (image, done, what) -> views.add(check(policy, image, steps, done, what)));
         return views;
     }
 
-    /** @param liesEach every so manieth flush does nothing; 0 for an honest disk */
-    private DiskImages record(FsyncPolicy policy, int liesEach) throws Exception {
-        Path directory = Files.createDirectory(scratch.resolve("data")).toRealPath();
-        Path trace = scratch.resolve("trace");
-        ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--add-opens", "java.base/java.nio=ALL-UNNAMED", "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
-                "-cp", System.getProperty("java.class.path"), MemberLogWriter.class.getName(), directory.toString(),
-                policy.name(), String.valueOf(SEED), String.valueOf(STEPS));
-        NativeShim.Options options = new NativeShim.Options(directory).trace(trace).delayFlush(200);
-        builder.environment().putAll((liesEach == 0 ? options : options.skipFlush(liesEach)).environment());
-        Path errors = scratch.resolve("errors");
-        Process process = builder.redirectError(errors.toFile()).start();
-        for (String line : new String(process.getInputStream().readAllBytes(), UTF_8).lines().toList()) {
-            if (line.startsWith("done ")) {
-                doneAt[reported++] = Long.parseLong(line.split(" ")[2]);
-            }
-        }
-        assertEquals(0, process.waitFor(), Files.readString(errors));
-        return new DiskImages(IoEvent.readTrace(trace));
+    private RecordedSteps record(FsyncPolicy policy, int liesEach) throws Exception {
+        return RecordedSteps.record(scratch, liesEach, MemberLogWriter.class, policy.name(), String.valueOf(SEED), String.valueOf(STEPS));
     }
 
     /** @return the view found */

@@ -19,10 +19,10 @@ final class MemberLogWriter {
         MemberSteps steps = new MemberSteps(policy.isLazy(), Long.parseLong(args[2]), Integer.parseInt(args[3]));
         try (DataDirectory directory = DataDirectory.open(Path.of(args[0]), OPTIONS);
                 LmdbLog log = LmdbLog.openMember(directory, policy, OPTIONS, new MetricRegistry())) {
-            System.out.println("done 0 " + System.nanoTime());
+            RecordedSteps.reportDone();
             for (int i = 0; i < steps.count(); i++) {
                 steps.run(i, log);
-                System.out.println("done " + (i + 1) + " " + System.nanoTime());
+                RecordedSteps.reportDone();
             }
         }
     }
