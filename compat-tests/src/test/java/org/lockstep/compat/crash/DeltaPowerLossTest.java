@@ -144,7 +144,8 @@ class DeltaPowerLossTest {
                     for (int number = 0; number <= CHECKPOINTS; number++) {
                         state.write(new Changes(number));
                         RecordedSteps.reportDone();
-                        long now = (Long) metrics.getGauges().get("state.deltas").getValue();
+                        long now =
+                                (Long) metrics.getGauges().get("state.deltas").getValue();
                         merges += now < deltas ? 1 : 0;
                         deltas = now;
                     }

@@ -53,7 +53,8 @@ final class RecordedSteps {
                 directory.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);
-        NativeShim.Options options = new NativeShim.Options(directory).trace(trace).delayFlush(200);
+        NativeShim.Options options =
+                new NativeShim.Options(directory).trace(trace).delayFlush(200);
         builder.environment().putAll((skipEach == 0 ? options : options.skipFlush(skipEach)).environment());
         Path errors = scratch.resolve("errors");
         Process process = builder.redirectError(errors.toFile()).start();
