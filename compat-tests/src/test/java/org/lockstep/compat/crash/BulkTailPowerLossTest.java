@@ -28,7 +28,7 @@ import org.lockstep.log.DataDirectory;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.order.LmdbLog;
 
-/** Power fails while a standalone server's large slots bypass LMDB. Every slot that was fsynced and not deleted survives. */
+/** Power fails while large slots bypass LMDB. Every slot that was fsynced and not deleted survives. */
 @Tag("slow")
 class BulkTailPowerLossTest {
     private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 60);
@@ -82,7 +82,7 @@ class BulkTailPowerLossTest {
         return new Slot(new Position(1, index, 0), payload);
     }
 
-    /** The last slot that a checkpoint has passed. For a while there is none, so that large files have to move into LMDB. */
+    /** The last slot that a checkpoint has passed. Checkpoints stall once, so large files have to move into LMDB. */
     private static int deletedAfter(int steps) {
         return Math.max(-1, (steps >= 110 && steps < 135 ? 110 : steps) - 4);
     }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Runs a program that writes to a data directory in steps, and rebuilds what a power loss during any step may leave. */
+/** Runs a program that writes to a data directory in steps, and rebuilds what a power loss may leave. */
 final class RecordedSteps {
     private static final String BOOT_ID = "lockstep.bootId";
     private static final String DONE = "done ";
