@@ -65,10 +65,6 @@ record HotZnode(BenchResult writes, BenchResult reads, double longestMillis) {
     }
 
     private static BenchResult run(BenchOptions load, Meter meter) throws IOException {
-        BenchResult result = new LoadLoop(load, Workload.of(load, ""), meter).run();
-        if (result.errors() > 0) {
-            throw new IOException(load.op().word() + " received error replies " + result.errorsByCode());
-        }
-        return result;
+        return new LoadLoop(load, Workload.of(load, ""), meter).runWithoutErrors();
     }
 }

@@ -59,11 +59,7 @@ final class KeySpace {
 
     private static BenchResult run(BenchOptions load, Workload workload) throws IOException {
         Meter meter = new Meter(load, new PrintStream(OutputStream.nullOutputStream()));
-        BenchResult result = new LoadLoop(load, workload, meter).run();
-        if (result.errors() > 0) {
-            throw new IOException(load.op().word() + " received error replies " + result.errorsByCode());
-        }
-        return result;
+        return new LoadLoop(load, workload, meter).runWithoutErrors();
     }
 
     private final class Fill extends Workload {

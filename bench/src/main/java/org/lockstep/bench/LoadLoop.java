@@ -264,4 +264,13 @@ final class LoadLoop {
             connection.key.interestOps(interest);
         }
     }
+
+    /** As {@link #run}, but an error reply fails the run. */
+    BenchResult runWithoutErrors() throws IOException {
+        BenchResult result = run();
+        if (result.errors() > 0) {
+            throw new IOException(options.op().word() + " received error replies " + result.errorsByCode());
+        }
+        return result;
+    }
 }

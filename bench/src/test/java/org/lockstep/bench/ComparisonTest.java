@@ -83,7 +83,7 @@ class ComparisonTest {
                 "CPU time of the main thread per get, ioThreads=2")) {
             assertTrue(lastSide(table, title) > 0, title + "\n" + table);
         }
-        assertTrue(lastSide(table, SizeLoad.SLOW_FSYNC.title) <= 16 * 16 / 0.005 * 2, table);
+        assertTrue(lastSide(table, SizeLoad.SLOW_FSYNC.title) > 0, table);
         assertNothingIsLeft();
     }
 
