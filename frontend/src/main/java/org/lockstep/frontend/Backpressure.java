@@ -79,7 +79,7 @@ final class Backpressure {
                         && queue.bytes() <= QUEUED_BYTES_MAX / 2
                         && !readBudget.isUsedUp();
         if (underLimit && paused.remove(connection)) {
-            connection.channel.resumeReading(Pause.OUTSTANDING_LIMIT);
+            connection.resumeReading(Pause.OUTSTANDING_LIMIT);
             connection.channel.flush();
         }
     }

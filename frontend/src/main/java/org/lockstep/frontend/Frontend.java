@@ -613,6 +613,11 @@ public final class Frontend implements Reception, ViewListener {
         }
 
         @Override
+        public long nowMillis() {
+            return clock.nowMillis();
+        }
+
+        @Override
         public Flushes flushes() {
             return flushes;
         }

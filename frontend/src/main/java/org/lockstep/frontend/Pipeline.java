@@ -131,7 +131,7 @@ final class Pipeline {
         if (blocked) {
             connection.channel.pauseReading(Pause.BLOCKED);
         } else if (connection.channel.isPaused(Pause.BLOCKED)) {
-            connection.channel.resumeReading(Pause.BLOCKED);
+            connection.resumeReading(Pause.BLOCKED);
         }
     }
 

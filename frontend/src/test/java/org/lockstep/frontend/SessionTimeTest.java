@@ -114,6 +114,22 @@ class SessionTimeTest {
         }
     }
 
+    /** Its pings may still be in the socket when reading resumes. */
+    @Test
+    void aClientThatWasNotReadGetsAFullTimeoutAfterwards() throws Exception {
+        try (RawClient client = one.connect()) {
+            one.full(true);
+            assertEquals(ErrorCode.OK, client.create("/e", EPHEMERAL));
+            rig.advance(TIMEOUT_MILLIS - TICK_MILLIS);
+            one.full(false);
+
+            rig.advance(TIMEOUT_MILLIS - TICK_MILLIS);
+            assertTrue(lives(client.sessionId));
+            rig.advance(4 * TICK_MILLIS);
+            assertFalse(lives(client.sessionId));
+        }
+    }
+
     @Test
     void aMoveThatComesBeforeTheExpiryInTheOrderWins() throws Exception {
         RawClient client = abandoned();

@@ -21,7 +21,7 @@ public interface ClientSession {
     /** When it expires unless a request arrives: the end of the tick in which its timeout runs out. */
     long dueMillis(long tickMillis);
 
-    /** Records that a request has arrived. */
+    /** Records that a request has arrived, or may have while the server was not reading. */
     void heard(long nowMillis);
 
     /** Records that the client's request to close the session has been submitted. */

@@ -38,6 +38,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
 
         UnreadOutput unreadOutput();
 
+        /** The time that session timeouts go by. */
+        long nowMillis();
+
         /** Runs a task after the event loop has served the sockets that are ready. */
         void runLater(Runnable task);
 
@@ -200,6 +203,14 @@ public final class Connection implements Watcher, FreshReads.Waiter {
                 && (channel.isPaused(Pause.BLOCKED)
                         || channel.isPaused(Pause.OUTSTANDING_LIMIT)
                         || channel.isPaused(Pause.DRAIN));
+    }
+
+    /** Ends a pause. If the server caused it, the session's timeout restarts: the client's pings may still be unread. */
+    public void resumeReading(Pause reason) {
+        if (session != null && isKeptWaiting()) {
+            session.heard(host.nowMillis());
+        }
+        channel.resumeReading(reason);
     }
 
     // ---- output
