@@ -164,7 +164,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         settings.setCore(incarnation.core());
         settings.enter(found.decided());
         useInstalled(found.installed());
-        followed = new FollowedCopy(log, medium::durableState, applied, this::checkpoint);
+        followed = new FollowedCopy(log, medium::durableState, applied, this::checkpoint, outstandingBytesMax);
         medium.setIncarnation(incarnation, null);
         replay.end();
         own.nameOrigin(incarnation.core().self().incarnation());
@@ -241,6 +241,9 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private void roomMade() {
         if (!stopping) {
             medium.workOff(applier.applied());
+        }
+        if (!stopping && !incarnation.isOver() && followed.isBehind()) {
+            followed.flush();
         }
         replay.goOn();
         roomMade.run();

@@ -24,6 +24,7 @@ public final class FollowedCopy {
     private final LogSide log;
     private final Supplier<Position> durableState;
     private final Runnable checkpoint;
+    private final long waitingBytesMax;
     private List<ViewRecord> views = new ArrayList<>();
     private List<Slot> slots = new ArrayList<>();
     private Position after;
@@ -38,8 +39,10 @@ public final class FollowedCopy {
      * @param durableState where the state on the medium stands
      * @param applied where the state stands now, which is there, too
      * @param checkpoint has the state written as it stands
+     * @param heapShareBytes the share of the heap that slots may take while they wait for the log
      */
-    public FollowedCopy(LogSide log, Supplier<Position> durableState, Position applied, Runnable checkpoint) {
+    public FollowedCopy(LogSide log, Supplier<Position> durableState, Position applied, Runnable checkpoint, long heapShareBytes) {
+        this.waitingBytesMax = Math.min(WAITING_BYTES_MAX, heapShareBytes);
         this.log = log;
         this.checkpoint = checkpoint;
         this.durableState = durableState;
@@ -61,7 +64,7 @@ public final class FollowedCopy {
 
     /** Whether so much waits for the disk that no more should be taken. */
     public boolean isBehind() {
-        return waitingBytes >= WAITING_BYTES_MAX;
+        return waitingBytes >= waitingBytesMax;
     }
 
     /** Whether something was applied of which the log has no copy yet, so that the state must not be written. */
@@ -99,7 +102,10 @@ public final class FollowedCopy {
         return some.stream().mapToLong(slot -> slot.payload().length).sum();
     }
 
-    /** Hands what came to the log, unless that still writes what came before. */
+    /**
+     * Hands what came to the log, unless that still writes what came before. While {@link #isBehind}, no feed triggers this,
+     * so call it after each checkpoint: the copy may be waiting for one.
+     */
     public void flush() {
         if (writing == 0) {
             handOver();
@@ -118,7 +124,7 @@ public final class FollowedCopy {
         if (views.isEmpty() && slots.isEmpty()) {
             return;
         }
-        if (!begun && durableState.get().compareTo(after) < 0) {
+        if (awaitsCheckpoint()) {
             beginAnew();
             return;
         }
@@ -145,6 +151,10 @@ public final class FollowedCopy {
         });
     }
 
+    private boolean awaitsCheckpoint() {
+        return !begun && durableState.get().compareTo(after) < 0;
+    }
+
     private void written(int installsBefore) {
         writing--;
         copied |= installsBefore == installs;
@@ -160,6 +170,9 @@ public final class FollowedCopy {
         log.execute(held -> goOn(held, stands), () -> {
             written(installsBefore);
             checkpoint.run();
+            if (!awaitsCheckpoint()) {
+                flush(); // the checkpoint ended while the log thread was busy
+            }
         });
     }
 

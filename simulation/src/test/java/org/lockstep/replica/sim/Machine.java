@@ -110,6 +110,12 @@ final class Machine {
         return 10_000 + world.some(diskNanos);
     }
 
+    /** How long the next checkpoint takes. */
+    long checkpointNanos() {
+        boolean isSlow = config.hasBacklogs() && world.now() < config.calmNanos() && world.oneIn(4);
+        return isSlow ? world.random().nextLong(5 * World.SECOND) : diskNanos();
+    }
+
     void slowDown(int factor) {
         diskNanos = factor * config.flushNanos();
     }

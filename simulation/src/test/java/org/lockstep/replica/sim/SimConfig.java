@@ -110,6 +110,11 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
 
     ReplicaOptions replicaOptions() {
         return new ReplicaOptions(policy, 2000, 700, 6000, logKeptBytes, 1000, zxidsPerView, 1 << 20, 1_000_000, false,
-                1 << 28);
+                hasBacklogs() ? 1 << 14 : 1 << 28);
+    }
+
+    /** Whether the heap is tiny and some checkpoints take seconds, so that every backlog reaches its limit. */
+    boolean hasBacklogs() {
+        return hasStandby() && seed % 2 == 1;
     }
 }

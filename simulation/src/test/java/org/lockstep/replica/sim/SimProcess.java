@@ -169,7 +169,7 @@ final class SimProcess implements MainLoop {
     @Override
     public ExecutorService newWorker(String threadName, boolean inBackground) {
         boolean mayWait = threadName.equals("lockstep-reopen") || machine.disk().files != null && threadName.equals("lockstep-log");
-        return new SimWorker(world, this, mayWait, fatal);
+        return new SimWorker(world, this, mayWait, inBackground ? machine::checkpointNanos : machine::diskNanos, fatal);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.lockstep.replica.loop.FatalHandler;
 
 /** A worker of a process that does everything on its disk: each task takes as long as the disk does. */
@@ -13,12 +14,14 @@ final class SimWorker extends AbstractExecutorService {
     private final SimProcess process;
     private final FatalHandler fatal;
     private final boolean mayWait;
+    private final LongSupplier taskNanos;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private boolean busy;
     private boolean shutdown;
 
     /** @param mayWait whether its tasks wait for others */
-    SimWorker(World world, SimProcess process, boolean mayWait, FatalHandler fatal) {
+    SimWorker(World world, SimProcess process, boolean mayWait, LongSupplier taskNanos, FatalHandler fatal) {
+        this.taskNanos = taskNanos;
         this.world = world;
         this.process = process;
         this.mayWait = mayWait;
@@ -37,7 +40,7 @@ final class SimWorker extends AbstractExecutorService {
     private void next() {
         if (!busy && !tasks.isEmpty()) {
             busy = true;
-            world.after(process.machine().diskNanos(), this::run);
+            world.after(taskNanos.getAsLong(), this::run);
         }
     }
 

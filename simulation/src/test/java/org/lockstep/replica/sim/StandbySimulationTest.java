@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class StandbySimulationTest {
-    private static final long SEEDS = Long.getLong("replica.standbySeeds", 40);
+    private static final long SEEDS = Long.getLong("replica.standbySeeds", 100);
 
     @Test
     void clientsKeepTheirGuaranteesAcrossBothTransitions() {
