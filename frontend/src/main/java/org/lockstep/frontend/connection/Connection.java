@@ -205,7 +205,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
                         || channel.isPaused(Pause.DRAIN));
     }
 
-    /** Ends a pause. If the server caused it, the session's timeout restarts: the client's pings may still be unread. */
+    /** Ends a pause. If the server caused it, the session's timeout restarts: pings may still be unread. */
     public void resumeReading(Pause reason) {
         if (session != null && isKeptWaiting()) {
             session.heard(host.nowMillis());
