@@ -104,7 +104,7 @@ final class Medium {
     /** True when the medium cannot keep up, and the heap would fill with what waits for it. */
     boolean isBehind() {
         return flushes.unflushedBytes() >= unflushedBytesMax || checkpointer.unwrittenBytes() >= unwrittenBytesMax
-                || state.changedBytes() >= changedBytesMax;
+                || state.changedBytes() + checkpointer.compactionBytes() >= changedBytesMax;
     }
 
     /** A slot of so many bytes is applied. */

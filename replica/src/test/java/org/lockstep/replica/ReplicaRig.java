@@ -6,6 +6,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -51,10 +52,26 @@ final class ReplicaRig implements ViewListener {
     final AtomicInteger checkpointCount = new AtomicInteger();
     /** Whether somebody reads an earlier checkpoint. */
     volatile boolean pinned;
+    /** What each checkpoint leaves for the compaction, which halves it with every step that it gets a permit for. */
+    volatile long backlogPerCheckpoint;
+    final Semaphore compactionSteps = new Semaphore(0);
+    private volatile long backlog;
     private final CheckpointStore store = new CheckpointStore() {
         @Override
         public void write(Checkpoint checkpoint) {
+            backlog += backlogPerCheckpoint;
             checkpointCount.incrementAndGet();
+        }
+
+        @Override
+        public long compactionBacklog() {
+            return backlog;
+        }
+
+        @Override
+        public void compact() {
+            compactionSteps.acquireUninterruptibly();
+            backlog /= 2;
         }
 
         @Override

@@ -273,4 +273,22 @@ class ReplicaTest {
             Thread.sleep(10);
         }
     }
+
+    @Test
+    void writesGoOnAfterOneStepOfALongCompaction() throws InterruptedException {
+        ReplicaRig rig = start(1, FsyncPolicy.DURABLE, ReplicaOptions.ZXIDS_PER_VIEW).get(0);
+        rig.backlogPerCheckpoint = 1_000_000; // about 1.5 times what the rig's heap allows
+        try {
+            rig.loop.execute(rig.replica::checkpoint);
+            for (int i = 0; !rig.onLoop(rig.replica::isFull); i++) {
+                assertTrue(i < 2000, "the backlog does not hold back writes");
+                Thread.sleep(10);
+            }
+            rig.compactionSteps.release();
+            write(rigs, "beside", 10);
+            assertFalse(rig.onLoop(rig.replica::isFull));
+        } finally {
+            rig.compactionSteps.release(1000);
+        }
+    }
 }

@@ -8,7 +8,17 @@ import org.lockstep.state.Checkpoint;
 record StoredCheckpoints(LmdbState state) implements CheckpointStore {
     @Override
     public void write(Checkpoint checkpoint) {
-        state.write(checkpoint);
+        state.writeWithoutMerging(checkpoint);
+    }
+
+    @Override
+    public long compactionBacklog() {
+        return state.mergeBacklog();
+    }
+
+    @Override
+    public void compact() {
+        state.mergeStep();
     }
 
     @Override

@@ -48,6 +48,7 @@ final class Deltas {
     private @Nullable DeltaTable older;
     private @Nullable DeltaMerge merge;
     private long mergeDebt;
+    private double mergePace = MERGE_PACE;
     private long treeEntries;
     private long treeLeafPages;
 
@@ -125,8 +126,8 @@ final class Deltas {
                 }
             }
         }
-        double pace = table.size() < fullSize() ? MERGE_PACE : LATE_MERGE_PACE;
-        mergeDebt = older == null ? 0 : mergeDebt + (long) Math.ceil(pace * keys.size());
+        mergePace = table.size() < fullSize() ? MERGE_PACE : LATE_MERGE_PACE;
+        mergeDebt = older == null ? 0 : mergeDebt + (long) Math.ceil(mergePace * keys.size());
         return table;
     }
 
@@ -161,29 +162,45 @@ final class Deltas {
         system.put(txn, SIZES, sizes.array());
     }
 
+    /** How many new entries the merge has yet to keep pace with; 0 if that takes less than a step. */
+    long mergeBacklog() {
+        DeltaTable source = older;
+        if (source == null) {
+            return 0;
+        }
+        int remaining = merge == null ? source.size() : merge.remaining();
+        return mergeDebt < Math.min(sliceSize(source), remaining)
+                ? 0
+                : (long) Math.ceil(Math.min(mergeDebt, remaining) / mergePace);
+    }
+
     /**
-     * Merges as much of the older table as the last runs call for, and empties it at the end.
+     * Small commits keep the file small, because freed pages are reused two commits later. They also keep each fsync
+     * short, and the log's fsyncs may have to wait for it.
+     */
+    private int sliceSize(DeltaTable source) {
+        return (int) (limits.slicePages() * Math.max(1, source.size() / Math.max(1, treeLeafPages)));
+    }
+
+    /**
+     * Merges the next slice of the older table, if there is one, and empties it after the last.
      *
      * @param commit runs a change in a transaction, perhaps several times, and commits it
      */
-    void merge(Consumer<LmdbEnv.Change> commit) {
+    void mergeStep(Consumer<LmdbEnv.Change> commit) {
         DeltaTable source = older;
         if (source == null) {
             return;
         }
         DeltaMerge current = merge != null ? merge : new DeltaMerge(env.file(), source, nodes);
         merge = current;
-        // Small commits keep the file small, because freed pages are reused two commits later. They also keep each
-        // fsync short, and the log's fsyncs may have to wait for it.
-        int slice = (int) (limits.slicePages() * Math.max(1, source.size() / Math.max(1, treeLeafPages)));
-        while (current.remaining() > 0 && mergeDebt >= Math.min(slice, current.remaining())) {
-            commit.accept(txn -> {
-                reader.begin(txn, this);
-                current.mergeSlice(txn, reader, slice);
-            });
-            current.committed();
-            mergeDebt -= slice;
-        }
+        int slice = sliceSize(source);
+        commit.accept(txn -> {
+            reader.begin(txn, this);
+            current.mergeSlice(txn, reader, slice);
+        });
+        current.committed();
+        mergeDebt -= slice;
         if (current.remaining() == 0) {
             commit.accept(txn -> {
                 source.dbi().drop(txn);

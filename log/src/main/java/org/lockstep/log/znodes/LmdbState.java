@@ -67,6 +67,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private volatile long usedBytes;
     private volatile long freeBytes;
     private volatile long deltaCount;
+    private volatile long mergeBacklog;
     private boolean failed;
     private final UncheckedMark unchecked;
     private volatile boolean checked;
@@ -414,11 +415,16 @@ public final class LmdbState implements StateBase, AutoCloseable {
      * @throws LogFailedException when the medium fails; the state then stands where it stood, and the process must stop
      */
     public void write(Checkpoint checkpoint) {
-        if (failed) {
-            throw new LogFailedException("an earlier operation on " + env.file() + " failed; restart this server");
+        writeWithoutMerging(checkpoint);
+        while (mergeBacklog > 0) {
+            mergeStep();
         }
+    }
+
+    /** As {@link #write}, but the caller must call {@link #mergeStep} while there is a {@link #mergeBacklog}. */
+    public void writeWithoutMerging(Checkpoint checkpoint) {
         Timer.Context timer = checkpointTime.time();
-        try {
+        modify(() -> {
             synchronized (commitLock) { // preparing may create tables, which is a commit too
                 LmdbEnv.Change changes = writer.prepare(checkpoint, directory.isMarked());
                 commit(txn -> {
@@ -427,8 +433,27 @@ public final class LmdbState implements StateBase, AutoCloseable {
                     system.put(txn, CONTENT_DIGEST, checkpoint.contentDigest());
                 });
             }
-            deltas.merge(this::commit);
-            timer.stop();
+        });
+        timer.stop();
+        checkpointNodes.update(checkpoint.nodeCount());
+    }
+
+    /** How many written updates the merge of {@link Deltas} lags behind; 0 if no step is due. Any thread. */
+    public long mergeBacklog() {
+        return mergeBacklog;
+    }
+
+    /** Merges a few MiB of pages. The thread and the failures are those of {@link #write}. */
+    public void mergeStep() {
+        modify(() -> deltas.mergeStep(this::commit));
+    }
+
+    private void modify(Runnable commits) {
+        if (failed) {
+            throw new LogFailedException("an earlier operation on " + env.file() + " failed; restart this server");
+        }
+        try {
+            commits.run();
         } catch (LmdbNativeException.PageCorruptedException | LmdbNativeException.PageNotFoundException
                 | DataDirectoryException e) {
             failed = true;
@@ -438,7 +463,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             throw env.failed("write a checkpoint to", e);
         }
         deltaCount = deltas.size();
-        checkpointNodes.update(checkpoint.nodeCount());
+        mergeBacklog = deltas.mergeBacklog();
         usedBytes = env.usedBytes();
         freeBytes = countFreeBytes();
         synchronized (readLock) {

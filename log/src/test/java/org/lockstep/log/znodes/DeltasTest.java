@@ -94,6 +94,25 @@ class DeltasTest {
     }
 
     @Test
+    void checkpointsMayComeBetweenTheStepsOfAMerge() {
+        start(SharedSettings.LEVEL_REPLICATED);
+        int interrupted = 0;
+        for (int round = 0; round < 60; round++) {
+            change(100);
+            sample.checkpoint(state::writeWithoutMerging);
+            for (int steps = random.nextInt(30); steps > 0 && state.mergeBacklog() > 0; steps--) {
+                state.mergeStep();
+            }
+            interrupted += state.mergeBacklog() > 0 ? 1 : 0;
+            assertEquals(sample.data, contents(state), "round " + round);
+        }
+        assertTrue(interrupted >= 3, interrupted + " checkpoints left a backlog");
+        reopen();
+        state.check();
+        assertEquals(sample.data, contents(state));
+    }
+
+    @Test
     void snapshotsAndExportsKeepTheirCheckpointWhileItsDeltasAreMerged() {
         start(SharedSettings.LEVEL_REPLICATED);
         while (deltaCount() <= LIMITS.maxTableEntries() + 100) { // until both tables are in use
@@ -220,8 +239,13 @@ class DeltasTest {
         sample.checkpoint();
     }
 
-    /** Small and large updates, deletions and creations, on few enough paths that they often follow each other. */
     private void changeAtRandom(int count) {
+        change(count);
+        sample.checkpoint();
+    }
+
+    /** Small and large updates, deletions and creations, on few enough paths that they often follow each other. */
+    private void change(int count) {
         for (int i = 0; i < count; i++) {
             int child = random.nextInt(SampleState.CHILDREN);
             String path = SampleState.childPath(random.nextInt(4), child) + (child % 25 == 0 ? LONG_NAME : "");
@@ -236,7 +260,6 @@ class DeltasTest {
                 sample.set(path, kind == 1 ? text + ".".repeat(3 * DeltaRecords.MAX_DATA_BYTES) : text);
             }
         }
-        sample.checkpoint();
     }
 
     private static Map<String, String> contents(StateBase base) {

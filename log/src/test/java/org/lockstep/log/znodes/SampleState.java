@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Checkpoint;
@@ -93,8 +94,12 @@ final class SampleState {
     }
 
     void checkpoint() {
+        checkpoint(store::write);
+    }
+
+    void checkpoint(Consumer<Checkpoint> writer) {
         Checkpoint checkpoint = machine.freeze(new byte[1]);
-        store.write(checkpoint);
+        writer.accept(checkpoint);
         machine.checkpointDone(checkpoint);
     }
 

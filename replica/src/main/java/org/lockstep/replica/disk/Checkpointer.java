@@ -24,6 +24,7 @@ public final class Checkpointer {
     private final FatalHandler fatal;
     private final ExecutorService thread;
     private final EarlyCheckpoints early;
+    private final Compactor compactor;
     private long bytesSinceLast;
     private long currentBytes;
     private Checkpoint current;
@@ -43,6 +44,12 @@ public final class Checkpointer {
         this.fatal = fatal;
         this.thread = loop.newWorker(threadName, true);
         this.early = new EarlyCheckpoints(loop::nanoTime, checkpointMillis);
+        this.compactor = new Compactor(loop::execute, thread, store, done, fatal);
+    }
+
+    /** What checkpoints have left to do in the store, in the unit of {@link StateMachine#changedBytes}. */
+    public long compactionBytes() {
+        return compactor.backlogBytes();
     }
 
     /** Payload bytes applied since the last checkpoint began. */
@@ -147,6 +154,7 @@ public final class Checkpointer {
         current = null;
         currentBytes = 0;
         writing = false;
+        compactor.resume();
         done.run();
         if (next != null) {
             Runnable mine = next;
@@ -170,6 +178,7 @@ public final class Checkpointer {
     public void end() {
         ending = true;
         next = null;
+        compactor.end();
     }
 
     /** Waits for the checkpoint being written, if any, and ends the thread. */

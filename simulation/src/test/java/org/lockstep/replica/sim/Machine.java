@@ -20,6 +20,7 @@ import org.lockstep.replica.Replica;
 import org.lockstep.replica.ReplicaResources;
 import org.lockstep.replica.StateDiffersException;
 import org.lockstep.replica.catchup.LogFit;
+import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.IncomingState;
@@ -216,7 +217,7 @@ final class Machine {
         Recovered found = LogFit.of(log, applied, config.policy().isLazy());
         SimulationFailure.require(found != null, "the log of server %d is older than its state, at %s", serverId, applied);
         LostWrites lostWrites = LostWrites.decode(log.record(LostWrites.RECORD));
-        replica = new Replica(begun, state, log, checkpoint -> {
+        CheckpointStore store = checkpoint -> {
             maybeCrash();
             simulation.checker().checkpointed(this, Positions.ofMark(checkpoint.mark()));
             if (disk.files != null) {
@@ -224,7 +225,9 @@ final class Machine {
             }
             stored.write(checkpoint);
             maybeCrash();
-        }, applied, new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
+        };
+        replica = new Replica(begun, state, log, config.hasBacklogs() ? new CompactedStore(store) : store, applied,
+                new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
         SimStateFile.start(begun, replica, stored);
         frontend = new SimFrontend(simulation, this, begun, replica, lostWrites);
         replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0);
