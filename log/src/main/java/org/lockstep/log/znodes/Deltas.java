@@ -34,6 +34,8 @@ final class Deltas {
     private static final double MERGE_PACE = 2.5;
     /** The pace once the newer table is full nevertheless, as after a restart that made the merge begin again. */
     private static final double LATE_MERGE_PACE = 6;
+    /** Bounds the newer table when checkpoints leave the merge no time, as on a very slow disk. */
+    private static final long OVERFULL_FACTOR = 2;
     /** The index takes this many keys at a time, because readers wait meanwhile. */
     private static final int KEYS_PER_LOCK = 512;
 
@@ -162,11 +164,17 @@ final class Deltas {
         system.put(txn, SIZES, sizes.array());
     }
 
-    /** How many new entries the merge has yet to keep pace with; 0 if that takes less than a step. */
+    /**
+     * How many new entries the merge has yet to keep pace with; 0 if that takes less than a step. If the newer table is
+     * overfull, the result is so large that writes wait for the end of the merge.
+     */
     long mergeBacklog() {
         DeltaTable source = older;
         if (source == null) {
             return 0;
+        }
+        if (size() - source.size() >= OVERFULL_FACTOR * fullSize()) {
+            return Integer.MAX_VALUE;
         }
         int remaining = merge == null ? source.size() : merge.remaining();
         return mergeDebt < Math.min(sliceSize(source), remaining)

@@ -113,6 +113,23 @@ class DeltasTest {
     }
 
     @Test
+    void aStarvedMergeHoldsBackAllWritesUntilItEnds() {
+        start(SharedSettings.LEVEL_REPLICATED);
+        while (state.mergeBacklog() < Integer.MAX_VALUE) {
+            assertTrue(deltaCount() < 4 * LIMITS.maxTableEntries(), deltaCount() + " deltas, and writes go on");
+            change(100);
+            sample.checkpoint(state::writeWithoutMerging);
+        }
+        long before = deltaCount();
+        while (state.mergeBacklog() == Integer.MAX_VALUE) {
+            state.mergeStep();
+        }
+        assertEquals(0, state.mergeBacklog());
+        assertTrue(deltaCount() < before);
+        assertEquals(sample.data, contents(state));
+    }
+
+    @Test
     void snapshotsAndExportsKeepTheirCheckpointWhileItsDeltasAreMerged() {
         start(SharedSettings.LEVEL_REPLICATED);
         while (deltaCount() <= LIMITS.maxTableEntries() + 100) { // until both tables are in use
