@@ -18,7 +18,7 @@ import org.lockstep.wire.Paths;
  * {@link EncodedNodes}, which is current for every path without an entry.
  */
 final class Overlay {
-    private static final int NODE_COST_BYTES = 320;
+    static final int NODE_COST_BYTES = 320;
     private static final int STEPS_PER_ENTRY = 3;
     private static final int STEPS_PER_COMMAND = 512;
     /** And such a part of the debt: one command can bring in tens of thousands of entries, which must not pile up. */

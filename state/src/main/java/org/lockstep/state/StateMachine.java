@@ -17,6 +17,9 @@ import org.lockstep.wire.RequestType;
  * The replicated state machine. One thread calls it; only a {@link Checkpoint} it made may be written on another.
  */
 public final class StateMachine {
+    /** The least that a changed znode adds to {@link #changedBytes}. */
+    public static final int MIN_CHANGE_BYTES = Overlay.NODE_COST_BYTES;
+
     /**
      * In place of an error code, and never for a client: the request has done nothing, as it hangs on what a plugged-in provider
      * was not asked. See {@link PluggedSchemes}.

@@ -3,6 +3,7 @@ package org.lockstep.replica.disk;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.state.StateMachine;
 
 /**
  * Compacts the store between checkpoints, one short step at a time. Every step makes room for more writes, so a store
@@ -10,12 +11,6 @@ import org.lockstep.replica.loop.FatalHandler;
  */
 @NullMarked
 final class Compactor {
-    /**
-     * What an update in the backlog counts for. No changed znode counts for less on the heap, so the end of a
-     * checkpoint never takes room away.
-     */
-    private static final int UPDATE_BYTES = 320;
-
     private final Executor loop;
     private final Executor thread;
     private final CheckpointStore store;
@@ -34,8 +29,9 @@ final class Compactor {
         this.fatal = fatal;
     }
 
+    /** An update counts for no more than it did on the heap, so the end of a checkpoint never takes room away. */
     long backlogBytes() {
-        return backlog * UPDATE_BYTES;
+        return backlog * StateMachine.MIN_CHANGE_BYTES;
     }
 
     /** Reads the store's backlog, and works it off. Call this after each checkpoint. */
