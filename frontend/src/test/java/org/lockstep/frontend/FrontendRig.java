@@ -113,6 +113,7 @@ final class FrontendRig implements AutoCloseable {
         private Runnable before = () -> {};
         private Runnable after = () -> {};
         private Runnable roomMade = () -> {};
+        private Consumer<byte[]> sessionReports;
         private boolean holding;
         private boolean lagging;
         private boolean full;
@@ -339,6 +340,16 @@ final class FrontendRig implements AutoCloseable {
 
         int pendingBarriers() {
             return on(barriers::size);
+        }
+
+        @Override
+        public void sendSessionReport(int serverId, byte[] report) {
+            server(serverId).sessionReports.accept(report);
+        }
+
+        @Override
+        public void setSessionReportListener(Consumer<byte[]> listener) {
+            sessionReports = listener;
         }
 
         @Override

@@ -52,6 +52,32 @@ class StandbySessionsTest {
     }
 
     @Test
+    void aLiveSessionSurvivesWhileItsStandbyCannotWriteToTheLog() throws Exception {
+        leave();
+        mover.hold();
+
+        keepAlive(3 * TIMEOUT);
+        assertTrue(member.hasSession(client.sessionId));
+
+        rig.advance(2 * TIMEOUT);
+        assertExpiredBy(member);
+    }
+
+    @Test
+    void aStandbyThatStopsServingLeavesItsClientsAFullTimeoutToReconnect() throws Exception {
+        leave();
+        keepAlive(TIMEOUT);
+        rig.advance(TIMEOUT - 300);
+
+        mover.endServing();
+        rig.advance(TIMEOUT - 200);
+        assertTrue(member.hasSession(client.sessionId));
+
+        rig.advance(TIMEOUT);
+        assertExpiredBy(member);
+    }
+
+    @Test
     void aMemberExpiresASessionThatFallsSilentAtAStandby() throws Exception {
         leave();
         keepAlive(TIMEOUT);

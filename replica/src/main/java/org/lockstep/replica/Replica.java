@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Order;
@@ -200,6 +201,16 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     /** Tells another server something for people who watch over it. It may be lost; at most {@value Notes#BYTES_MAX} bytes. */
     public void tell(int serverId, byte[] note) {
         notes.send(serverId, note);
+    }
+
+    @Override
+    public void sendSessionReport(int serverId, byte[] report) {
+        notes.sendSessionReport(serverId, report);
+    }
+
+    @Override
+    public void setSessionReportListener(Consumer<byte[]> listener) {
+        notes.setSessionReportListener(listener);
     }
 
     /** Sets what this server's configuration asks for. To be called before {@link #start}, and again when it changes. */

@@ -1,6 +1,7 @@
 package org.lockstep.replica;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.lockstep.state.StateMachine;
 
 /**
@@ -61,6 +62,12 @@ public interface RequestOrder {
     default void awaitBarrier(Runnable released) {
         released.run();
     }
+
+    /** Sends the record of a {@code SESSIONS_HEARD} request straight to another server, bypassing the log. It may be lost. */
+    void sendSessionReport(int serverId, byte[] report);
+
+    /** {@code listener} receives what other servers send with {@link #sendSessionReport}. */
+    void setSessionReportListener(Consumer<byte[]> listener);
 
     /** {@code isQuiet} tells whether no client was heard of late, or a single one, which then need not share the event loop. */
     void setQuiet(BooleanSupplier isQuiet);

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.lockstep.fuzz.NoState;
 import org.lockstep.replica.AppliedRequest;
 import org.lockstep.replica.FreshReads;
@@ -126,6 +127,16 @@ final class LoneOrder implements RequestOrder, AppliedRequest {
     @Override
     public boolean awaitFlush(Runnable released) {
         return false;
+    }
+
+    @Override
+    public void sendSessionReport(int serverId, byte[] report) {
+        throw new AssertionError("a server that is alone has nobody to report to");
+    }
+
+    @Override
+    public void setSessionReportListener(Consumer<byte[]> listener) {
+        // no other server sends any
     }
 
     @Override

@@ -229,7 +229,7 @@ final class Dial {
         void onLost(String why) {
             if (connected) {
                 // Its log then has "Unreasonable length", which helps nobody.
-                fail(why + " (the peer may be Apache ZooKeeper, which does not answer this protocol)");
+                fail(why + " (the peer has just stopped, or is Apache ZooKeeper, which does not answer this protocol)");
             }
         }
     }

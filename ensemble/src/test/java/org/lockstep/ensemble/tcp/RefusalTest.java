@@ -179,7 +179,7 @@ class RefusalTest {
             try (Socket dialed = leader.accept()) {
                 assertEquals('L', dialed.getInputStream().read());
             }
-            log.await("(the peer may be Apache ZooKeeper, which does not answer this protocol)");
+            log.await("(the peer has just stopped, or is Apache ZooKeeper, which does not answer this protocol)");
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.lockstep.frontend.audit.AuditLog;
 import org.lockstep.frontend.config.FrontendOptions;
@@ -18,7 +19,6 @@ import org.lockstep.state.SessionListener;
 import org.lockstep.state.SessionOwner;
 import org.lockstep.state.StateMachine;
 import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * again meanwhile, at whichever server.
  *
  * <p>A server outside the view (an observer or a standby voter) expires nobody. The members guard its sessions, as they do those of
- * a server that has left, and it reports periodically, through the log, which ones it has heard from. A voter may leave the view and
- * return with its clients connected, so each view decides anew whether a session is timed here or reported.
+ * a server that has left, and it reports periodically which ones it has heard from ({@link SessionReports}). A voter may leave the view
+ * and return with its clients connected, so each view decides anew whether a session is timed here or reported.
  *
  * <p><b>Time that does not count.</b> A client can be held for silent only while it could have been heard. So the clock of
  * sessions leaves out the time in which this process stood still. And before it expires anybody, this server sends a marker
@@ -55,7 +55,8 @@ public final class Sessions implements SessionListener {
     private static final int EXPIRIES_PER_LOOK_MAX = 1_000;
     /** An observer reports so often within the shortest timeout that a client can have. */
     private static final int REPORTS_PER_TIMEOUT = 4;
-    private static final int REPORTED_AT_ONCE_MAX = 5_000;
+    /** A report is overdue after this fraction of the time between two reports. */
+    private static final int OVERDUE_DIVISOR = 4;
     private static final byte[] NOTHING = {};
 
     private AuditLog audit;
@@ -67,7 +68,7 @@ public final class Sessions implements SessionListener {
     private final ExpiryQueue expiry;
     private final Map<Long, LocalSession> guarded = new HashMap<>();
     private final List<LocalSession> suspects = new ArrayList<>();
-    private final JuteWriter body = new JuteWriter();
+    private final SessionReports reports;
     private final long tickMillis;
     private EnsembleView view;
     private boolean suspended;
@@ -95,6 +96,8 @@ public final class Sessions implements SessionListener {
         this.options = options;
         this.lastTickMillis = clock.nowMillis();
         this.lastReportMillis = lastTickMillis;
+        this.reports = new SessionReports(order);
+        order.setSessionReportListener(report -> SessionReports.decode(report, this::heardDirectly));
     }
 
     /** How often {@link #tick} is to be called. */
@@ -150,6 +153,7 @@ public final class Sessions implements SessionListener {
 
     /** This process is of no view any more: it keeps nobody's time. */
     public void leaveView() {
+        reportLast();
         view = null;
         viewsLeft++;
         suspended = false;
@@ -162,7 +166,15 @@ public final class Sessions implements SessionListener {
 
     /** From here on nobody expires: clients cannot be served here. */
     public void suspend() {
+        reportLast();
         suspended = true;
+    }
+
+    /** The connections are about to close. As after a fail-over, each client gets a full timeout to find another server. */
+    private void reportLast() {
+        if (view != null && !suspended) {
+            reports.sendLast(view, takeUnreported(session -> session.connection != null));
+        }
     }
 
     /** Clients can be served again; as after a fail-over each gets a full timeout. */
@@ -232,6 +244,13 @@ public final class Sessions implements SessionListener {
         }
     }
 
+    private void heardDirectly(long sessionId, int attach) {
+        LocalSession session = guarded.get(sessionId);
+        if (session != null && session.attach == attach) {
+            sessionHeard(sessionId);
+        }
+    }
+
     @Override
     public void diskRoomTold(int serverId, boolean low) {
         diskReports.accept(serverId, low);
@@ -287,6 +306,7 @@ public final class Sessions implements SessionListener {
         if (mustReport) {
             report(now);
         }
+        reports.sendOverdue(view, now);
         if (view.isMember() && !confirming) {
             findSilent(now);
         }
@@ -295,7 +315,8 @@ public final class Sessions implements SessionListener {
     /** This process stood still, which is not its clients' silence. */
     private void leaveOut(long millis) {
         if (millis > WORTH_A_WARNING_MILLIS) {
-            LOG.warn("This server was paused for {} ms; that time does not count towards session timeouts", millis);
+            LOG.warn("This server was paused for {} ms. It expires no session for that, but servers that went on without it may have",
+                    millis);
         }
         stoodStill = true;
         clock.leaveOut(millis);
@@ -320,23 +341,20 @@ public final class Sessions implements SessionListener {
         if (now - lastReportMillis < reportMillis) {
             return;
         }
+        lastReportMillis = now;
+        reports.submit(takeUnreported(LocalSession::isKeptWaiting), now + reportMillis / OVERDUE_DIVISOR);
+    }
+
+    /** The sessions timed elsewhere whose clients were heard from since the last report, or are presumed alive. */
+    private List<LocalSession> takeUnreported(Predicate<LocalSession> presumedAlive) {
         List<LocalSession> heard = new ArrayList<>();
         for (LocalSession session : guarded.values()) {
-            if (!session.timedHere && (session.unreported || session.isKeptWaiting())) {
+            if (!session.timedHere && (session.unreported || presumedAlive.test(session))) {
                 session.unreported = false;
                 heard.add(session);
             }
         }
-        lastReportMillis = now;
-        for (int from = 0; from < heard.size(); from += REPORTED_AT_ONCE_MAX) {
-            report(heard.subList(from, Math.min(heard.size(), from + REPORTED_AT_ONCE_MAX)));
-        }
-    }
-
-    private void report(List<LocalSession> heard) {
-        body.reset().writeInt(heard.size());
-        heard.forEach(session -> body.writeLong(session.id).writeInt(session.attach));
-        order.submit(reply -> {}, OpCode.SESSIONS_HEARD, 0, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
+        return heard;
     }
 
     /** The marker has come through: whoever is still silent expires. */

@@ -1,14 +1,16 @@
 package org.lockstep.replica.catchup;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What servers tell each other beside the order, for people who watch over them; nothing may depend on it. Each note goes as the
+ * What servers tell each other outside the log: monitoring data and session reports. A note may be lost. Each goes as the
  * head of a bulk stream, so it neither waits for slots nor keeps them waiting. On the main event loop.
  */
 public final class Notes {
@@ -16,10 +18,13 @@ public final class Notes {
     static final int BYTES_MAX = BulkSender.HEAD_BYTES_MAX - 1;
     /** No {@link BulkHead.Kind} has this number. */
     private static final byte MARK = -1;
+    /** The first byte of a note that holds a session report. Monitoring uses 0 and 1, and ignores other notes. */
+    private static final byte SESSION_REPORT = 2;
     private static final Logger LOG = LoggerFactory.getLogger(Notes.class);
 
     private Transport transport;
     private BiConsumer<Integer, byte[]> listener = (serverId, note) -> { };
+    private Consumer<byte[]> sessionReportListener = report -> { };
 
     /** An incarnation begins, with these connections; null for a server that is alone. */
     void begin(Transport connections) {
@@ -28,6 +33,14 @@ public final class Notes {
 
     public void setListener(BiConsumer<Integer, byte[]> newListener) {
         listener = newListener;
+    }
+
+    public void setSessionReportListener(Consumer<byte[]> newListener) {
+        sessionReportListener = newListener;
+    }
+
+    public void sendSessionReport(int serverId, byte[] report) {
+        send(serverId, ByteBuffer.allocate(1 + report.length).put(SESSION_REPORT).put(report).array());
     }
 
     /** To a server that cannot be reached it is lost. */
@@ -48,6 +61,10 @@ public final class Notes {
     }
 
     void hear(int serverId, byte[] head) {
-        listener.accept(serverId, Arrays.copyOfRange(head, 1, head.length));
+        if (head.length > 1 && head[1] == SESSION_REPORT) {
+            sessionReportListener.accept(Arrays.copyOfRange(head, 2, head.length));
+        } else {
+            listener.accept(serverId, Arrays.copyOfRange(head, 1, head.length));
+        }
     }
 }

@@ -133,6 +133,10 @@ final class Checker {
 
     void answered(long sessionId) {
         acknowledged++;
+        pinged(sessionId);
+    }
+
+    void pinged(long sessionId) {
         answeredAt.put(sessionId, simulation.world().now());
     }
 

@@ -143,6 +143,12 @@ final class Client {
         heardAt = world.now();
     }
 
+    /** The answer to a ping, too, promises that the session lasts for another timeout. */
+    void pinged() {
+        heard();
+        checker.pinged(sessionId);
+    }
+
     void welcomed(WireLine on, long id) {
         heard();
         SimulationFailure.require(!farewells.isClosed(id), "%s is given a session that was closed", this);
@@ -187,7 +193,9 @@ final class Client {
             return;
         }
         WireLine on = connection;
-        world.after(world.some(simulation.config().thinkNanos()), () -> {
+        SimConfig config = simulation.config();
+        boolean idles = config.hasLongLags() && number % 3 == 0 && world.now() < config.calmNanos();
+        world.after(idles ? config.calmNanos() - world.now() : world.some(config.thinkNanos()), () -> {
             if (on == connection && !silent) {
                 askNow();
             }

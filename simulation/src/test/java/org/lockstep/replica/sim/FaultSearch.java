@@ -25,12 +25,19 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
     enum Mode {
         REPLICA(500),
         REAL_LOG(20),
-        FRONTEND(100);
+        FRONTEND(100),
+        STANDBY(200, SimConfig.FIRST_STANDBY_SEED);
 
         private final long seeds;
+        private final long seedOffset;
 
         Mode(long seeds) {
+            this(seeds, 0);
+        }
+
+        Mode(long seeds, long seedOffset) {
             this.seeds = seeds;
+            this.seedOffset = seedOffset;
         }
     }
 
@@ -42,7 +49,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
         Pattern expected = Pattern.compile(violation);
         ClassLoader withFault = new BrokenReplica(directory, className, original, faulty);
         for (long i = 0; i < mode.seeds; i++) {
-            long seed = (firstSeed - 1 + i) % mode.seeds + 1;
+            long seed = mode.seedOffset + (firstSeed - 1 + i) % mode.seeds + 1;
             Optional<String> found = run(withFault, seed);
             found.ifPresent(message -> System.out.println(className + ", seed " + seed + ": " + message));
             if (found.filter(expected.asPredicate()).isPresent()) {

@@ -103,7 +103,8 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
             ids.add(id);
         }
         List<Integer> observerIds = observers == 0 ? List.of() : List.of(voters + 1);
-        EnsembleOptions options = new EnsembleOptions(ids, policy, 50 * MILLI, 400 * MILLI, 1500 * MILLI, 1000 * MILLI, 100 * MILLI, 300 * MILLI,
+        long slowTimeoutNanos = (hasLongLags() ? 4000 : 1500) * MILLI;
+        EnsembleOptions options = new EnsembleOptions(ids, policy, 50 * MILLI, 400 * MILLI, slowTimeoutNanos, 1000 * MILLI, 100 * MILLI, 300 * MILLI,
                 voters / 2 + 1, bootstrapExpect, window, 1 << 20, 1 << 20, new UUID(seed, 1)).withObservers(observerIds);
         return hasStandby() ? options.withLag(new LagOptions(50 * MILLI, false)) : options;
     }
@@ -116,5 +117,10 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
     /** Whether the heap is tiny and some checkpoints take seconds, so that every backlog reaches its limit. */
     boolean hasBacklogs() {
         return hasStandby() && seed % 2 == 1;
+    }
+
+    /** Whether a standby may lag for longer than a session lasts, as with the default settings, while some clients only ping. */
+    boolean hasLongLags() {
+        return hasBacklogs() && seed % 4 == 1;
     }
 }

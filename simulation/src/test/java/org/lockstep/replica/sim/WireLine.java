@@ -163,7 +163,7 @@ final class WireLine {
             client.onEvent(in.readString(), zxid);
         } else if (xid == PING_XID || xid == WATCHES_XID) {
             SimulationFailure.require(err == ErrorCode.OK, "%s: request %d fails with %d", client, xid, err);
-            client.heard();
+            client.pinged();
         } else {
             Client.Answer answer = awaited.remove(xid);
             SimulationFailure.require(answer != null, "%s hears answer %d, and waits for no such", client, xid);
