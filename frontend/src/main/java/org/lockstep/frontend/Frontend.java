@@ -311,7 +311,7 @@ public final class Frontend implements Reception, ViewListener {
         }
         cutOff = value;
         if (value) {
-            LOG.warn("Lost contact with a majority of the servers: closed {} connections, clients must reconnect to another server", connections.size());
+            warnOfClosing("Lost contact with a majority of the servers");
             unservedSinceMillis = clock.nowMillis();
             sessions.suspend();
         } else {
@@ -322,12 +322,17 @@ public final class Frontend implements Reception, ViewListener {
 
     @Override
     public void excluded() {
-        LOG.warn("No longer in the view: closed {} connections, clients must reconnect to another server", connections.size());
+        warnOfClosing("No longer in the view");
         view = null;
         cutOff = false;
         unservedSinceMillis = clock.nowMillis();
         sessions.leaveView();
         closeConnections();
+    }
+
+    private void warnOfClosing(String memberReason) {
+        String reason = view == null || view.isMember() ? memberReason : "No longer following the log closely enough to serve";
+        LOG.warn("{}: closed {} connections, clients must reconnect to another server", reason, connections.size());
     }
 
     /** Whether clients can have sessions that write. */
