@@ -1,106 +1,102 @@
 package org.lockstep.state;
 
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.IntConsumer;
 
-/** The watches of one table on one path: watchers, each with a set of modes. Small sets are arrays, large ones a map. */
+/**
+ * The watches of one table on one path, as a hash table by watcher id. A watch is one {@code long}, so the garbage collector has
+ * nothing to trace or copy for it: the id (32 bits), its position in the watcher's list of paths (29), and its modes (3).
+ */
 final class PathWatches {
     static final int STANDARD = 1;
     static final int PERSISTENT = 2;
     static final int RECURSIVE = 4;
-    private static final int ARRAY_MAX = 16;
+    static final int ALL_MODES = STANDARD | PERSISTENT | RECURSIVE;
+
+    private static final int MODE_BITS = 3;
+    private static final int MIN_SLOTS = 2;
 
     final String path;
-    /** Repeats the owner of each watch, so that a search reads one array and none of the other watches. */
-    private WatcherState[] watchers = new WatcherState[1];
-    private Watch[] watches = new Watch[1];
+    /** Linear probing. A watch has at least one mode, so 0 is a free slot. */
+    private long[] slots = new long[MIN_SLOTS];
     private int size;
-    private Map<WatcherState, Watch> many;
 
     PathWatches(String path) {
         this.path = path;
     }
 
-    /** Null if {@code watcher} has no watch here. */
-    Watch of(WatcherState watcher) {
-        if (many != null) {
-            return many.get(watcher);
-        }
-        int i = indexOf(watcher);
-        return i < 0 ? null : watches[i];
+    /** 0 if the watcher has no watch here. */
+    int modes(int watcherId) {
+        return (int) slots[slotOf(watcherId)] & ALL_MODES;
     }
 
-    /** Its owner must have no watch here yet. */
-    void add(Watch watch) {
-        if (many == null && size == ARRAY_MAX) {
-            many = new HashMap<>();
-            for (int i = 0; i < size; i++) {
-                many.put(watchers[i], watches[i]);
-            }
-            watchers = null;
-            watches = null;
-        }
-        if (many != null) {
-            many.put(watch.owner, watch);
-            return;
-        }
-        if (size == watchers.length) {
-            watchers = Arrays.copyOf(watchers, size * 2);
-            watches = Arrays.copyOf(watches, size * 2);
-        }
-        watchers[size] = watch.owner;
-        watches[size++] = watch;
+    int position(int watcherId) {
+        return (int) slots[slotOf(watcherId)] >>> MODE_BITS;
     }
 
-    void remove(Watch watch) {
-        if (many != null) {
-            many.remove(watch.owner);
-        } else {
-            removeAt(indexOf(watch.owner));
+    /** Adds a watch or replaces it; {@code modes} must not be 0. */
+    void put(int watcherId, int position, int modes) {
+        if (modes(watcherId) == 0 && 4L * ++size > 3L * slots.length) {
+            resize(2 * slots.length);
         }
+        slots[slotOf(watcherId)] = (long) watcherId << Integer.SIZE | (long) position << MODE_BITS | modes;
     }
 
-    private void removeAt(int i) {
-        size--;
-        watchers[i] = watchers[size];
-        watches[i] = watches[size];
-        watchers[size] = null;
-        watches[size] = null;
-    }
-
-    private int indexOf(WatcherState watcher) {
-        for (int i = 0; i < size; i++) {
-            if (watchers[i] == watcher) {
-                return i;
+    /** Removes a watch that exists. */
+    void remove(int watcherId) {
+        int mask = slots.length - 1;
+        int hole = slotOf(watcherId);
+        for (int slot = (hole + 1) & mask; slots[slot] != 0; slot = (slot + 1) & mask) {
+            // A search ends at a free slot, so move back each watch whose search would cross the hole.
+            if (((slot - hash(idOf(slots[slot]))) & mask) >= ((slot - hole) & mask)) {
+                slots[hole] = slots[slot];
+                hole = slot;
             }
         }
-        return -1;
+        slots[hole] = 0;
+        if (--size > 0 && size < slots.length / 8) {
+            resize(slots.length / 2);
+        }
     }
 
-    /** Tests every watch once. Nothing else may change this object meanwhile. */
-    void removeIf(Predicate<Watch> isOver) {
-        if (many != null) {
-            many.values().removeIf(isOver);
-            return;
-        }
-        for (int i = size - 1; i >= 0; i--) {
-            if (isOver.test(watches[i])) {
-                removeAt(i);
+    /** The visitor must not change this object. */
+    void forEachWatcher(IntConsumer visitor) {
+        for (long watch : slots) {
+            if (watch != 0) {
+                visitor.accept(idOf(watch));
             }
         }
-    }
-
-    void forEach(Consumer<Watch> visitor) {
-        removeIf(watch -> {
-            visitor.accept(watch);
-            return false;
-        });
     }
 
     int size() {
-        return many != null ? many.size() : size;
+        return size;
+    }
+
+    private void resize(int slotCount) {
+        long[] old = slots;
+        slots = new long[slotCount];
+        for (long watch : old) {
+            if (watch != 0) {
+                slots[slotOf(idOf(watch))] = watch;
+            }
+        }
+    }
+
+    /** The watcher's slot, or the free one that it would get. */
+    private int slotOf(int watcherId) {
+        int mask = slots.length - 1;
+        int slot = hash(watcherId) & mask;
+        while (slots[slot] != 0 && idOf(slots[slot]) != watcherId) {
+            slot = (slot + 1) & mask;
+        }
+        return slot;
+    }
+
+    private static int hash(int watcherId) {
+        int product = watcherId * 0x9E3779B9;
+        return product ^ product >>> Short.SIZE;
+    }
+
+    private static int idOf(long watch) {
+        return (int) (watch >>> Integer.SIZE);
     }
 }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import org.lockstep.wire.EventType;
 import org.lockstep.wire.Perms;
 
@@ -21,10 +22,14 @@ final class Watches {
     static final int TYPE_PERSISTENT = 4;
     static final int TYPE_RECURSIVE = 5;
     private static final int DROPPED_AT_ONCE_MAX = 512;
-    private static final int ALL_MODES = PathWatches.STANDARD | PathWatches.PERSISTENT | PathWatches.RECURSIVE;
 
     private final AccessControl access;
     private final Map<Watcher, WatcherState> watchers = new IdentityHashMap<>();
+    private final ArrayList<WatcherState> byId = new ArrayList<>();
+    private final ArrayDeque<Integer> freeIds = new ArrayDeque<>();
+    /** The watchers of the path that is firing. */
+    private final ArrayList<WatcherState> found = new ArrayList<>();
+    private final IntConsumer addToFound = id -> found.add(byId.get(id));
     private final Table data = new Table();
     private final Table child = new Table();
     private final ArrayList<WatcherState> targets = new ArrayList<>();
@@ -79,14 +84,14 @@ final class Watches {
     }
 
     private boolean add(Table table, String path, Watcher watcher, int mode) {
-        WatcherState state = watchers.computeIfAbsent(watcher, WatcherState::new);
+        WatcherState state = stateOf(watcher);
         if (!leaving.isEmpty()) { // nobody is refused for the watches of those who are gone, and they do not pile up
             long bytesWanted = bytes - HeapShare.costBytes(path);
             dropLeft(dropped -> bytes <= bytesWanted);
         }
         PathWatches watches = table.byPath.get(path);
-        Watch watch = watches == null ? null : watches.of(state);
-        if (watch == null) {
+        int modes = watches == null ? 0 : watches.modes(state.id);
+        if (modes == 0) {
             long cost = HeapShare.costBytes(path);
             if (!limits.haveRoom(cost, state.bytes, bytes)) {
                 refusedCount++;
@@ -94,19 +99,30 @@ final class Watches {
             }
             state.bytes += cost;
             bytes += cost;
-            watch = new Watch(state, watches != null ? watches : table.byPath.computeIfAbsent(path, PathWatches::new));
-            watch.on.add(watch);
-            chainOf(table, state).add(watch);
             table.watchCount++;
         }
-        if ((mode & ~watch.modes) == PathWatches.RECURSIVE) {
+        if ((mode & ~modes) == PathWatches.RECURSIVE) {
             recursive.add(path);
         }
-        watch.modes |= mode;
+        pathsOf(table, state).put(watches != null ? watches : table.byPath.computeIfAbsent(path, PathWatches::new), modes | mode);
         return true;
     }
 
-    private Watch.Chain chainOf(Table table, WatcherState state) {
+    private WatcherState stateOf(Watcher watcher) {
+        WatcherState state = watchers.get(watcher);
+        if (state == null) {
+            if (freeIds.isEmpty()) {
+                freeIds.push(byId.size());
+                byId.add(null);
+            }
+            state = new WatcherState(watcher, freeIds.pop());
+            byId.set(state.id, state);
+            watchers.put(watcher, state);
+        }
+        return state;
+    }
+
+    private WatchedPaths pathsOf(Table table, WatcherState state) {
         return table == data ? state.dataWatches : state.childWatches;
     }
 
@@ -126,20 +142,15 @@ final class Watches {
         return remove(data, path, state, dataModes(type)) | remove(child, path, state, childModes(type));
     }
 
-    private static Watch find(Table table, String path, WatcherState state) {
-        PathWatches watches = table.byPath.get(path);
-        return watches == null ? null : watches.of(state);
-    }
-
     private static int modes(Table table, String path, WatcherState state) {
-        Watch watch = find(table, path, state);
-        return watch == null ? 0 : watch.modes;
+        PathWatches watches = table.byPath.get(path);
+        return watches == null ? 0 : watches.modes(state.id);
     }
 
     private static int dataModes(int type) {
         return switch (type) {
             case TYPE_DATA -> PathWatches.STANDARD;
-            case TYPE_ANY -> ALL_MODES;
+            case TYPE_ANY -> PathWatches.ALL_MODES;
             case TYPE_PERSISTENT -> PathWatches.PERSISTENT;
             case TYPE_RECURSIVE -> PathWatches.RECURSIVE;
             default -> 0;
@@ -149,41 +160,38 @@ final class Watches {
     private static int childModes(int type) {
         return switch (type) {
             case TYPE_CHILDREN -> PathWatches.STANDARD;
-            case TYPE_ANY -> ALL_MODES;
+            case TYPE_ANY -> PathWatches.ALL_MODES;
             case TYPE_PERSISTENT -> PathWatches.PERSISTENT;
             default -> 0;
         };
     }
 
     private boolean remove(Table table, String path, WatcherState state, int unwanted) {
-        Watch watch = find(table, path, state);
-        if (watch == null || (watch.modes & unwanted) == 0) {
+        PathWatches watches = table.byPath.get(path);
+        return watches != null && remove(table, watches, state, unwanted);
+    }
+
+    private boolean remove(Table table, PathWatches watches, WatcherState state, int unwanted) {
+        int modes = watches.modes(state.id);
+        if ((modes & unwanted) == 0) {
             return false;
         }
-        remove(table, watch, unwanted);
-        return true;
-    }
-
-    private void remove(Table table, Watch watch, int unwanted) {
-        if ((watch.modes & unwanted & PathWatches.RECURSIVE) != 0) {
-            recursive.remove(watch.on.path);
+        if ((modes & unwanted & PathWatches.RECURSIVE) != 0) {
+            recursive.remove(watches.path);
         }
-        watch.modes &= ~unwanted;
-        if (watch.modes == 0) {
-            watch.on.remove(watch);
-            unlink(table, watch);
-            if (watch.on.size() == 0) {
-                table.byPath.remove(watch.on.path);
-            }
+        if ((modes & ~unwanted) != 0) {
+            pathsOf(table, state).put(watches, modes & ~unwanted);
+            return true;
         }
-    }
-
-    private void unlink(Table table, Watch watch) {
-        chainOf(table, watch.owner).remove(watch);
+        pathsOf(table, state).remove(watches);
+        if (watches.size() == 0) {
+            table.byPath.remove(watches.path);
+        }
         table.watchCount--;
-        long cost = HeapShare.costBytes(watch.on.path);
-        watch.owner.bytes -= cost;
+        long cost = HeapShare.costBytes(watches.path);
+        state.bytes -= cost;
         bytes -= cost;
+        return true;
     }
 
     /** A connection is gone and hears nothing any more; false when it has so many watches that {@link #dropLeft} is to follow. */
@@ -197,21 +205,30 @@ final class Watches {
             leaving.add(state);
             return false;
         }
-        return drop(data, state, Turn.ENDLESS) && drop(child, state, Turn.ENDLESS);
+        return drop(state, Turn.ENDLESS);
     }
 
     /** True when no watch is left of connections that are gone. */
     boolean dropLeft(Turn turn) {
-        while (!leaving.isEmpty() && drop(data, leaving.peek(), turn) && drop(child, leaving.peek(), turn)) {
+        while (!leaving.isEmpty() && drop(leaving.peek(), turn)) {
             leaving.poll();
         }
         return leaving.isEmpty();
     }
 
+    private boolean drop(WatcherState state, Turn turn) {
+        if (!drop(data, state, turn) || !drop(child, state, turn)) {
+            return false;
+        }
+        byId.set(state.id, null);
+        freeIds.push(state.id);
+        return true;
+    }
+
     private boolean drop(Table table, WatcherState state, Turn turn) {
-        Watch.Chain chain = chainOf(table, state);
-        while (chain.size() > 0) {
-            remove(table, chain.first(), ALL_MODES);
+        WatchedPaths paths = pathsOf(table, state);
+        while (paths.size() > 0) {
+            remove(table, paths.last(), state, PathWatches.ALL_MODES);
             if (turn.isOver(1)) {
                 return false;
             }
@@ -261,25 +278,20 @@ final class Watches {
         if (watches == null) {
             return;
         }
-        watches.removeIf(watch -> {
-            target(watch.owner);
-            watch.modes &= ~PathWatches.STANDARD;
-            if (watch.modes == 0) {
-                unlink(table, watch);
-            }
-            return watch.modes == 0;
-        });
-        if (watches.size() == 0) {
-            table.byPath.remove(path);
+        watches.forEachWatcher(addToFound);
+        for (int i = 0; i < found.size(); i++) {
+            target(found.get(i));
+            remove(table, watches, found.get(i), PathWatches.STANDARD);
         }
+        found.clear();
     }
 
     private void collectRecursive(String path) {
         PathWatches watches = data.byPath.get(path);
         if (watches != null) {
-            watches.forEach(watch -> {
-                if ((watch.modes & PathWatches.RECURSIVE) != 0) {
-                    target(watch.owner);
+            watches.forEachWatcher(id -> {
+                if ((watches.modes(id) & PathWatches.RECURSIVE) != 0) {
+                    target(byId.get(id));
                 }
             });
         }
@@ -346,6 +358,6 @@ final class Watches {
 
     /** Hands out every watch of the data table, path by path. */
     void forEachData(BiConsumer<String, Watcher> visitor) {
-        data.byPath.forEach((path, watches) -> watches.forEach(watch -> visitor.accept(path, watch.owner.watcher)));
+        data.byPath.forEach((path, watches) -> watches.forEachWatcher(id -> visitor.accept(path, byId.get(id).watcher)));
     }
 }
