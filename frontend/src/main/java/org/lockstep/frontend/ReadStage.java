@@ -146,7 +146,10 @@ final class ReadStage implements Stage {
             return false;
         }
         StreamedReply streamed = large.take(out);
-        if (streamed == null) {
+        LargeReplies.Splice splice = large.takeSplice();
+        if (splice != null) {
+            read.connection.channel.replySpliced(read.xid(), zxid, out, splice.offset(), splice.data());
+        } else if (streamed == null) {
             read.connection.channel.reply(read.xid(), zxid, error, out);
         } else if (streams.send(read.connection, read.xid(), zxid, streamed)) {
             read.connection.channel.stats().lastReplyBytes = 0; // the stream counts its size once that is known

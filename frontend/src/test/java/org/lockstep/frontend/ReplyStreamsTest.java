@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.OpCode;
 
 /** A streamed reply keeps its place among the other output of its connection. */
@@ -86,5 +87,29 @@ class ReplyStreamsTest {
                 client.answer();
             }
         });
+    }
+
+    @Test
+    void splicedDataKeepsItsPlaceAndItsVersion() throws Exception {
+        List<String> values = List.of("a".repeat(500_000), "small", "b".repeat(8191), "c".repeat(8192));
+        client.ask(OpCode.GET_CHILDREN, getBody("/p", false));
+        client.inBackground(() -> {
+            for (String value : values) {
+                client.ask(OpCode.SET_DATA, RawClient.setBody("/p", value));
+                client.ask(OpCode.GET_DATA, getBody("/p", false));
+            }
+        });
+
+        assertEquals(CHILDREN, client.answer().body().readStrings().size());
+        for (String value : values) {
+            JuteReader stat = client.answer().body();
+            JuteReader got = client.answer().body();
+            assertEquals(value, got.readString());
+            assertEquals(stat.remaining(), got.remaining());
+            while (stat.remaining() > 0) {
+                assertEquals(stat.readInt(), got.readInt());
+            }
+        }
+        assertEquals(ErrorCode.NO_NODE, client.exists("/missing"));
     }
 }

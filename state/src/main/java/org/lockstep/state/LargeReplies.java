@@ -19,6 +19,12 @@ public final class LargeReplies {
     /** Only a multiRead has several. Each slows down writes to its znode, so further ones are built in place. */
     private static final int PARTS_PER_REPLY_MAX = 16;
 
+    /** Smaller data is cheaper to copy twice. */
+    private static final int SPLICED_BYTES_MIN = 8 << 10;
+
+    /** A znode's data, which belongs at {@code offset} of what the read has written. It must not be changed. */
+    public record Splice(int offset, byte[] data) {}
+
     /** A part that belongs at {@code offset} of what the read has written. */
     private record Insertion(int offset, ReplyPart part) {}
 
@@ -27,6 +33,7 @@ public final class LargeReplies {
     private final List<Insertion> insertions = new ArrayList<>();
     private final Set<StreamedReply> open = new LinkedHashSet<>();
     private @Nullable StreamedReply building;
+    private @Nullable Splice splice;
     private long heapBytes;
 
     /**
@@ -52,9 +59,17 @@ public final class LargeReplies {
         return bytes > inlineBytesMax && canStream();
     }
 
-    void addData(JuteWriter out, byte[] data) {
-        building();
-        insertions.add(new Insertion(out.writeInt(data.length).length(), new ReplyPart.Bytes(data, 0, data.length)));
+    /** Writes the data of a getData reply, or only its length if the data is to be streamed or spliced in. */
+    void writeData(JuteWriter out, byte @Nullable [] data) {
+        if (data != null && shouldStream(data.length)) {
+            building();
+            int offset = out.writeInt(data.length).length();
+            insertions.add(new Insertion(offset, new ReplyPart.Bytes(data, 0, data.length)));
+        } else if (data != null && data.length >= SPLICED_BYTES_MIN && canStream()) {
+            splice = new Splice(out.writeInt(data.length).length(), data);
+        } else {
+            out.writeBuffer(data);
+        }
     }
 
     void addChildren(JuteWriter out, Overlay overlay, Entry parent) {
@@ -70,12 +85,20 @@ public final class LargeReplies {
 
     /** The current read has failed. */
     void discard() {
+        splice = null;
         insertions.forEach(insertion -> insertion.part.close());
         insertions.clear();
         building = null;
     }
 
-    /** To be called after each successful read, with what it wrote. Returns null if that is the whole reply. */
+    /** To be called after each successful read. Returns the data that the caller must copy into the reply, if any. */
+    public @Nullable Splice takeSplice() {
+        Splice taken = splice;
+        splice = null;
+        return taken;
+    }
+
+    /** To be called after each successful read, with what it wrote. Returns null if the reply is not streamed. */
     public @Nullable StreamedReply take(JuteWriter out) {
         StreamedReply reply = building;
         if (reply == null) {

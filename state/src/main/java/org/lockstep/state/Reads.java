@@ -134,8 +134,8 @@ final class Reads {
             return NO_ROOM_FOR_WATCH;
         }
         Node node = shown(entry);
-        if (large != null && large.shouldStream(node.dataLength())) {
-            large.addData(out, node.data);
+        if (large != null) {
+            large.writeData(out, node.data);
         } else {
             out.writeBuffer(node.data);
         }

@@ -268,7 +268,7 @@ public final class StateMachine {
         return read(opcode, sessionId, identities, body, watcher, out, neverStreamed);
     }
 
-    /** As the other, but leaves parts that are too large out of {@code out}, for {@link LargeReplies#take}. */
+    /** As the other, but leaves parts that are too large out of {@code out}, to be taken from {@code large}. */
     public int read(int opcode, long sessionId, Identities identities, JuteReader body, Watcher watcher, JuteWriter out,
             LargeReplies large) throws MalformedRecordException {
         overlay.settleDebt();

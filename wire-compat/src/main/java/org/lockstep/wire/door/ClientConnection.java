@@ -240,16 +240,27 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         int bodyBytes = body == null ? 0 : body.length();
-        ByteBuf out = output(Integer.BYTES + REPLY_HEADER_BYTES + bodyBytes);
-        out.writeInt(REPLY_HEADER_BYTES + bodyBytes);
-        out.writeInt(xid);
-        out.writeLong(zxid);
-        out.writeInt(err);
+        ByteBuf out = beginReply(xid, zxid, err, bodyBytes);
         if (bodyBytes > 0) {
             out.writeBytes(body.array(), 0, bodyBytes);
         }
+    }
+
+    /** Appends a successful reply with {@code data} inserted at {@code offset} of {@code body}, which saves copying it there. */
+    public void replySpliced(int xid, long zxid, JuteWriter body, int offset, byte[] data) {
+        if (phase != Phase.CLOSING) {
+            beginReply(xid, zxid, 0, body.length() + data.length)
+                    .writeBytes(body.array(), 0, offset)
+                    .writeBytes(data)
+                    .writeBytes(body.array(), offset, body.length() - offset);
+        }
+    }
+
+    private ByteBuf beginReply(int xid, long zxid, int err, int bodyBytes) {
+        ByteBuf out = output(Integer.BYTES + REPLY_HEADER_BYTES + bodyBytes);
         stats.lastReplyBytes = REPLY_HEADER_BYTES + bodyBytes;
         stats.sentCount++;
+        return out.writeInt(REPLY_HEADER_BYTES + bodyBytes).writeInt(xid).writeLong(zxid).writeInt(err);
     }
 
     /** Appends a watch event; {@code zxid} is that of the change, -1 for the catch-up events of setWatches. */
