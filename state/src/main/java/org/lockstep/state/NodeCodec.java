@@ -1,5 +1,7 @@
 package org.lockstep.state;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -12,6 +14,7 @@ public final class NodeCodec {
     private static final byte FORMAT = 1;
     private static final int FLAG_OPEN_ACL = 1;
     private static final int FLAG_NULL_DATA = 2;
+    private static final int FIXED_BYTES = 2 + 6 * Long.BYTES + 4 * Integer.BYTES;
 
     private final BytesCache<AclList> shared = new BytesCache<>(512, 1024);
     private final JuteReader in = new JuteReader();
@@ -37,8 +40,36 @@ public final class NodeCodec {
         }
     }
 
+    /**
+     * Where the data begins of the node at {@code offset} of {@code record}. The record need not have been verified: if it is
+     * malformed, the result is still within it.
+     */
+    public static int dataOffset(ByteBuffer record, long offset) {
+        int end = record.limit();
+        long at = offset + FIXED_BYTES;
+        if (at + Integer.BYTES <= end && (record.get((int) offset + 1) & FLAG_OPEN_ACL) == 0) {
+            int count = record.getInt((int) at);
+            at += Integer.BYTES;
+            for (int i = 0; i < count && at < end; i++) {
+                at = skipBuffer(record, skipBuffer(record, at + Integer.BYTES)); // permissions, scheme, id
+            }
+        }
+        return (int) Math.min(at, end);
+    }
+
+    /** The position after the length-prefixed field at {@code at}; beyond the limit if the field does not fit. */
+    public static long skipBuffer(ByteBuffer record, long at) {
+        long start = at + Integer.BYTES;
+        return start > record.limit() ? start : start + Math.max(0, record.getInt((int) at));
+    }
+
     /** Decodes a node from exactly {@code length} bytes. */
     public Node decode(byte[] bytes, int offset, int length) throws MalformedRecordException {
+        return decode(bytes, offset, length, null);
+    }
+
+    /** @param separateData the node's data, which it keeps, if {@code bytes} end before that; else null */
+    public Node decode(byte[] bytes, int offset, int length, byte[] separateData) throws MalformedRecordException {
         in.wrap(bytes, offset, length);
         byte format = in.readByte();
         if (format != FORMAT) {
@@ -59,8 +90,7 @@ public final class NodeCodec {
         AclList acl = (flags & FLAG_OPEN_ACL) != 0 ? AclList.OPEN : readAcl();
         byte[] data = null;
         if ((flags & FLAG_NULL_DATA) == 0) {
-            data = new byte[in.remaining()];
-            System.arraycopy(bytes, in.position(), data, 0, data.length);
+            data = separateData != null ? separateData : Arrays.copyOfRange(bytes, in.position(), offset + length);
         }
         return new Node(czxid, mzxid, pzxid, ctimeMillis, mtimeMillis, version, cversion, aversion, childCount, owner, acl, data);
     }

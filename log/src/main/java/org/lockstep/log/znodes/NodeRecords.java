@@ -52,9 +52,7 @@ final class NodeRecords {
         }
         codec.encodeHead(node, out);
         byte[] data = node.data == null ? NO_DATA : node.data;
-        checksum(keys, out.array(), CRC_BYTES, out.length());
-        crc.update(data);
-        out.setInt(0, (int) crc.getValue());
+        out.setInt(0, checksum(keys, out.array(), out.length(), data));
         return data;
     }
 
@@ -74,15 +72,18 @@ final class NodeRecords {
         return direct.clear().put(out.array(), 0, out.length()).put(data).flip();
     }
 
-    /** The node in {@code value}, found under {@code keys}' current key. */
+    /** The node in {@code value}, found under {@code keys}' current key. Its data is copied once. */
     Node decode(NodeKeys keys, ByteBuffer value) {
         int length = value.remaining();
         if (length < CRC_BYTES || length > VALUE_BYTES_MAX) {
             throw damaged("a node has an invalid length of " + length + " bytes");
         }
-        byte[] bytes = length <= scratch.length ? scratch : grow(length);
-        value.get(0, bytes, 0, length);
-        if (checksum(keys, bytes, CRC_BYTES, length) != value.getInt(0)) {
+        // Checksum the copies: if a damaged length reaches beyond the file, copying throws, but a checksum would crash the JVM.
+        int headLength = NodeCodec.dataOffset(value, keys.longName() == null ? CRC_BYTES : NodeCodec.skipBuffer(value, CRC_BYTES));
+        byte[] bytes = headLength <= scratch.length ? scratch : grow(headLength);
+        byte[] data = new byte[length - headLength];
+        value.get(0, bytes, 0, headLength).get(headLength, data);
+        if (checksum(keys, bytes, headLength, data) != value.getInt(0)) {
             throw damaged("the checksum of a node is wrong");
         }
         int offset = CRC_BYTES;
@@ -94,7 +95,7 @@ final class NodeRecords {
             offset = nameEnd;
         }
         try {
-            return codec.decode(bytes, offset, length - offset);
+            return codec.decode(bytes, offset, headLength - offset, data);
         } catch (MalformedRecordException e) {
             throw DirectoryFormat.otherVersion(file, e.getMessage());
         }
@@ -143,10 +144,11 @@ final class NodeRecords {
         return bytes;
     }
 
-    private int checksum(NodeKeys keys, byte[] bytes, int from, int to) {
+    private int checksum(NodeKeys keys, byte[] head, int headLength, byte[] data) {
         crc.reset();
         crc.update(keys.bytes(), 0, keys.length());
-        crc.update(bytes, from, to - from);
+        crc.update(head, CRC_BYTES, headLength - CRC_BYTES);
+        crc.update(data);
         return (int) crc.getValue();
     }
 
