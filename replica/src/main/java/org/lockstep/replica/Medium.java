@@ -152,13 +152,23 @@ final class Medium {
         if (flushes.isDue()) {
             incarnation.requestFlush(applied);
         }
-        if (checkpointer.bytesSinceLast() > Math.min(options.checkpointBytes(), unwrittenBytesMax / 2)
-                || checkpointer.isIdle() && state.changedBytes() > changedBytesMax / 2) {
+        if (hasEnoughForCheckpoint() || checkpointer.isIdle() && state.changedBytes() > changedBytesMax / 2) {
             checkpoint(applied);
         } else if (checkpointer.isDueEarly()) {
             retention.checkpointComesEarly();
             checkpoint(applied);
         }
+    }
+
+    /**
+     * While writes keep replacing the same few znodes, a later checkpoint is no larger. It then waits for three quarters of the
+     * allowed backlog, unless the disk is short of space for the longer log.
+     */
+    private boolean hasEnoughForCheckpoint() {
+        long usualBytes = Math.min(options.checkpointBytes(), unwrittenBytesMax / 2);
+        long appliedBytes = checkpointer.bytesSinceLast();
+        return appliedBytes > usualBytes
+                && (state.changedBytes() > usualBytes || appliedBytes > unwrittenBytesMax / 4 * 3 || roomIsScarce.getAsBoolean());
     }
 
     /** Writes the state as it stands now, at {@code applied}; when the log is flushed up to there, if it must be. */

@@ -50,6 +50,7 @@ final class ReplicaRig implements ViewListener {
     final MemoryDisk disk = new MemoryDisk();
     /** Checkpoints that were to be stored; none is. */
     final AtomicInteger checkpointCount = new AtomicInteger();
+    long checkpointBytes = Long.MAX_VALUE;
     /** Whether somebody reads an earlier checkpoint. */
     volatile boolean pinned;
     /** What each checkpoint leaves for the compaction, which halves it with every step that it gets a permit for. */
@@ -103,7 +104,7 @@ final class ReplicaRig implements ViewListener {
         loop = new ThreadLoop("replica-" + serverId, (what, e) -> replica.fail(what, e));
         state = new StateMachine(new NothingStored(), new StateOptions(false, true, true, false, true, 1 << 20));
         MemberLog log = disk.open();
-        ReplicaOptions options = new ReplicaOptions(policy, 1 << 20, CHECKPOINT_MILLIS, Long.MAX_VALUE, 1 << 30, 10_000, zxidsPerView,
+        ReplicaOptions options = new ReplicaOptions(policy, 1 << 20, CHECKPOINT_MILLIS, checkpointBytes, 1 << 30, 10_000, zxidsPerView,
                 2 << 20, 1000, false, 1 << 30);
         replica = new Replica(loop, state, log, store, Position.START,
                 new ReplicaResources() {
@@ -215,6 +216,10 @@ final class ReplicaRig implements ViewListener {
         JuteWriter body = new JuteWriter().writeString(path).writeBuffer(new byte[] {1}).writeInt(1).writeInt(Perms.ALL)
                 .writeString("world").writeString("anyone").writeInt(0);
         return submit(OpCode.CREATE, sessionId(), body);
+    }
+
+    CompletableFuture<long[]> set(String path, byte[] data) {
+        return submit(OpCode.SET_DATA, sessionId(), new JuteWriter().writeString(path).writeBuffer(data).writeInt(-1));
     }
 
     CompletableFuture<long[]> openSession() {

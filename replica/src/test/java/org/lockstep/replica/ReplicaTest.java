@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Position;
@@ -270,6 +271,27 @@ class ReplicaTest {
         for (int i = 0; rig.checkpointCount.get() == before; i++) {
             assertTrue(i < 2000, "no checkpoint has come");
             write(rigs, "more" + i + "-", 1);
+            Thread.sleep(10);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, false, 10", "2, false, 30", "2, true, 10"})
+    void overwritesPostponeACheckpointUpToABound(int znodes, boolean diskIsLow, int expectedSets) throws InterruptedException {
+        ReplicaRig rig = new ReplicaRig(1, List.of(1), FsyncPolicy.DURABLE, network, ReplicaOptions.ZXIDS_PER_VIEW);
+        rigs.add(rig);
+        rig.checkpointBytes = 1_000_000;
+        rig.start();
+        rig.awaitView(1, 1);
+        rig.loop.execute(() -> rig.replica.setRoomIsScarce(() -> diskIsLow));
+        rig.openSession().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+        write(rigs, "n", znodes);
+        for (int i = 0; i < expectedSets; i++) {
+            assertEquals(0, rig.checkpointCount.get(), "after " + i + " sets");
+            assertEquals(0, rig.set("/n0-" + i % znodes, new byte[100_000]).orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join()[1]);
+        }
+        for (int i = 0; rig.checkpointCount.get() == 0; i++) {
+            assertTrue(i < 2000, "no checkpoint was written");
             Thread.sleep(10);
         }
     }
