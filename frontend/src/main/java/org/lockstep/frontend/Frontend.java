@@ -493,6 +493,16 @@ public final class Frontend implements Reception, ViewListener {
     }
 
     @Override
+    public boolean wantsPrefetch() {
+        return order.state().wantsPrefetch();
+    }
+
+    @Override
+    public void prefetch(int[] pathHashes, int count) {
+        order.state().prefetch(pathHashes, count);
+    }
+
+    @Override
     public void onReadComplete(ClientConnection channel) {
         Connection connection = connectionOf(channel);
         if (burstHasWrites) {

@@ -26,6 +26,8 @@ final class EncodedNodes {
     private static final int ADDRESS_BITS = 48;
     private static final long ADDRESS_MASK = (1L << ADDRESS_BITS) - 1;
     private static final int NOT_FOUND = -1;
+    private static final int CACHE_LINE_BYTES = 64;
+    private static final int PREFETCHED_LINES = 4;
 
     private final int slotCount;
     private final int segmentShift;
@@ -38,6 +40,7 @@ final class EncodedNodes {
     private long end;
 
     private long oldest;
+    private long[] prefetched = {};
 
     EncodedNodes(long budgetBytes) {
         slotCount =
@@ -68,6 +71,43 @@ final class EncodedNodes {
         } catch (MalformedRecordException e) {
             throw new IllegalStateException("the cached form of " + path + " cannot be decoded", e);
         }
+    }
+
+    boolean isInUse() {
+        return slots.length > 0;
+    }
+
+    /** See {@link StateMachine#prefetch}. The result means nothing. */
+    int prefetch(int[] pathHashes, int count) {
+        if (!isInUse()) {
+            return 0;
+        }
+        if (prefetched.length < count) {
+            prefetched = new long[pathHashes.length];
+        }
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            int first = bucketOf(hash(pathHashes[i]));
+            sum += slots[first] + slots[first + SLOTS_PER_BUCKET - 1];
+        }
+        int found = 0;
+        for (int i = 0; i < count; i++) {
+            long hash = hash(pathHashes[i]);
+            int first = bucketOf(hash);
+            for (int slot = first; slot < first + SLOTS_PER_BUCKET; slot++) {
+                if (matches(slots[slot], hash)) {
+                    prefetched[found++] = slots[slot];
+                    break;
+                }
+            }
+        }
+        for (int i = 0; i < found; i++) {
+            byte[] segment = segmentOf(prefetched[i]);
+            for (int line = 0; line < PREFETCHED_LINES; line++) {
+                sum += segment[offsetOf(prefetched[i] + line * CACHE_LINE_BYTES)];
+            }
+        }
+        return (int) sum;
     }
 
     /** Adds a znode that is not here, unless it is too large. */
@@ -116,7 +156,7 @@ final class EncodedNodes {
         if (end > ADDRESS_MASK - 2L * MAX_SEGMENT_BYTES) {
             clear();
         }
-        if (slots.length == 0) {
+        if (!isInUse()) {
             slots = new long[slotCount];
         }
         if (offsetOf(end) + length > segmentBytes()) {
@@ -133,7 +173,7 @@ final class EncodedNodes {
             segment[at + HEADER_BYTES + i] = (byte) path.charAt(i);
         }
         System.arraycopy(scratch.array(), 0, segment, at + HEADER_BYTES + path.length(), scratch.length());
-        long hash = hash(path);
+        long hash = hash(path.hashCode());
         slots[oldestSlotFrom(bucketOf(hash))] = hash & ~ADDRESS_MASK | end;
         end += length;
     }
@@ -156,18 +196,22 @@ final class EncodedNodes {
     }
 
     private int slotOf(String path) {
-        if (slots.length == 0) {
+        if (!isInUse()) {
             return NOT_FOUND;
         }
-        long hash = hash(path);
+        long hash = hash(path.hashCode());
         int first = bucketOf(hash);
         for (int slot = first; slot < first + SLOTS_PER_BUCKET; slot++) {
             long entry = slots[slot];
-            if (((entry ^ hash) & ~ADDRESS_MASK) == 0 && (entry & ADDRESS_MASK) >= oldest && hasPath(entry, path)) {
+            if (matches(entry, hash) && hasPath(entry, path)) {
                 return slot;
             }
         }
         return NOT_FOUND;
+    }
+
+    private boolean matches(long entry, long hash) {
+        return ((entry ^ hash) & ~ADDRESS_MASK) == 0 && (entry & ADDRESS_MASK) >= oldest;
     }
 
     private boolean hasPath(long address, String path) {
@@ -184,8 +228,8 @@ final class EncodedNodes {
         return true;
     }
 
-    private static long hash(String path) {
-        return path.hashCode() * 0x9E3779B97F4A7C15L;
+    private static long hash(int pathHash) {
+        return pathHash * 0x9E3779B97F4A7C15L;
     }
 
     private int bucketOf(long hash) {

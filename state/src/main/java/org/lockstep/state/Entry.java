@@ -10,7 +10,7 @@ import java.lang.invoke.VarHandle;
  * <p>Everything belongs to the state machine's thread but {@link #valueAt}, which the checkpoint's thread calls. It works
  * because a superseding write stores the frozen value before the new node, and the reader looks in the opposite order.
  */
-final class Entry {
+final class Entry extends PathMap.Keyed {
     private static final VarHandle NODE;
     private static final VarHandle FROZEN;
     private static final VarHandle FROZEN_GENERATION;
@@ -28,7 +28,6 @@ final class Entry {
         }
     }
 
-    final String path;
     private Node node;
     private Node frozen;
     private int frozenGeneration;
@@ -60,12 +59,17 @@ final class Entry {
     private Entry oddNext;
 
     Entry(String path, Node node) {
-        this.path = path;
+        super(path);
         this.node = node;
     }
 
     Node node() {
         return node;
+    }
+
+    @Override
+    int prefetch() {
+        return node == null ? 0 : node.version + node.dataLength();
     }
 
     /** Whether {@code child} stands directly below this node; the root has no say here. */

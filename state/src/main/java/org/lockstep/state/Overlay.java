@@ -2,7 +2,6 @@ package org.lockstep.state;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.function.Consumer;
 import org.lockstep.wire.Paths;
 
@@ -31,7 +30,7 @@ final class Overlay {
     private static final int ENTRY_BUDGET_PARTS = 4;
     private static final int CLEAN_ENTRIES_MAX = 1 << 15;
 
-    private final HashMap<String, Entry> entries = new HashMap<>(1 << 16);
+    private final PathMap<Entry> entries = new PathMap<>();
     private final StateBase base;
     private final long cacheBytesMax;
     private final long cleanBytesMax;
@@ -86,6 +85,16 @@ final class Overlay {
         return load(path, mustKeep);
     }
 
+    /** Whether more znodes have been in use than the entries hold. */
+    boolean hasSpilled() {
+        return encoded.isInUse();
+    }
+
+    /** See {@link StateMachine#prefetch}. The result means nothing. */
+    int prefetch(int[] pathHashes, int count) {
+        return entries.prefetch(pathHashes, count) + encoded.prefetch(pathHashes, count);
+    }
+
     private Entry load(String path, boolean mustKeep) {
         Node cached = encoded.get(path);
         Node node = cached != null ? cached : findInBase(path);
@@ -99,7 +108,7 @@ final class Overlay {
         }
         boolean admitted = hasRoom || ++misses % ADMISSION_INTERVAL == 0;
         if (admitted || mustKeep) {
-            entries.put(path, entry);
+            entries.add(entry);
             recharge(entry);
             entry.queued = true;
             if (admitted) {
@@ -148,7 +157,7 @@ final class Overlay {
         Entry entry = entries.get(path);
         if (entry == null) {
             entry = new Entry(path, null);
-            entries.put(path, entry);
+            entries.add(entry);
         }
         return entry;
     }
@@ -378,7 +387,7 @@ final class Overlay {
     }
 
     private void remove(Entry entry) {
-        if (entries.remove(entry.path, entry) && entry.dirtyGeneration > 0) {
+        if (entries.remove(entry) && entry.dirtyGeneration > 0) {
             encoded.update(entry.path, entry.node());
         }
     }

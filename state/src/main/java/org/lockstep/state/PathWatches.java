@@ -6,7 +6,7 @@ import java.util.function.IntConsumer;
  * The watches of one table on one path, as a hash table by watcher id. A watch is one {@code long}, so the garbage collector has
  * nothing to trace or copy for it: the id (32 bits), its position in the watcher's list of paths (29), and its modes (3).
  */
-final class PathWatches {
+final class PathWatches extends PathMap.Keyed {
     static final int STANDARD = 1;
     static final int PERSISTENT = 2;
     static final int RECURSIVE = 4;
@@ -15,13 +15,12 @@ final class PathWatches {
     private static final int MODE_BITS = 3;
     private static final int MIN_SLOTS = 2;
 
-    final String path;
     /** Linear probing. A watch has at least one mode, so 0 is a free slot. */
     private long[] slots = new long[MIN_SLOTS];
     private int size;
 
     PathWatches(String path) {
-        this.path = path;
+        super(path);
     }
 
     /** 0 if the watcher has no watch here. */
@@ -69,6 +68,11 @@ final class PathWatches {
 
     int size() {
         return size;
+    }
+
+    @Override
+    int prefetch() {
+        return (int) (slots[slots.length / 2] + slots[slots.length - 1]);
     }
 
     private void resize(int slotCount) {

@@ -48,6 +48,8 @@ public final class StateMachine {
     private long frozenZxid;
     private byte[] mark;
     private Checkpoint outstanding;
+    /** Keeps the compiler from removing the reads of {@link #prefetch}. */
+    private int prefetchSink;
 
     private static List<AuthScheme> schemes(boolean withDigest) {
         List<AuthScheme> schemes = new ArrayList<>(List.of(new IpAuthScheme(), new NameAuth(NameAuth.X509), new NameAuth(NameAuth.SASL)));
@@ -300,6 +302,21 @@ public final class StateMachine {
                 large.discard();
             }
         }
+    }
+
+    /** Whether so many znodes have been in use that {@link #prefetch} pays. */
+    public boolean wantsPrefetch() {
+        return overlay.hasSpilled();
+    }
+
+    /**
+     * Loads the cached znodes and watches of some paths into the processor's cache, and changes nothing. Java has no prefetch
+     * instruction, so this reads them in short loops, in which the processor overlaps the cache misses.
+     *
+     * @param pathHashes the {@link String#hashCode} of each path; a wrong one does no harm
+     */
+    public void prefetch(int[] pathHashes, int count) {
+        prefetchSink += overlay.prefetch(pathHashes, count) + watches.prefetch(pathHashes, count);
     }
 
     /** Whether a holder of {@code identities} has one of {@code perms} for the node at {@code path}, which must exist for that. */

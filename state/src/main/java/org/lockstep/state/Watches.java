@@ -2,7 +2,6 @@ package org.lockstep.state;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -43,7 +42,7 @@ final class Watches {
     private final ArrayDeque<WatcherState> leaving = new ArrayDeque<>();
 
     private static final class Table {
-        final Map<String, PathWatches> byPath = new HashMap<>();
+        final PathMap<PathWatches> byPath = new PathMap<>();
         long watchCount;
     }
 
@@ -53,6 +52,11 @@ final class Watches {
 
     boolean isEmpty() {
         return data.watchCount + child.watchCount == 0;
+    }
+
+    /** See {@link StateMachine#prefetch}. The result means nothing. */
+    int prefetch(int[] pathHashes, int count) {
+        return data.byPath.prefetch(pathHashes, count);
     }
 
     void setLimits(HeapShare newLimits) {
@@ -104,7 +108,11 @@ final class Watches {
         if ((mode & ~modes) == PathWatches.RECURSIVE) {
             recursive.add(path);
         }
-        pathsOf(table, state).put(watches != null ? watches : table.byPath.computeIfAbsent(path, PathWatches::new), modes | mode);
+        if (watches == null) {
+            watches = new PathWatches(path);
+            table.byPath.add(watches);
+        }
+        pathsOf(table, state).put(watches, modes | mode);
         return true;
     }
 
@@ -185,7 +193,7 @@ final class Watches {
         }
         pathsOf(table, state).remove(watches);
         if (watches.size() == 0) {
-            table.byPath.remove(watches.path);
+            table.byPath.remove(watches);
         }
         table.watchCount--;
         long cost = HeapShare.costBytes(watches.path);
@@ -358,6 +366,6 @@ final class Watches {
 
     /** Hands out every watch of the data table, path by path. */
     void forEachData(BiConsumer<String, Watcher> visitor) {
-        data.byPath.forEach((path, watches) -> watches.forEachWatcher(id -> visitor.accept(path, byId.get(id).watcher)));
+        data.byPath.forEach(watches -> watches.forEachWatcher(id -> visitor.accept(watches.path, byId.get(id).watcher)));
     }
 }

@@ -92,6 +92,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private int pauses;
     private boolean parsing;
     private long arrivalCount;
+    /** How many of the next frames {@link #prefetch} has seen. */
+    private int previewedFrames;
     /** How long the requests of this burst have taken; a burst is all that is read from the socket in one go. */
     private long burstNanos;
     /** Whether the last request was {@linkplain OpCode#isQuick quick}, and its answer short. */
@@ -441,7 +443,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     public void pauseReading(Pause reason) {
         pauses |= 1 << reason.ordinal();
-        if (phase != Phase.CLOSING) {
+        // Most clients at the limit send nothing before their reply. Waiting for more input saves them two system calls.
+        boolean canWait = reason == Pause.OUTSTANDING_LIMIT && (input == null || !input.isReadable());
+        if (phase != Phase.CLOSING && !canWait) {
             setReading(false);
         }
     }
@@ -484,6 +488,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (phase == Phase.CLOSING) {
             arrived.release();
             return;
+        }
+        if (pauses != 0) {
+            setReading(false);
         }
         arrivalCount++;
         input = input == null ? arrived : append(ctx, input, arrived);
@@ -602,6 +609,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (input.readableBytes() - Integer.BYTES < length) {
             return false;
         }
+        prefetch();
         input.skipBytes(Integer.BYTES);
         byte[] frame = scratch.ofLength(length);
         input.readBytes(frame, 0, length);
@@ -612,6 +620,19 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             request(frame, length);
         }
         return true;
+    }
+
+    /** Called before each complete frame. A single request has no other whose cache misses it could overlap. */
+    private void prefetch() {
+        if (previewedFrames > 0) {
+            previewedFrames--;
+        } else if (phase == Phase.OPEN && reception.wantsPrefetch()) {
+            PathPreview preview = scratch.preview;
+            previewedFrames = preview.scan(input) - 1;
+            if (preview.count() > 1) {
+                reception.prefetch(preview.hashes(), preview.count());
+            }
+        }
     }
 
     private boolean answeredFourLetterWord(int letters) {

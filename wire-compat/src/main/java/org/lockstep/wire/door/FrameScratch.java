@@ -9,6 +9,7 @@ final class FrameScratch {
     private static final int BYTES_INITIAL = 4096;
     private static final int NOTIFICATION_XID = -1;
 
+    final PathPreview preview = new PathPreview();
     private final JuteReader reader = new JuteReader();
     private final JuteWriter event = new JuteWriter();
     private byte[] bytes = new byte[BYTES_INITIAL];

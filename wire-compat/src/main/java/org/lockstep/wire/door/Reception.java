@@ -23,6 +23,14 @@ public interface Reception {
      */
     void onRequest(ClientConnection connection, int xid, int opcode, byte[] frame, int offset, int length);
 
+    /** Whether {@link #prefetch} is worth a second pass over the input. */
+    default boolean wantsPrefetch() {
+        return false;
+    }
+
+    /** A hint that requests will follow for paths with these {@linkplain String#hashCode hashes}. The array is reused. */
+    default void prefetch(int[] pathHashes, int count) {}
+
     /** Everything that had arrived has been handed over; a good moment to flush. */
     void onReadComplete(ClientConnection connection);
 

@@ -475,4 +475,25 @@ class ClientDoorTest {
             io.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         }
     }
+
+    @Test
+    void aPausedSocketIsSwitchedOffOnlyWhenMoreArrives() throws Exception {
+        try (Client client = new Client().shakeHands()) {
+            client.out.write(new JuteWriter().writeInt(8).writeInt(1).writeInt(98).toByteArray());
+            client.readReply(1);
+            assertTrue(last.channel().config().isAutoRead());
+            long received = loop.submit(() -> last.stats().receivedCount).get();
+
+            client.out.write(new JuteWriter().writeInt(8).writeInt(2).writeInt(1).toByteArray());
+            for (int waited = 0; last.channel().config().isAutoRead(); waited++) {
+                assertTrue(waited < PATIENCE_MILLIS, "the socket is still being read");
+                Thread.sleep(1);
+            }
+            assertEquals(received, (long) loop.submit(() -> last.stats().receivedCount).get());
+
+            loop.submit(() -> last.resumeReading(ClientConnection.Pause.OUTSTANDING_LIMIT)).get();
+            client.readReply(2);
+            assertTrue(last.channel().config().isAutoRead());
+        }
+    }
 }
