@@ -479,8 +479,7 @@ class ClientDoorTest {
     @Test
     void aPausedSocketIsSwitchedOffOnlyWhenMoreArrives() throws Exception {
         try (Client client = new Client().shakeHands()) {
-            client.out.write(new JuteWriter().writeInt(8).writeInt(1).writeInt(98).toByteArray());
-            client.readReply(1);
+            loop.submit(() -> last.pauseReading(ClientConnection.Pause.OUTSTANDING_LIMIT)).get();
             assertTrue(last.channel().config().isAutoRead());
             long received = loop.submit(() -> last.stats().receivedCount).get();
 
@@ -493,7 +492,8 @@ class ClientDoorTest {
 
             loop.submit(() -> last.resumeReading(ClientConnection.Pause.OUTSTANDING_LIMIT)).get();
             client.readReply(2);
-            assertTrue(last.channel().config().isAutoRead());
+            client.out.write(new JuteWriter().writeInt(8).writeInt(3).writeInt(1).toByteArray());
+            client.readReply(3);
         }
     }
 }
