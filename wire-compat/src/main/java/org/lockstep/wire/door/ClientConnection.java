@@ -16,6 +16,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
@@ -721,7 +722,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (cause instanceof Error) {
             StrictEventLoop.report(cause); // it is not this client's alone: what was under way may be half done
         }
-        if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
+        if (cause instanceof IOException || cause instanceof UncheckedIOException || cause.getCause() instanceof SSLException) {
             DETAILS.debug("Connection from {} failed: {}", remoteAddress(), ClientText.shown(cause.toString()));
             countDrop();
             close();

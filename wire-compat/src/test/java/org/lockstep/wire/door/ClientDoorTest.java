@@ -12,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -494,6 +495,21 @@ class ClientDoorTest {
             client.readReply(2);
             client.out.write(new JuteWriter().writeInt(8).writeInt(3).writeInt(1).toByteArray());
             client.readReply(3);
+        }
+    }
+
+    /** Netty throws this if an I/O thread is told to read a socket that the client has just reset. */
+    @Test
+    void anUncheckedSocketErrorCountsAsADroppedConnection() throws Exception {
+        Echo echo = new Echo();
+        door.close();
+        door = ClientDoor.open(loop, options(0), echo, UNFINISHED_MAX);
+        address = door.address();
+        try (Client client = new Client().shakeHands()) {
+            last.channel().pipeline().fireExceptionCaught(new UncheckedIOException(new IOException("epoll_ctl failed")));
+            client.assertClosed();
+            assertEquals(0, echo.refusals().count(Refusal.INTERNAL_ERROR));
+            assertEquals(1, echo.refusals().count(Refusal.DROPPED));
         }
     }
 }
