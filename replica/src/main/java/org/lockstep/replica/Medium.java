@@ -162,13 +162,17 @@ final class Medium {
 
     /**
      * While writes keep replacing the same few znodes, a later checkpoint is no larger. It then waits for three quarters of the
-     * allowed backlog, unless the disk is short of space for the longer log.
+     * allowed backlog, unless the disk is short of space for the longer log. In an ensemble it never waits: a member that uses up
+     * its backlog holds up the others.
      */
     private boolean hasEnoughForCheckpoint() {
         long usualBytes = Math.min(options.checkpointBytes(), unwrittenBytesMax / 2);
         long appliedBytes = checkpointer.bytesSinceLast();
-        return appliedBytes > usualBytes
-                && (state.changedBytes() > usualBytes || appliedBytes > unwrittenBytesMax / 4 * 3 || roomIsScarce.getAsBoolean());
+        if (appliedBytes <= usualBytes) {
+            return false;
+        }
+        boolean mayWait = view != null && view.voters().size() == 1 && !roomIsScarce.getAsBoolean();
+        return !mayWait || state.changedBytes() > usualBytes || appliedBytes > unwrittenBytesMax / 4 * 3;
     }
 
     /** Writes the state as it stands now, at {@code applied}; when the log is flushed up to there, if it must be. */

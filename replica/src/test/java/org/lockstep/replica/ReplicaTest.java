@@ -26,6 +26,7 @@ import org.lockstep.fsync.FsyncPolicy;
 class ReplicaTest {
     private final MemoryNetwork network = new MemoryNetwork();
     private final List<ReplicaRig> rigs = new ArrayList<>();
+    private long checkpointBytes = Long.MAX_VALUE;
 
     @AfterEach
     void stop() throws InterruptedException {
@@ -40,6 +41,7 @@ class ReplicaTest {
             rigs.add(new ReplicaRig(id, ids, policy, network, zxidsPerView));
         }
         for (ReplicaRig rig : rigs) {
+            rig.checkpointBytes = checkpointBytes;
             rig.start();
         }
         for (ReplicaRig rig : rigs) {
@@ -276,15 +278,12 @@ class ReplicaTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, false, 10", "2, false, 30", "2, true, 10"})
-    void overwritesPostponeACheckpointUpToABound(int znodes, boolean diskIsLow, int expectedSets) throws InterruptedException {
-        ReplicaRig rig = new ReplicaRig(1, List.of(1), FsyncPolicy.DURABLE, network, ReplicaOptions.ZXIDS_PER_VIEW);
-        rigs.add(rig);
-        rig.checkpointBytes = 1_000_000;
-        rig.start();
-        rig.awaitView(1, 1);
+    @CsvSource({"1, 10, false, 10", "1, 2, false, 30", "1, 2, true, 10", "3, 2, false, 10"})
+    void overwritesPostponeACheckpointUpToABound(int servers, int znodes, boolean diskIsLow, int expectedSets)
+            throws InterruptedException {
+        checkpointBytes = 1_000_000;
+        ReplicaRig rig = start(servers, FsyncPolicy.DURABLE, ReplicaOptions.ZXIDS_PER_VIEW).get(0);
         rig.loop.execute(() -> rig.replica.setRoomIsScarce(() -> diskIsLow));
-        rig.openSession().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
         write(rigs, "n", znodes);
         for (int i = 0; i < expectedSets; i++) {
             assertEquals(0, rig.checkpointCount.get(), "after " + i + " sets");
