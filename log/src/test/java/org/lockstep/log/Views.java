@@ -6,10 +6,12 @@ import java.util.UUID;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.ViewRecord.Origin;
 import org.lockstep.ensemble.core.Voter;
+import org.lockstep.fsync.FsyncPolicy;
 
 /** Views for tests. */
 public final class Views {
@@ -31,6 +33,12 @@ public final class Views {
         }
         return new ViewRecord(viewId, ENSEMBLE, members, voters, trim == null ? Origin.BOOTSTRAP : Origin.SURVIVORS,
                 trim == null ? null : members.get(0), trim == null ? Trim.nothing(0) : trim);
+    }
+
+    /** The same view at feature level 2. */
+    public static ViewRecord atLevel2(ViewRecord view, FsyncPolicy policy) {
+        return new ViewRecord(view.viewId(), view.ensembleId(), view.members(), view.voters(), view.origin(), view.source(), view.trim(),
+                view.roster(), SharedSettings.of(SharedSettings.LEVEL_REPLICATED, policy));
     }
 
     public static AcceptorRecord promise(ViewRecord previous, long round) {

@@ -148,6 +148,11 @@ public interface MemberLog extends AutoCloseable {
      */
     boolean deleteBelow(Position position);
 
+    /** Whether a long log of large writes is affordable: the disk has room, and gets it back afterwards. Any thread. */
+    default boolean hasRoomForLargeWrites() {
+        return false;
+    }
+
     /** Stores a record of the server's own and flushes it, in every policy. */
     void putRecord(String name, byte[] value);
 

@@ -16,6 +16,7 @@ public final class LogMetrics {
     final Histogram commitSlots;
     final Histogram commitBytes;
     public volatile long fileBytes;
+    public volatile long segmentBytes;
     public volatile long freePages;
     public volatile long tailSlots;
 
@@ -25,7 +26,7 @@ public final class LogMetrics {
         fold = Meters.timer(registry, "log.fold");
         commitSlots = Meters.histogram(registry, "log.commit.slots");
         commitBytes = Meters.histogram(registry, "log.commit.bytes");
-        gauge(registry, "log.used.bytes", () -> fileBytes);
+        gauge(registry, "log.used.bytes", () -> fileBytes + segmentBytes);
         gauge(registry, "log.freelist.pages", () -> freePages);
         gauge(registry, "log.tail.slots", () -> tailSlots);
     }

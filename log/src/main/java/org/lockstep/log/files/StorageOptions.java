@@ -7,15 +7,12 @@ package org.lockstep.log.files;
  * @param tailFileBytes when one of the tail's two files has so many bytes, slots go to the other as soon as it is free
  * @param stateMapBytes likewise for the state
  * @param logStepBytes how far the log's file is written with zeros ahead of use, eight times that at first; 0 turns that off
- * @param bulkTailFileBytes the size of the tail's files while a lone server takes bulk writes under {@code durable}; 0 for no other
+ * @param segmentBytes the size of the files that hold large slots under {@code durable}; 0 stores all slots in LMDB
  */
-public record StorageOptions(long logMapBytes, int tailFileBytes, long stateMapBytes, int logStepBytes, int bulkTailFileBytes) {
+public record StorageOptions(long logMapBytes, int tailFileBytes, long stateMapBytes, int logStepBytes, int segmentBytes) {
     private static final long GIB = 1L << 30;
 
-    /** The slots in both files may be on the heap as well. Smaller files would not outlast a checkpoint. */
-    private static final int BULK_TAIL_FILE_BYTES = Runtime.getRuntime().maxMemory() >= 900L << 20 ? 64 << 20 : 0;
-
-    public static final StorageOptions DEFAULT = new StorageOptions(16 * GIB, 4 << 20, 64 * GIB, 2 << 20, BULK_TAIL_FILE_BYTES);
+    public static final StorageOptions DEFAULT = new StorageOptions(16 * GIB, 4 << 20, 64 * GIB, 2 << 20, 32 << 20);
 
     public StorageOptions(long logMapBytes, int tailFileBytes, long stateMapBytes, int logStepBytes) {
         this(logMapBytes, tailFileBytes, stateMapBytes, logStepBytes, 0);

@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 import org.lockstep.ensemble.core.LogDamagedException;
@@ -38,11 +39,13 @@ public final class DiskLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskLog.class);
     private static final String DISK_RECORD = "lockstep.disk";
     private static final int NOTE_EVERY_COMMITS = 32;
+    private static final int DELETED_BYTES_PER_COMMIT = 4 << 20;
 
     private final LmdbEnv env;
     private final RecordTable records;
     private final MemberRecords member;
     private final SlotArea[] areas;
+    private final SegmentFiles segmentFiles;
     private final Preallocation preallocation;
     private final LogMetrics metrics;
     /** Readers share it; held alone while the map moves or the tables change places. */
@@ -58,6 +61,7 @@ public final class DiskLog implements AutoCloseable {
         this.member = new MemberRecords(env, records);
         this.areas = new SlotArea[] {new SlotArea(env, records, SlotTable.NAME, this::freePages),
             new SlotArea(env, records, SlotTable.OTHER_NAME, this::freePages)};
+        this.segmentFiles = new SegmentFiles(env.file().getParent());
         this.preallocation = new Preallocation(env.file(), stepBytes);
         this.metrics = metrics;
     }
@@ -104,7 +108,7 @@ public final class DiskLog implements AutoCloseable {
         }
     }
 
-    private void load(String diskId, boolean toleratesDamage) {
+    private void load(String diskId, boolean toleratesDamage) throws IOException {
         try (Txn<ByteBuffer> txn = env.read()) {
             records.load(txn);
             byte[] disk = records.get(DISK_RECORD);
@@ -119,12 +123,13 @@ public final class DiskLog implements AutoCloseable {
         } catch (LmdbException e) {
             throw MetaPages.damaged(env.file(), "reading it failed (" + e.getMessage() + ")");
         }
+        segmentFiles.findFree();
         preallocation.ensure(env.usedBytes());
     }
 
     private void load(Txn<ByteBuffer> txn, SlotArea area, boolean toleratesDamage) {
         try {
-            area.load(txn);
+            area.load(txn, segmentFiles::found);
         } catch (LogDamagedException e) {
             if (!toleratesDamage) {
                 throw e;
@@ -148,6 +153,10 @@ public final class DiskLog implements AutoCloseable {
     /** The table that holds the copy, if there is one. */
     SlotArea copy() {
         return areas[1 - live];
+    }
+
+    SegmentFiles segmentFiles() {
+        return segmentFiles;
     }
 
     MemberRecords member() {
@@ -219,6 +228,33 @@ public final class DiskLog implements AutoCloseable {
         });
         appended(addition);
         member.committed(changes);
+    }
+
+    /** Deletes a bounded part of the slots up to {@code end}, and returns whether none of them is left. */
+    boolean deleteSome(Position end, Pace pace) {
+        SlotArea order = order();
+        boolean[] finished = {end.compareTo(order.floor().position()) <= 0};
+        if (!finished[0]) {
+            commit("delete slots from", txn -> finished[0] = order.deleteFirst(txn, end, DELETED_BYTES_PER_COMMIT, pace));
+            order.deletedFirst();
+        }
+        return finished[0];
+    }
+
+    /** Runs {@code reader}, which may follow every {@link SlotReference} that it finds meanwhile. Any thread. */
+    <T> T keepingSegments(Supplier<T> reader) {
+        lock.readLock().lock();
+        try {
+            return reader.get();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** Returns when all readers that may have seen a deleted slot have finished. */
+    void awaitReaders() {
+        lock.writeLock().lock();
+        lock.writeLock().unlock();
     }
 
     private void appended(SlotArea.Addition addition) {

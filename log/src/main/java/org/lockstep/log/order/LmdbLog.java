@@ -48,6 +48,7 @@ public final class LmdbLog implements MemberLog {
     private final DiskLog disk;
     private final LogMetrics metrics;
     private final LogCopy copy;
+    private final Segments segments;
     private final UnfoldedSlots unfolded;
     private final OrderReader reader;
     private Recovered recovered;
@@ -61,7 +62,8 @@ public final class LmdbLog implements MemberLog {
         this.disk = disk;
         this.metrics = metrics;
         this.copy = new LogCopy(disk);
-        this.unfolded = new UnfoldedSlots(ViewRecord.policyOf(disk.member().installed(), configured), disk, metrics, medium);
+        this.segments = new Segments(disk, directory, medium, options.segmentBytes(), metrics);
+        this.unfolded = new UnfoldedSlots(ViewRecord.policyOf(disk.member().installed(), configured), disk, metrics, medium, segments);
         this.reader = new OrderReader(disk, unfolded.slots());
     }
 
@@ -247,6 +249,9 @@ public final class LmdbLog implements MemberLog {
                     }
                 }
             }
+            if (!secured.stream().allMatch(segments::mayFold)) {
+                unfolded.sync();
+            }
             new Installation(disk, view, as, cut, bootId).run(base, secured);
             unfolded.installed();
             try {
@@ -303,12 +308,17 @@ public final class LmdbLog implements MemberLog {
 
     @Override
     public LogRange read(Position after, long viewId, Trim cut, int bytesMax) {
-        return reader.read(after, viewId, cut, bytesMax);
+        return disk.keepingSegments(() -> reader.read(after, viewId, cut, bytesMax));
     }
 
     @Override
     public List<Slot> readMissing(Trim has, Trim end, int bytesMax) {
-        return reader.readMissing(has, end, bytesMax);
+        return disk.keepingSegments(() -> reader.readMissing(has, end, bytesMax));
+    }
+
+    @Override
+    public boolean hasRoomForLargeWrites() {
+        return segments.isInUse();
     }
 
     /** True when opening found a tail that could not be trusted: slots that were acknowledged may be gone. */

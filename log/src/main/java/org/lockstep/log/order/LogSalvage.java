@@ -1,5 +1,7 @@
 package org.lockstep.log.order;
 
+import static java.util.Objects.requireNonNull;
+
 import com.codahale.metrics.MetricRegistry;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -161,7 +163,7 @@ public final class LogSalvage implements AutoCloseable {
         return null;
     }
 
-    private static @Nullable Slot read(SlotTable table, Txn<ByteBuffer> txn, Position position) {
+    private @Nullable Slot read(SlotTable table, Txn<ByteBuffer> txn, Position position) {
         Position before = position.index() == 0
                 ? Position.beginOf(position.viewId())
                 : new Position(position.viewId(), position.index() - 1, 0);
@@ -169,7 +171,7 @@ public final class LogSalvage implements AutoCloseable {
             while (!position.equals(scan.peek()) && scan.peek() != null) {
                 scan.skip();
             }
-            return scan.next() ? scan.slot() : null;
+            return scan.next() ? resolve(scan.slot()) : null;
         } catch (LogDamagedException e) {
             return null;
         }
@@ -187,11 +189,15 @@ public final class LogSalvage implements AutoCloseable {
                 SlotTable.Scan scan = table(source).scan(txn)) {
             while (scan.next()) {
                 SlotArea.checkChain(scan, chain);
-                if (!visitor.test(scan.slot())) {
+                if (!visitor.test(resolve(scan.slot()))) {
                     return;
                 }
             }
         }
+    }
+
+    private Slot resolve(Slot slot) {
+        return SlotReference.resolve(requireNonNull(env.file().toAbsolutePath().getParent()), slot);
     }
 
     private int tableNumber(Source source) {

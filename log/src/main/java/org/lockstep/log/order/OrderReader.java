@@ -1,5 +1,7 @@
 package org.lockstep.log.order;
 
+import static org.lockstep.log.order.SlotReference.payloadBytesOf;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +15,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 
-/** Reads the order: what is in the main log and, behind or between it, what is in the tail only. Any thread. */
+/** Reads the order: what is in the main log and, behind or between it, what is in the tail only. Any thread, within {@link DiskLog#keepingSegments}. */
 final class OrderReader {
     private final DiskLog disk;
     private final NavigableMap<Position, Slot> unfolded;
@@ -50,7 +52,7 @@ final class OrderReader {
         for (Slot slot : unfolded.tailMap(after, false).values()) {
             if (wanted.test(slot.position())) {
                 found.put(slot.position(), slot);
-                bytes += slot.payload().length;
+                bytes += payloadBytesOf(slot);
                 if (bytes >= bytesMax) {
                     break;
                 }
@@ -66,7 +68,7 @@ final class OrderReader {
         List<Slot> slots = firstOf(found, bytesMax);
         boolean whole = unflushedIsWhole && slots.size() == found.size() && bytesOf(slots) < bytesMax;
         long lastView = whole ? viewId : slots.get(slots.size() - 1).position().viewId();
-        return new LogRange(after, flushed.views().stream().filter(view -> view.viewId() <= lastView).toList(), slots);
+        return new LogRange(after, flushed.views().stream().filter(view -> view.viewId() <= lastView).toList(), resolved(slots));
     }
 
     /** What the main log has of it, and all views that begin behind {@code after}; null when some of it is deleted. */
@@ -87,7 +89,7 @@ final class OrderReader {
                     scan.skip();
                 } else if (scan.next()) {
                     slots.add(scan.slot());
-                    bytes += scan.slot().payload().length;
+                    bytes += payloadBytesOf(scan.slot());
                 }
             }
         }
@@ -100,7 +102,7 @@ final class OrderReader {
         int bytes = 0;
         for (Slot slot : found.values()) {
             slots.add(slot);
-            bytes += slot.payload().length;
+            bytes += payloadBytesOf(slot);
             if (bytes >= bytesMax) {
                 break;
             }
@@ -130,13 +132,18 @@ final class OrderReader {
                         scan.skip();
                     } else if (scan.next()) {
                         found.put(next, scan.slot());
-                        bytes += scan.slot().payload().length;
+                        bytes += payloadBytesOf(scan.slot());
                     }
                 }
             }
             return null;
         });
-        return firstOf(found, bytesMax);
+        return resolved(firstOf(found, bytesMax));
+    }
+
+    private List<Slot> resolved(List<Slot> slots) {
+        slots.replaceAll(disk.segmentFiles()::resolve);
+        return slots;
     }
 
     private static Position beforeFirstMissing(long viewId, Trim has, Trim end) {
@@ -148,6 +155,6 @@ final class OrderReader {
     }
 
     private static long bytesOf(List<Slot> slots) {
-        return slots.stream().mapToLong(slot -> slot.payload().length).sum();
+        return slots.stream().mapToLong(SlotReference::payloadBytesOf).sum();
     }
 }

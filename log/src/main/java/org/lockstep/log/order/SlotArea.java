@@ -2,6 +2,7 @@ package org.lockstep.log.order;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.lmdbjava.Txn;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
@@ -59,7 +60,7 @@ final class SlotArea {
     }
 
     /** Reads and checks every slot; what is known stays at the last good one when that throws. */
-    void load(Txn<ByteBuffer> txn) {
+    void load(Txn<ByteBuffer> txn, Consumer<Slot> visitor) {
         byte[] bytes = records.get(floorRecord);
         Floor stored = bytes == null ? Floor.START : Floor.decode(bytes);
         if (stored == null) {
@@ -71,6 +72,7 @@ final class SlotArea {
             while (scan.next()) {
                 Position position = scan.slot().position();
                 checkChain(scan, chain);
+                visitor.accept(scan.slot());
                 last = position;
                 if (scan.header().kind() == SlotKind.STABLE) {
                     flushedMark.raise(position);
@@ -140,22 +142,19 @@ final class SlotArea {
         return deleteLimit;
     }
 
-    /** Deletes everything, as if the only sender's slots up to {@code end} had been added first; {@link #skipped} makes it known. */
-    void skipTo(Txn<ByteBuffer> txn, Position end) {
-        table.clear(txn);
-        records.put(txn, floorRecord, floorAt(end).encode());
-        beginsBehind = end;
+    /** As {@link SlotTable#deleteFirst}; {@link #deletedFirst} follows the commit. */
+    boolean deleteFirst(Txn<ByteBuffer> txn, Position end, long bytesMax, Pace pace) {
+        Floor.Rising rising = new Floor.Rising(floor);
+        boolean allGone = table.deleteFirst(txn, end, bytesMax, rising, pace);
+        risenTo = rising.floor();
+        records.put(txn, floorRecord, risenTo.encode());
+        beginsBehind = risenTo.position();
+        return allGone;
     }
 
-    void skipped(Position end) {
-        floor = floorAt(end);
-        last = end;
-        chain.begin(floor);
+    void deletedFirst() {
+        floor = risenTo;
         records.committed(floorRecord, floor.encode());
-    }
-
-    private static Floor floorAt(Position end) {
-        return new Floor(end, new long[] {end.index()});
     }
 
     private synchronized void deleted(boolean someAreLeft, Position limit) {
@@ -176,7 +175,7 @@ final class SlotArea {
         private final Position limit = deleteLimit;
         private final boolean mayDelete = somethingToDelete;
         private long rowBytes;
-        private Floor risen;
+        private boolean deletes;
         private boolean allGone;
 
         private Addition(List<Slot> slots, SlotKind kind) {
@@ -196,16 +195,14 @@ final class SlotArea {
         }
 
         void run(Txn<ByteBuffer> txn, Pace pace) {
-            risen = null;
             long pages = mayDelete ? pagesToDelete(txn) : 0;
             table.put(txn, slots, kind, prevIndexes, last, pace);
-            if (pages >= DELETE_PAGES_MIN) {
-                Floor.Rising rising = new Floor.Rising(floor);
-                allGone = table.deleteFirst(txn, limit, pages * env.pageBytes(), rising, pace);
-                risen = rising.floor();
-                records.put(txn, floorRecord, risen.encode());
+            deletes = pages >= DELETE_PAGES_MIN;
+            if (deletes) {
+                allGone = deleteFirst(txn, limit, pages * env.pageBytes(), pace);
+            } else {
+                beginsBehind = floor.position();
             }
-            beginsBehind = risen == null ? floor.position() : risen.position();
         }
 
         private long pagesToDelete(Txn<ByteBuffer> txn) {
@@ -214,10 +211,9 @@ final class SlotArea {
 
         void committed() {
             last = end;
-            if (risen != null) {
+            if (deletes) {
                 deleted(!allGone, limit);
-                floor = risen;
-                records.committed(floorRecord, risen.encode());
+                deletedFirst();
             }
         }
     }

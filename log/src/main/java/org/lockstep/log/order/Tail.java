@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.Position;
@@ -30,6 +32,8 @@ import org.lockstep.log.files.StorageOptions;
  * volume can lose its unsynced pages while the kernel runs on. Without that file what is whole counts, and each record tells how
  * far the medium was when it was written: so a place that was never flushed is told from one that was damaged.
  *
+ * <p>Under {@code durable}, large slots go to {@link Segments} instead.
+ *
  * <p>One thread calls everything but {@link #sync}, {@link #appended} and {@link #letGo}.
  */
 public final class Tail implements AutoCloseable {
@@ -37,13 +41,17 @@ public final class Tail implements AutoCloseable {
     private static final int FLUSHED_PAD_BYTES = 4096;
     private static final int WRITTEN_PAD_BYTES = 8;
     private static final int FLUSHED_FILE_BYTES = 1 << 20;
+    /** Folding begins when one part in so many of a file is full. */
+    private static final int PARTS = 4;
     private static final int STEPS = 8;
     /** A file that got longer than so many others, since folding fell behind, is cut when its turn comes. */
     private static final int LONG_FILES = 8;
 
     private final DataFiles directory;
     private final boolean flushes;
-    private final TailSize size;
+    private final int fileBytes;
+    private final RecordBuffer buffer = new RecordBuffer();
+    private final Segments segments;
     private final TailFile[] files;
     private final SlotChain chain = new SlotChain();
     private volatile int current;
@@ -53,11 +61,12 @@ public final class Tail implements AutoCloseable {
     private volatile long appended;
     private volatile long folded;
 
-    private Tail(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
+    private Tail(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium, Segments segments)
+            throws IOException {
         this.directory = directory;
+        this.segments = segments;
         this.flushes = flushes;
-        this.size = new TailSize(flushes ? Math.min(FLUSHED_FILE_BYTES, options.tailFileBytes()) : options.tailFileBytes(),
-                flushes ? options.bulkTailFileBytes() : 0, directory.logPath().toFile()::getUsableSpace);
+        this.fileBytes = flushes ? Math.min(FLUSHED_FILE_BYTES, options.tailFileBytes()) : options.tailFileBytes();
         boolean fresh = !Files.exists(directory.tailFile(0)) || !Files.exists(directory.tailFile(1));
         files = new TailFile[] {open(0, medium), open(1, medium)};
         if (fresh) {
@@ -67,9 +76,9 @@ public final class Tail implements AutoCloseable {
 
     private TailFile open(int number, TailMedium medium) throws IOException {
         Path path = directory.tailFile(number);
-        TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes);
+        TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes, buffer);
         if (flushes) {
-            try (Preallocation zeros = new Preallocation(path, size.fileBytes() / STEPS)) {
+            try (Preallocation zeros = new Preallocation(path, fileBytes / STEPS)) {
                 zeros.ensure(0);
             }
             file.flush();
@@ -82,8 +91,9 @@ public final class Tail implements AutoCloseable {
      *
      * @param flushes whether {@link #sync} puts on the medium what is appended
      */
-    static Tail open(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium) throws IOException {
-        return new Tail(directory, flushes, options, medium);
+    static Tail open(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium, Segments segments)
+            throws IOException {
+        return new Tail(directory, flushes, options, medium, segments);
     }
 
     /** True when a lazy policy has begun a tail before the machine rebooted: what it held unflushed is lost. */
@@ -137,12 +147,25 @@ public final class Tail implements AutoCloseable {
      * @throws LogDamagedException when a record or a slot is missing that was on the medium before others that are there
      */
     Beginning begin(SlotChain main, long viewId, boolean written, boolean oneSender, Consumer<Slot> visitor) throws IOException {
+        List<TailFile> unsealed = new ArrayList<>();
+        try {
+            segments.openUnsealed(unsealed);
+            return begin(Stream.concat(Stream.of(files), unsealed.stream()).toList(), main, viewId, written, oneSender, visitor);
+        } finally {
+            for (TailFile file : unsealed) {
+                file.close();
+            }
+        }
+    }
+
+    private Beginning begin(List<TailFile> all, SlotChain main, long viewId, boolean written, boolean oneSender,
+            Consumer<Slot> visitor) throws IOException {
         NavigableMap<Position, TailFile.Entry> found = new TreeMap<>();
         boolean[] passedOver = {false};
         boolean torn = false;
         boolean broken = false;
         boolean[] newer = {false};
-        for (TailFile file : files) {
+        for (TailFile file : all) {
             TailFile.Wholeness wholeness = file.read((entry, flushed) -> {
                 Position position = entry.position;
                 boolean wanted = (viewId == 0 || position.viewId() == viewId) && main.isNew(position);
@@ -221,6 +244,7 @@ public final class Tail implements AutoCloseable {
             }
             file.rewind();
         }
+        segments.sealAll();
         folded = appended;
     }
 
@@ -273,16 +297,15 @@ public final class Tail implements AutoCloseable {
      * @param firstNeeded the first slot that is not in the main log; null for none
      */
     private void makeRoom(int bytes, Position firstNeeded) {
-        if (files[current].endBytes() + bytes > size.fileBytes() && files[current].endBytes() > 0 && isOtherFree(firstNeeded)) {
+        if (files[current].endBytes() + bytes > fileBytes && files[current].endBytes() > 0 && isOtherFree(firstNeeded)) {
             turnToOther();
         }
     }
 
     private void turnToOther() {
         current = 1 - current;
-        size.turned();
         try {
-            files[current].rewind(LONG_FILES * (long) size.fileBytes());
+            files[current].rewind(LONG_FILES * (long) fileBytes);
         } catch (IOException e) {
             failed = true;
             throw LmdbEnv.failed(files[current].file(), "shorten", e);
@@ -296,40 +319,48 @@ public final class Tail implements AutoCloseable {
 
     /** Whether it is time to fold, so that the other file is free when this one is full. */
     boolean wantsFold(Position firstNeeded) {
-        return files[current].endBytes() > size.foldAtBytes() && !isOtherFree(firstNeeded);
-    }
-
-    /** The last slot of the file that appends turn to next. */
-    Position endOfOther() {
-        return files[1 - current].highest();
-    }
-
-    /** See {@link TailSize}. Any thread. */
-    boolean isBulk() {
-        return size.isBulk();
+        return files[current].endBytes() > fileBytes / PARTS && !isOtherFree(firstNeeded);
     }
 
     private int padBytes() {
         return flushes ? FLUSHED_PAD_BYTES : WRITTEN_PAD_BYTES;
     }
 
+    /** Whether {@code slot} must have a record to itself, so that it can stay in a segment. */
+    boolean isLarge(Slot slot) {
+        return flushes && segments.isLarge(slot);
+    }
+
     /**
      * Writes a record of {@code slots} into the page cache.
      *
      * @param firstNeeded the first slot that is not in the main log; null for none
-     * @param isAlone whether the view has one member
+     * @return the reference to a {@linkplain #isLarge large} slot that went into a segment; else null
      */
-    void append(List<Slot> slots, long[] prevIndexes, Position firstNeeded, boolean isAlone) {
+    SlotReference append(List<Slot> slots, long[] prevIndexes, Position firstNeeded) {
         requireSound();
         int bytes = TailFile.recordBytes(slots, padBytes());
-        makeRoom(bytes, firstNeeded);
-        size.appended(bytes, isAlone);
-        try {
-            files[current].append(slots, prevIndexes, padBytes(), files[1 - current].isFlushed());
+        boolean large = slots.size() == 1 && isLarge(slots.get(0));
+        Segments.Segment segment = segments.choose(bytes, large);
+        if (segment == null) {
+            makeRoom(bytes, firstNeeded);
+            appendTo(files[current], slots, prevIndexes);
             lastRecord[current] = Math.max(lastRecord[0], lastRecord[1]) + 1;
+            return null;
+        }
+        int offset = (int) segment.file.endBytes();
+        int checksum = appendTo(segment.file, slots, prevIndexes);
+        return large ? new SlotReference(segment.number, offset, slots.get(0).payload().length, checksum) : null;
+    }
+
+    private int appendTo(TailFile file, List<Slot> slots, long[] prevIndexes) {
+        boolean othersFlushed = (file == files[0] || files[0].isFlushed()) && (file == files[1] || files[1].isFlushed())
+                && segments.areFlushed(file);
+        try {
+            return file.append(slots, prevIndexes, padBytes(), othersFlushed);
         } catch (IOException e) {
             failed = true;
-            throw LmdbEnv.failed(files[current].file(), "append to", e);
+            throw LmdbEnv.failed(file.file(), "append to", e);
         }
     }
 
@@ -338,11 +369,15 @@ public final class Tail implements AutoCloseable {
         requireSound();
         int newer = current;
         try {
+            segments.sync();
             files[1 - newer].flushAppended();
             files[newer].flushAppended();
         } catch (IOException e) {
             failed = true;
             throw LmdbEnv.failed(files[newer].file(), "flush", e);
+        } catch (LogFailedException e) {
+            failed = true;
+            throw e;
         }
     }
 

@@ -32,7 +32,6 @@ final class TailFile implements AutoCloseable {
     /** So many slots go into one record. */
     static final int SLOTS_MAX = (1 << COUNT_BITS) - 1;
     private static final int UNFLUSHED_MAX = (1 << COUNT_BITS) - 1;
-    private static final int BUFFER_BYTES = 1 << 14;
     private static final int READ_BYTES = 1 << 20;
     private static final byte[] ZEROS = new byte[(int) PAGE_BYTES];
 
@@ -75,7 +74,9 @@ final class TailFile implements AutoCloseable {
     private final boolean flushes;
     private final FileChannel channel;
     private final CRC32C crc = new CRC32C();
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final RecordBuffer buffer;
+    /** Records begin at multiples of this. */
+    private final int alignBytes;
     private long endBytes;
     private long flushedBytes;
     /** How often the file has begun anew. */
@@ -86,11 +87,35 @@ final class TailFile implements AutoCloseable {
      * @param channel to {@code file}; closed by {@link #close}
      * @param flushes whether records to come say that they were flushed, which {@link #flush} must then do
      */
-    TailFile(Path file, FileChannel channel, long shortDiskId, boolean flushes) {
+    TailFile(Path file, FileChannel channel, long shortDiskId, boolean flushes, RecordBuffer buffer) {
+        this(file, channel, shortDiskId, flushes, buffer, STEP_BYTES);
+    }
+
+    private TailFile(Path file, FileChannel channel, long shortDiskId, boolean flushes, RecordBuffer buffer, int alignBytes) {
+        this.buffer = buffer;
+        this.alignBytes = alignBytes;
         this.file = file;
         this.channel = channel;
         this.shortDiskId = shortDiskId;
         this.flushes = flushes;
+    }
+
+    /** One of the {@link Segments}, whose records are always whole pages. */
+    static TailFile segment(Path file, FileChannel channel, long id, RecordBuffer buffer) {
+        return new TailFile(file, channel, id, true, buffer, (int) PAGE_BYTES);
+    }
+
+    /** The payload of the only slot in the segment's record at {@code offset}; null unless that record has this checksum. */
+    static byte[] readSinglePayload(FileChannel channel, long offset, int payloadBytes, int checksum) throws IOException {
+        ByteBuffer head = ByteBuffer.allocate(HEADER_BYTES + SLOT_BYTES);
+        ByteBuffer payload = ByteBuffer.allocate(payloadBytes);
+        readFully(channel, head, offset);
+        readFully(channel, payload, offset + head.capacity());
+        CRC32C sum = new CRC32C();
+        sum.update(head.array(), Integer.BYTES, head.capacity() - Integer.BYTES);
+        sum.update(payload.array());
+        sum.update(ZEROS, 0, Math.floorMod(-(head.capacity() + payloadBytes), ZEROS.length));
+        return (int) sum.getValue() == checksum ? payload.array() : null;
     }
 
     Path file() {
@@ -121,10 +146,11 @@ final class TailFile implements AutoCloseable {
      *
      * @param padBytes the record is padded to a multiple of it: a multiple of 8
      * @param isOtherFlushed whether all that the other file holds is on the medium
+     * @return the record's checksum
      */
-    void append(List<Slot> slots, long[] prevIndexes, int padBytes, boolean isOtherFlushed) throws IOException {
+    int append(List<Slot> slots, long[] prevIndexes, int padBytes, boolean isOtherFlushed) throws IOException {
         int length = recordBytes(slots, padBytes);
-        ByteBuffer out = cleared(length);
+        ByteBuffer out = buffer.cleared(length);
         int kind = flushes ? FLUSHED_KIND : WRITTEN_KIND;
         int counts = slots.size() | unflushedPages(isOtherFlushed) << COUNT_BITS;
         out.putInt(0).putInt(length).putInt(kind).putInt(counts).putLong(shortDiskId);
@@ -144,6 +170,7 @@ final class TailFile implements AutoCloseable {
         synchronized (this) {
             endBytes += length;
         }
+        return out.getInt(0);
     }
 
     /** How far the medium is behind: a page more than there are when it lacks some of the other file; all bits for too many. */
@@ -155,6 +182,11 @@ final class TailFile implements AutoCloseable {
     /** Whether all that was appended is on the medium. */
     synchronized boolean isFlushed() {
         return flushedBytes == endBytes;
+    }
+
+    /** Whether the record at {@code offset} is fsynced. */
+    synchronized boolean isFlushed(long offset) {
+        return flushedBytes > offset;
     }
 
     /** Puts on the medium what was appended before this call; another thread may append, and begin anew, meanwhile. */
@@ -176,13 +208,6 @@ final class TailFile implements AutoCloseable {
         }
     }
 
-    private ByteBuffer cleared(int bytes) {
-        if (buffer.capacity() < bytes) {
-            buffer = ByteBuffer.allocateDirect(Integer.highestOneBit(bytes) << 1);
-        }
-        return buffer.clear();
-    }
-
     private int checksum(ByteBuffer in, int from, int length) {
         return sum(in.duplicate().limit(from + length).position(from + Integer.BYTES));
     }
@@ -194,6 +219,10 @@ final class TailFile implements AutoCloseable {
     }
 
     private void readFully(ByteBuffer in, long from) throws IOException {
+        readFully(channel, in, from);
+    }
+
+    private static void readFully(FileChannel channel, ByteBuffer in, long from) throws IOException {
         while (in.hasRemaining() && channel.read(in, from + in.position()) > 0) {
             continue;
         }
@@ -263,7 +292,7 @@ final class TailFile implements AutoCloseable {
             if (length == 0) {
                 found = gap < 0 && isBegun(in, at) ? Wholeness.TORN : found;
                 gap = gap < 0 ? at : gap;
-                at += STEP_BYTES;
+                at += alignBytes;
                 continue;
             }
             boolean certain = isCertain(in, at, gap);

@@ -1,6 +1,7 @@
 package org.lockstep.log.order;
 
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -29,7 +30,11 @@ final class TailFolder implements AutoCloseable {
     /** Lets everything be folded soon that is in the tail now. */
     void want() {
         if (wanted.compareAndSet(false, true)) {
-            thread.execute(this::foldOnce);
+            try {
+                thread.execute(this::foldOnce);
+            } catch (RejectedExecutionException e) {
+                return; // the last run asks for another while the log is being closed
+            }
         }
     }
 

@@ -37,6 +37,11 @@ public interface TailMedium {
     /** The thread that moves slots to the main log in the background; the log shuts it down. */
     ExecutorService newFoldThread();
 
+    /** The free space of the file system that holds {@code directory}. */
+    default long usableBytes(Path directory) {
+        return directory.toFile().getUsableSpace();
+    }
+
     /** For one fold on that thread. */
     default Pace newFoldPace() {
         return Pace.FULL;

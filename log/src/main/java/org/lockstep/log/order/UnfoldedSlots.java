@@ -45,25 +45,25 @@ final class UnfoldedSlots implements AutoCloseable {
     private final Object wholeBatches = new Object();
     private final TailMedium medium;
     private final TailFolder folder;
+    private final Segments segments;
     private volatile Tail tail;
-    /** The last slot of the write-ahead file that is needed next. */
-    private volatile Position mustFreeUpTo = Position.START;
     private boolean discarded;
     private long foundBytes;
 
-    UnfoldedSlots(FsyncPolicy policy, DiskLog disk, LogMetrics metrics, TailMedium medium) {
+    UnfoldedSlots(FsyncPolicy policy, DiskLog disk, LogMetrics metrics, TailMedium medium, Segments segments) {
+        this.segments = segments;
         this.policy = policy;
         this.disk = disk;
         this.metrics = metrics;
         this.medium = medium;
-        this.folder = new TailFolder(this::freeTail, medium.newFoldThread());
+        this.folder = new TailFolder(this::workInBackground, medium.newFoldThread());
     }
 
     FsyncPolicy policy() {
         return policy;
     }
 
-    /** By place; for any thread, changing while others look. */
+    /** By place; for any thread, changing while others look. A large slot may hold a {@link SlotReference}. */
     NavigableMap<Position, Slot> slots() {
         return slots;
     }
@@ -85,10 +85,10 @@ final class UnfoldedSlots implements AutoCloseable {
             noteLoss(directory); // before the files go: who dies in between must not come back believing that nothing was lost
             Tail.discard(directory);
         }
-        tail = Tail.open(directory, !policy.isLazy(), options, medium);
+        tail = Tail.open(directory, !policy.isLazy(), options, medium, segments);
         boolean broken = read(directory, written, toleratesDamage);
         boolean goesOn = policy.isLazy() ? written : !Tail.isLazy(directory);
-        if (goesOn && !discarded && !broken) { // as it is: a start that is refused later has lost nothing
+        if (goesOn && !discarded && !broken && !segments.foundUnsealed()) { // as it is: a start that is refused later has lost nothing
             if (!policy.isLazy()) {
                 tail.writeAgain();
             }
@@ -185,52 +185,51 @@ final class UnfoldedSlots implements AutoCloseable {
         disk.requireSound();
         var first = slots.firstEntry();
         Position firstNeeded = first == null ? null : first.getKey();
-        for (int from = 0; from < batch.size(); from += TailFile.SLOTS_MAX) {
-            List<Slot> together = batch.subList(from, Math.min(batch.size(), from + TailFile.SLOTS_MAX));
-            tail.append(together, tail.extend(together), firstNeeded, isAlone());
-        }
-        put(batch);
-        tail.appendedAreKnown();
-        if (!policy.isLazy() && tail.wantsFold(firstNeeded)) {
-            mustFreeUpTo = tail.endOfOther();
-            folder.want();
-        }
-    }
-
-    private boolean isAlone() {
-        ViewRecord view = disk.member().installed();
-        return view != null && view.members().size() == 1;
-    }
-
-    /** More slots may be deleted than before. */
-    void deleteLimitRose() {
-        if (tail.isBulk()) {
-            folder.want();
-        }
-    }
-
-    private void freeTail() {
-        synchronized (disk) {
-            if (tail.isBulk() && isAlone()) {
-                skipDeletable();
-                Position first = slots.ceilingKey(Position.START);
-                if (first == null || first.compareTo(mustFreeUpTo) > 0) {
-                    return;
-                }
+        List<Slot> kept = batch;
+        for (int from = 0, to; from < batch.size(); from = to) {
+            to = endOfRecord(batch, from);
+            List<Slot> together = batch.subList(from, to);
+            SlotReference reference = tail.append(together, tail.extend(together), firstNeeded);
+            if (reference != null) {
+                kept = kept == batch ? new ArrayList<>(batch) : kept;
+                kept.set(from, reference.at(batch.get(from).position()));
             }
-            foldAll(medium.newFoldPace());
+        }
+        put(kept);
+        tail.appendedAreKnown();
+        if (!policy.isLazy() && (tail.wantsFold(firstNeeded) || segments.needsMaintenance())) {
+            folder.want();
         }
     }
 
-    /** Drops the slots that the main log would only delete again. With one sender, they follow all that it holds. */
-    private void skipDeletable() {
-        SlotArea order = disk.order();
-        Position end = slots.floorKey(order.deleteLimit());
-        if (end != null && end.viewId() == disk.member().installedId()) {
-            disk.change("delete slots from", disk.member().changes(), txn -> order.skipTo(txn, end));
-            order.skipped(end);
-            slots.headMap(end, true).clear();
-            metrics.tailSlots = slots.size();
+    private int endOfRecord(List<Slot> batch, int from) {
+        int end = from + 1;
+        if (!tail.isLarge(batch.get(from))) {
+            while (end < batch.size() && end - from < TailFile.SLOTS_MAX && !tail.isLarge(batch.get(end))) {
+                end++;
+            }
+        }
+        return end;
+    }
+
+    /** A checkpoint has let more slots go. */
+    void deleteLimitRose() {
+        if (disk.segmentFiles().checkpointed()) {
+            folder.want();
+        }
+    }
+
+    private void workInBackground() {
+        synchronized (disk) {
+            if (disk.damage() != null) {
+                return;
+            }
+            if (!policy.isLazy()) {
+                foldAll(medium.newFoldPace());
+            }
+            if (segments.maintain(position -> slots.floorKey(position) != null)) {
+                folder.want();
+            }
         }
     }
 
@@ -270,18 +269,22 @@ final class UnfoldedSlots implements AutoCloseable {
         synchronized (disk) {
             slots.headMap(new Position(disk.member().installedId(), -1, 0)).clear();
             long records = tail.appended(); // before the look at the slots: there are no fewer of them then
-            fold(slots.values(), SlotKind.SECURED, pace);
-            tail.letGo(records);
+            if (fold(slots.values(), SlotKind.SECURED, pace)) {
+                tail.letGo(records);
+            }
         }
     }
 
-    private void fold(Collection<Slot> chosen, SlotKind kind, Pace pace) {
+    /** Returns false if some had to be left, because their segment is not fsynced yet. */
+    private boolean fold(Collection<Slot> chosen, SlotKind kind, Pace pace) {
         List<Slot> batch;
         synchronized (wholeBatches) {
             batch = new ArrayList<>(chosen);
         }
+        int chosenCount = batch.size();
+        batch = batch.stream().takeWhile(segments::mayFold).toList();
         if (batch.isEmpty()) {
-            return;
+            return chosenCount == 0;
         }
         Timer.Context timer = metrics.fold.time();
         disk.append(disk.order(), batch, kind, pace);
@@ -290,6 +293,7 @@ final class UnfoldedSlots implements AutoCloseable {
             slots.remove(slot.position());
         }
         metrics.tailSlots = slots.size();
+        return batch.size() == chosenCount;
     }
 
     /** A view was installed with what was needed of these: none is needed any more. */
@@ -300,6 +304,7 @@ final class UnfoldedSlots implements AutoCloseable {
         }
         tail.letGo(records);
         metrics.tailSlots = 0;
+        segments.viewInstalled();
     }
 
     /**
@@ -323,5 +328,6 @@ final class UnfoldedSlots implements AutoCloseable {
             tail.close();
             tail = null;
         }
+        segments.close();
     }
 }

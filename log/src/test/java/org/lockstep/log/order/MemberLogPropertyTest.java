@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +42,7 @@ class MemberLogPropertyTest {
     @TempDir
     Path scratch;
 
+    private StorageOptions options = OPTIONS;
     private FsyncPolicy policy;
     private Random random;
     private Path dataDir;
@@ -65,6 +68,13 @@ class MemberLogPropertyTest {
         }
     }
 
+    @Test
+    void holdsWhatTheModelHoldsWithSegments() throws IOException {
+        options = new StorageOptions(32 << 20, 16 << 10, 1 << 20, 1 << 16, 128 << 10);
+        holdsWhatTheModelHolds(FsyncPolicy.DURABLE);
+        assertTrue(Files.exists(SegmentFiles.path(directory.logPath(), 0)));
+    }
+
     private void run() throws IOException {
         boot = "boot-0";
         model = new MemberLogModel(policy.isLazy());
@@ -80,8 +90,8 @@ class MemberLogPropertyTest {
     }
 
     private void open() {
-        directory = DataDirectory.open(dataDir, OPTIONS, boot);
-        log = LmdbLog.openMember(directory, policy, OPTIONS, new MetricRegistry());
+        directory = DataDirectory.open(dataDir, options, boot);
+        log = LmdbLog.openMember(directory, policy, options, new MetricRegistry());
     }
 
     private void step() throws IOException {
@@ -154,6 +164,7 @@ class MemberLogPropertyTest {
             cut = model.lost ? Trim.upTo(model.mark, next.length) : anyCut();
             view = Views.view(model.installed.viewId() + 1, 1 + random.nextInt(4), cut);
         }
+        view = options.segmentBytes() > 0 ? Views.atLevel2(view, policy) : view;
         MemberId as = view.members().get(0);
         log.install(view, as, base, cut);
         model.install(view, as, cut, null);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -28,9 +28,9 @@ import org.lockstep.log.DataDirectory;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.order.LmdbLog;
 
-/** Power fails while large slots bypass LMDB. Every slot that was fsynced and not deleted survives. */
+/** Power fails while segments are filled, sealed and reused. Every slot that was fsynced and not deleted survives. */
 @Tag("slow")
-class BulkTailPowerLossTest {
+class SegmentsPowerLossTest {
     private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 60);
     private static final long SEED = Long.getLong("lockstep.crash.seed", 1);
     private static final int SLOTS = 150;
@@ -42,13 +42,13 @@ class BulkTailPowerLossTest {
 
     @Test
     void everyImageHoldsTheSlotsThatAreStillNeeded() throws Exception {
-        RecordedSteps.record(scratch, 0, Writer.class).checkImages(SEED, IMAGES, BulkTailPowerLossTest::check);
+        RecordedSteps.record(scratch, 0, Writer.class).checkImages(SEED, IMAGES, SegmentsPowerLossTest::check);
     }
 
     @Test
     void aSkippedFsyncIsDetected() throws Exception {
         RecordedSteps steps = RecordedSteps.record(scratch, 3, Writer.class);
-        assertThrows(Throwable.class, () -> steps.checkImages(SEED, IMAGES, BulkTailPowerLossTest::check));
+        assertThrows(Throwable.class, () -> steps.checkImages(SEED, IMAGES, SegmentsPowerLossTest::check));
     }
 
     private static void check(Path image, int done, String description) {
@@ -75,14 +75,14 @@ class BulkTailPowerLossTest {
         return LmdbLog.openMember(directory, FsyncPolicy.DURABLE, OPTIONS, new MetricRegistry());
     }
 
-    /** Mostly large, with a stretch of small ones that makes the files small again. */
+    /** Mostly large. Small slots follow them into a segment, and go to the ordinary files after a while. */
     private static Slot slot(int index) {
-        byte[] payload = new byte[index >= 50 && index < 90 ? 40_000 : LARGE];
+        byte[] payload = new byte[(index >= 50 && index < 80) || index % 7 == 0 ? 500 : LARGE];
         new Random(index).nextBytes(payload);
         return new Slot(new Position(1, index, 0), payload);
     }
 
-    /** The last slot that a checkpoint has passed. Checkpoints stall once, so large files have to move into LMDB. */
+    /** The last slot that a checkpoint has passed. Checkpoints stall once, so more segments are needed. */
     private static int deletedAfter(int steps) {
         return Math.max(-1, (steps >= 110 && steps < 135 ? 110 : steps) - 4);
     }
@@ -102,7 +102,9 @@ class BulkTailPowerLossTest {
                         List.of(new Voter(1, disk)),
                         ViewRecord.Origin.BOOTSTRAP,
                         null,
-                        Trim.nothing(0));
+                        Trim.nothing(0),
+                        null,
+                        SharedSettings.of(SharedSettings.LEVEL_REPLICATED, FsyncPolicy.DURABLE));
                 log.install(view, self, Effect.Base.EMPTY, Trim.nothing(0));
                 RecordedSteps.reportDone();
                 for (int index = 0; index < SLOTS; index++) {
@@ -113,7 +115,7 @@ class BulkTailPowerLossTest {
                     }
                     RecordedSteps.reportDone();
                 }
-                assertTrue(Files.size(directory.tailFile(0)) >= 7 * LARGE, "the files never became large");
+                assertTrue(log.hasRoomForLargeWrites(), "no segment is in use");
             }
         }
     }

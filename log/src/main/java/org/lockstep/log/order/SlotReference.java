@@ -1,0 +1,101 @@
+package org.lockstep.log.order;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.LogDamagedException;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.log.files.Damage;
+import org.lockstep.log.files.DirectoryFormat;
+import org.lockstep.log.files.LmdbEnv;
+
+/**
+ * Says where a large slot is stored in one of the {@link Segments}. Inside the log, it takes the place of the slot's
+ * payload.
+ *
+ * <p>The encoding is 15 bytes of 0xff, a version (1 byte), and the four fields (4 bytes each). No batch of requests
+ * begins like that, because its count would be negative.
+ *
+ * @param offset where the slot's record begins; a large slot has a record to itself
+ * @param checksum that record's CRC32C
+ */
+@NullMarked
+record SlotReference(int segment, int offset, int payloadBytes, int checksum) {
+    private static final int BYTES = 32;
+    private static final int PREFIX_BYTES = 15;
+    private static final byte VERSION = 1;
+
+    /** The reference that {@code slot} holds, or null if it has its real payload. */
+    static @Nullable SlotReference of(Slot slot) {
+        byte[] payload = slot.payload();
+        if (payload.length != BYTES) {
+            return null;
+        }
+        for (int i = 0; i < PREFIX_BYTES; i++) {
+            if (payload[i] != -1) {
+                return null;
+            }
+        }
+        ByteBuffer in = ByteBuffer.wrap(payload).position(PREFIX_BYTES + 1);
+        return new SlotReference(in.getInt(), in.getInt(), in.getInt(), in.getInt());
+    }
+
+    /** The length of the slot's real payload. */
+    static int payloadBytesOf(Slot slot) {
+        SlotReference reference = of(slot);
+        return reference == null ? slot.payload().length : reference.payloadBytes;
+    }
+
+    /**
+     * Returns {@code slot} with its real payload. Any thread.
+     *
+     * @throws LogDamagedException if the segment does not have it
+     */
+    static Slot resolve(Path logDirectory, Slot slot) {
+        SlotReference reference = of(slot);
+        if (reference == null) {
+            return slot;
+        }
+        Path file = SegmentFiles.path(logDirectory, reference.segment);
+        byte version = slot.payload()[PREFIX_BYTES];
+        if (version != VERSION) {
+            throw DirectoryFormat.otherVersion(
+                    file, "the reference to slot " + slot.position() + " has format " + version);
+        }
+        return new Slot(slot.position(), reference.read(file, slot.position()));
+    }
+
+    private byte[] read(Path file, Position position) {
+        try (FileChannel channel = FileChannel.open(file)) {
+            byte[] payload = TailFile.readSinglePayload(channel, offset, payloadBytes, checksum);
+            if (payload == null) {
+                throw Damage.ofLog(file, "slot " + position + " at byte " + offset + " is corrupt or cut off");
+            }
+            return payload;
+        } catch (NoSuchFileException e) {
+            throw Damage.ofLog(file, "it is missing, and held slot " + position);
+        } catch (IOException e) {
+            throw LmdbEnv.failed(file, "read", e);
+        }
+    }
+
+    /** The slot that stands in for the real one at {@code position}. */
+    Slot at(Position position) {
+        byte[] payload = new byte[BYTES];
+        Arrays.fill(payload, 0, PREFIX_BYTES, (byte) -1);
+        ByteBuffer.wrap(payload)
+                .position(PREFIX_BYTES)
+                .put(VERSION)
+                .putInt(segment)
+                .putInt(offset)
+                .putInt(payloadBytes)
+                .putInt(checksum);
+        return new Slot(position, payload);
+    }
+}
