@@ -27,6 +27,8 @@ final class Medium {
     private static final int HEAP_PARTS = 8;
     /** Of the heap: for changes of the state that are not on the medium, as large as they are there. */
     private static final int CHANGES_HEAP_PARTS = 5;
+    /** Bulk data counts towards a checkpoint with one byte in this many. */
+    private static final int BULK_DISCOUNT = 16;
 
     private final StateMachine state;
     private final LogSide log;
@@ -47,6 +49,7 @@ final class Medium {
     private Incarnation incarnation;
     private ViewRecord view;
     private long installedViewId;
+    private long weighedBulkBytes;
     private BooleanSupplier roomIsScarce = () -> false;
 
     /**
@@ -112,8 +115,19 @@ final class Medium {
         if (view != null) { // outside nothing is secured here
             flushes.secured(bytes);
         }
-        checkpointer.noteApplied(bytes);
+        checkpointer.noteApplied(weigh(bytes));
         retention.applied(bytes);
+    }
+
+    /**
+     * What the slot that was just applied counts towards the next checkpoint. Checkpointing {@link StateMachine#bulkBytes bulk data}
+     * as often as other data would write most of it a second time, so it counts for less while the disk has room for the longer log.
+     */
+    private int weigh(int slotBytes) {
+        int bulk = (int) Math.min(slotBytes, state.bulkBytes() - weighedBulkBytes);
+        weighedBulkBytes = state.bulkBytes();
+        boolean discounted = bulk > 0 && log.hasRoomForLargeWrites() && !roomIsScarce.getAsBoolean();
+        return discounted ? slotBytes - bulk + bulk / BULK_DISCOUNT : slotBytes;
     }
 
     /** The log was asked for a flush up to {@code upTo}, which covers all that is applied, and so many bytes that will be. */
@@ -160,19 +174,8 @@ final class Medium {
         }
     }
 
-    /**
-     * While writes keep replacing the same few znodes, a later checkpoint is no larger. It then waits for three quarters of the
-     * allowed backlog, unless the disk is short of space for the longer log. In an ensemble it never waits: a member that uses up
-     * its backlog holds up the others.
-     */
     private boolean hasEnoughForCheckpoint() {
-        long usualBytes = Math.min(options.checkpointBytes(), unwrittenBytesMax / 2);
-        long appliedBytes = checkpointer.bytesSinceLast();
-        if (appliedBytes <= usualBytes) {
-            return false;
-        }
-        boolean mayWait = view != null && view.voters().size() == 1 && !roomIsScarce.getAsBoolean();
-        return !mayWait || state.changedBytes() > usualBytes || appliedBytes > unwrittenBytesMax / 4 * 3;
+        return checkpointer.bytesSinceLast() > Math.min(options.checkpointBytes(), unwrittenBytesMax / 2);
     }
 
     /** Writes the state as it stands now, at {@code applied}; when the log is flushed up to there, if it must be. */

@@ -36,6 +36,7 @@ final class MemoryDisk {
     private final AtomicLong stallMillis = new AtomicLong();
     private long flushedMark = Order.NONE;
     private Position copyFrom;
+    volatile boolean hasRoomForLargeWrites;
 
     /** The next slots take so long, once. */
     void stall(long millis) {
@@ -73,6 +74,11 @@ final class MemoryDisk {
 
         Log(Recovered found) {
             this.found = found;
+        }
+
+        @Override
+        public boolean hasRoomForLargeWrites() {
+            return hasRoomForLargeWrites;
         }
 
         @Override

@@ -278,16 +278,18 @@ class ReplicaTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 10, false, 10", "1, 2, false, 30", "1, 2, true, 10", "3, 2, false, 10"})
-    void overwritesPostponeACheckpointUpToABound(int servers, int znodes, boolean diskIsLow, int expectedSets)
-            throws InterruptedException {
+    @CsvSource({"1, 100000, 10, true, false, 159", "3, 100000, 10, true, false, 159", "1, 100000, 10, false, false, 10",
+        "1, 100000, 10, true, true, 10", "1, 50000, 20, true, false, 20", "1, 50000, 10, true, false, 167"})
+    void bulkDataPostponesACheckpointUpToABound(int servers, int bytes, int znodes, boolean logHasRoom, boolean diskIsLow,
+            int expectedSets) throws InterruptedException {
         checkpointBytes = 1_000_000;
         ReplicaRig rig = start(servers, FsyncPolicy.DURABLE, ReplicaOptions.ZXIDS_PER_VIEW).get(0);
+        rigs.forEach(each -> each.disk.hasRoomForLargeWrites = logHasRoom);
         rig.loop.execute(() -> rig.replica.setRoomIsScarce(() -> diskIsLow));
         write(rigs, "n", znodes);
         for (int i = 0; i < expectedSets; i++) {
             assertEquals(0, rig.checkpointCount.get(), "after " + i + " sets");
-            assertEquals(0, rig.set("/n0-" + i % znodes, new byte[100_000]).orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join()[1]);
+            assertEquals(0, rig.set("/n0-" + i % znodes, new byte[bytes]).orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join()[1]);
         }
         for (int i = 0; rig.checkpointCount.get() == 0; i++) {
             assertTrue(i < 2000, "no checkpoint was written");

@@ -26,7 +26,7 @@ public interface Checkpoint {
         /** Stores {@code node} at {@code path}, or removes what is there when {@code node} is null. */
         void node(String path, Node node);
 
-        /** As {@link #node}, for a node that exists both in the last checkpoint and in this one. */
+        /** As {@link #node}, for a node that exists both in the last checkpoint and in this one, and had no large data in the last. */
         default void update(String path, Node node) {
             node(path, node);
         }

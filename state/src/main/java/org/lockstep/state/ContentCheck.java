@@ -24,7 +24,16 @@ public final class ContentCheck {
 
     /** What a znode adds to the digest. The root's name is empty. */
     public static long hashOf(String name, Node node) {
-        return ContentDigest.hash(ContentDigest.nameHash(name), node);
+        return hashOf(name, node, node.dataHash());
+    }
+
+    /** The same for a znode whose data is stored elsewhere, and has this {@link #hashOfData hash}. */
+    public static long hashOf(String name, Node node, long dataHash) {
+        return ContentDigest.hash(ContentDigest.nameHash(name), node, dataHash);
+    }
+
+    public static long hashOfData(byte[] data) {
+        return Digest.hash(data);
     }
 
     /** Counts a znode by its {@link #hashOf hash}. Call it once for each, in any order. */

@@ -74,15 +74,16 @@ public final class ContentDigest {
         return hash;
     }
 
-    /** Uses three independent chains, which the processor runs in parallel. */
     static long hash(long nameHash, @Nullable Node node) {
-        if (node == null) {
-            return 0;
-        }
+        return node == null ? 0 : hash(nameHash, node, node.dataHash());
+    }
+
+    /** Uses three independent chains, which the processor runs in parallel. */
+    static long hash(long nameHash, Node node, long dataHash) {
         long zxids = mix(mix(mix(1, node.czxid), node.mzxid), node.pzxid);
         long counters = mix(mix(2, pack(node.version, node.cversion)), pack(node.aversion, node.childCount));
         long rest = mix(mix(mix(3, node.ctimeMillis), node.mtimeMillis), node.owner);
-        return finish(mix(mix(zxids, nameHash) + mix(counters, node.acl.hash()), mix(rest, node.dataHash())));
+        return finish(mix(mix(zxids, nameHash) + mix(counters, node.acl.hash()), mix(rest, dataHash)));
     }
 
     private static long pack(int high, int low) {

@@ -35,10 +35,10 @@ final class Entry extends PathMap.Keyed {
     /** The last generation in which this entry changed; 0 for one that was only read. */
     int dirtyGeneration;
     /**
-     * The last generation in which the node was created, or 0. The checkpoint's thread may see a later value than the one at the
-     * freeze, which only makes it treat an update as a creation.
+     * The last generation in which the node was created or had large data before a change, or 0. The checkpoint's thread may see a
+     * later value than the one at the freeze, which only makes it treat an update as a creation.
      */
-    int createdGeneration;
+    int replacedGeneration;
     /** True while the entry stands in the queue of clean entries. */
     boolean queued;
     /** Looked at since the eviction hand passed. */

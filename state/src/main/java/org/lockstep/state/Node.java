@@ -10,6 +10,9 @@ public final class Node {
     /** Stored owner of a container node. */
     public static final long CONTAINER_OWNER = 0x8000000000000000L;
 
+    /** The base may store data of this size apart from its node. */
+    public static final int LARGE_DATA_BYTES = 64 << 10;
+
     public final long czxid;
     public final long mzxid;
     public final long pzxid;
@@ -102,6 +105,10 @@ public final class Node {
             dataHashed = true;
         }
         return dataHash;
+    }
+
+    public boolean hasLargeData() {
+        return dataLength() >= LARGE_DATA_BYTES;
     }
 
     int dataLength() {

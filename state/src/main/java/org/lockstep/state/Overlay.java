@@ -18,6 +18,7 @@ import org.lockstep.wire.Paths;
  */
 final class Overlay {
     static final int NODE_COST_BYTES = 320;
+    private static final int MIN_BULK_BYTES = 4 << 10;
     private static final int STEPS_PER_ENTRY = 3;
     private static final int STEPS_PER_COMMAND = 512;
     /** And such a part of the debt: one command can bring in tens of thousands of entries, which must not pile up. */
@@ -45,6 +46,7 @@ final class Overlay {
     private ArrayList<Entry> frozenDirty;
     private long dirtyBytes;
     private long frozenBytes;
+    private long bulkBytes;
 
     /** Entries of finished generations that have yet to join {@link #clean}. */
     private final ArrayDeque<Written> written = new ArrayDeque<>();
@@ -167,9 +169,10 @@ final class Overlay {
         content.nodeChanged(entry.path, entry.node(), node);
         if (node == null) {
             dropNames(entry);
-        } else if (entry.node() == null) {
-            entry.createdGeneration = generation;
+        } else if (entry.node() == null || entry.node().hasLargeData()) {
+            entry.replacedGeneration = generation;
         }
+        countBulk(entry, node);
         dirtyBytes += costBytes(entry.path, node);
         if (entry.dirtyGeneration == generation) {
             dirtyBytes -= costBytes(entry.path, entry.node());
@@ -187,6 +190,23 @@ final class Overlay {
         entry.dirtyGeneration = generation;
         dirty.add(entry);
         debt += STEPS_PER_ENTRY;
+    }
+
+    private void countBulk(Entry entry, Node next) {
+        Node old = entry.node();
+        if (next != null && next.dataLength() >= MIN_BULK_BYTES && (old == null || old.data != next.data)) {
+            boolean overwritesChange = entry.dirtyGeneration == generation && old != null && old.dataLength() >= MIN_BULK_BYTES;
+            bulkBytes += next.hasLargeData() || overwritesChange ? next.dataLength() : 0;
+        }
+    }
+
+    /** See {@link StateMachine#bulkBytes}. */
+    long bulkBytes() {
+        return bulkBytes;
+    }
+
+    int changedNodes() {
+        return dirty.size();
     }
 
     /** Notes that {@code child} came into being or vanished, for listings of {@code parent}, which changed with it. */

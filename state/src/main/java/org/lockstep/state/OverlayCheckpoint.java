@@ -39,7 +39,7 @@ final class OverlayCheckpoint implements Checkpoint {
     public void writeTo(Sink sink) {
         for (Entry entry : entries) {
             Node node = entry.valueAt(generation);
-            if (node != null && entry.createdGeneration < generation) {
+            if (node != null && entry.replacedGeneration < generation) {
                 sink.update(entry.path, node);
             } else {
                 sink.node(entry.path, node);

@@ -377,6 +377,19 @@ public final class StateMachine {
         return overlay.changedBytes();
     }
 
+    /** How many znodes have changed since the last checkpoint began. */
+    public int changedNodes() {
+        return overlay.changedNodes();
+    }
+
+    /**
+     * The total of written data that is quick to replay and does not make a checkpoint's commit larger: large values, and values of
+     * a few kB that overwrite another one before it was checkpointed.
+     */
+    public long bulkBytes() {
+        return overlay.bulkBytes();
+    }
+
     public boolean hasSession(long sessionId) {
         return store.sessions.get(sessionId) != null;
     }

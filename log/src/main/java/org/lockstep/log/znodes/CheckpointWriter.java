@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
 import org.lockstep.log.files.LmdbEnv;
@@ -18,13 +19,19 @@ final class CheckpointWriter {
     private final Dbi<ByteBuffer> nodes;
     private final Map<Table, EntryTable> tables;
     private final Deltas deltas;
+    private final LargeValues largeValues;
+    private final LargeValueReader largeReader;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
     private final DeltaReader deltaReader;
     private final DeltaRecords deltaRecords;
 
-    /** The node is null for a deletion. */
-    private record NodeChange(String path, Node node) {}
+    /** The node is null for a deletion. {@code apart} is null if the data belongs in the node's record. */
+    private record NodeChange(String path, Node node, LargeValue apart) {
+        NodeChange(String path, Node node) {
+            this(path, node, null);
+        }
+    }
 
     private record TableChange(Table table, byte[] key, byte[] value) {}
 
@@ -53,8 +60,10 @@ final class CheckpointWriter {
         }
     }
 
-    CheckpointWriter(LmdbEnv env, Dbi<ByteBuffer> nodes, Map<Table, EntryTable> tables, Deltas deltas) {
+    CheckpointWriter(LmdbEnv env, Dbi<ByteBuffer> nodes, Map<Table, EntryTable> tables, Deltas deltas, LargeValues largeValues) {
         this.env = env;
+        this.largeValues = largeValues;
+        this.largeReader = new LargeValueReader(env.file());
         this.nodes = nodes;
         this.tables = tables;
         this.deltas = deltas;
@@ -66,21 +75,55 @@ final class CheckpointWriter {
     /**
      * Returns the change that writes {@code checkpoint}, which must be committed next.
      *
-     * @param mayAddDeltas false while older releases must be able to read the file
+     * @param mayAddTables false while older releases must be able to read the file
+     * @param commit commits large values ahead of the checkpoint
      */
-    LmdbEnv.Change prepare(Checkpoint checkpoint, boolean mayAddDeltas) {
+    LmdbEnv.Change prepare(Checkpoint checkpoint, boolean mayAddTables, Consumer<LmdbEnv.Change> commit) {
         Changes changes = new Changes();
         checkpoint.writeTo(changes);
-        List<Delta> run = chooseDeltas(changes, mayAddDeltas);
+        List<Delta> run = chooseDeltas(changes, mayAddTables);
+        LmdbEnv.Change large = largeValues.writeAhead(mayAddTables ? setLargeValuesApart(changes) : List.of(), commit);
+        LmdbEnv.Change inPlace = txn -> {
+            large.run(txn);
+            writeInPlace(txn, changes);
+        };
         if (run.isEmpty()) {
-            return txn -> writeInPlace(txn, changes);
+            return inPlace;
         }
         run.sort((a, b) -> Arrays.compareUnsigned(a.key, b.key));
         DeltaTable table = deltas.addRun(run.stream().map(Delta::key).toList());
         return txn -> {
-            writeInPlace(txn, changes);
+            inPlace.run(txn);
             append(txn, table, run);
         };
+    }
+
+    /** Returns the large values that the changes make obsolete. */
+    private List<LargeValue> setLargeValuesApart(Changes changes) {
+        List<LargeValue> obsolete = new ArrayList<>();
+        try (Txn<ByteBuffer> txn = env.read()) {
+            largeReader.begin(txn, largeValues);
+            boolean hasAny = !largeValues.isEmpty(txn);
+            changes.inPlace.replaceAll(change -> {
+                ByteBuffer record = hasAny ? nodes.get(txn, keys.set(change.path).buffer()) : null;
+                LargeValue old = record == null ? null : records.largeValueOf(keys.buffer(), record);
+                boolean isLarge = change.node != null && change.node.hasLargeData();
+                if (old != null && isLarge && hasSameData(record, change.node)) {
+                    return new NodeChange(change.path, change.node, old);
+                }
+                if (old != null) {
+                    obsolete.add(old);
+                }
+                return isLarge ? new NodeChange(change.path, change.node, largeValues.add(change.node.data)) : change;
+            });
+        }
+        return obsolete;
+    }
+
+    /** True if only the children or the ACL have changed. The data is read only if no write has replaced it. */
+    private boolean hasSameData(ByteBuffer record, Node node) {
+        return records.decode(keys, record, unread -> new byte[0]).mzxid == node.mzxid
+                && Arrays.equals(records.decode(keys, record, largeReader).data, node.data);
     }
 
     private List<Delta> chooseDeltas(Changes changes, boolean mayAddDeltas) {
@@ -116,7 +159,7 @@ final class CheckpointWriter {
             if (change.node == null) {
                 nodes.delete(txn, keys.buffer());
             } else {
-                records.put(txn, nodes, keys, change.node);
+                records.put(txn, nodes, keys, change.node, change.apart);
             }
         }
         changes.entries.forEach(entry -> tables.get(entry.table).put(txn, entry.key, entry.value));

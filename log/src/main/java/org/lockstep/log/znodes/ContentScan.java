@@ -3,6 +3,8 @@ package org.lockstep.log.znodes;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -11,6 +13,7 @@ import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.MetaPages;
 import org.lockstep.log.files.TreeCheck;
 import org.lockstep.state.ContentCheck;
+import org.lockstep.state.Node;
 import org.lockstep.state.NodeCodec;
 import org.lockstep.state.StateBase.Table;
 import org.lockstep.wire.MalformedRecordException;
@@ -26,6 +29,9 @@ final class ContentScan implements TreeCheck.EntryVisitor {
     private final NodeRecords records;
     /** By epoch, oldest first. The scan goes by table name, so it meets these before the main table. */
     private final SortedMap<Integer, DeltaHashes> deltas = new TreeMap<>();
+
+    /** The hashes of the large values, which the scan also meets before the main table. */
+    private final Map<LargeValue, Long> dataHashes = new HashMap<>();
 
     private final byte[] nodeKey = new byte[NodeKeys.KEY_BYTES_MAX];
 
@@ -52,6 +58,9 @@ final class ContentScan implements TreeCheck.EntryVisitor {
                 addNode(key, value, length);
             } else if (Deltas.TABLE_NAMES.contains(table)) {
                 addDelta(DeltaRecords.epochOf(key), ByteBuffer.wrap(value, 0, length));
+            } else if (table.equals(LargeValues.TABLE_NAME)) {
+                byte[] data = withoutChecksum(value, length);
+                dataHashes.put(LargeValue.of(key.getLong(0), data), ContentCheck.hashOfData(data));
             } else if (table.equals(META)) {
                 content.addMetaEntry(KnownGaps.Gap.copyOf(key), withoutChecksum(value, length));
             } else if (table.equals(LmdbState.SYSTEM) && key.equals(ByteBuffer.wrap(LmdbState.CONTENT_DIGEST))) {
@@ -97,7 +106,18 @@ final class ContentScan implements TreeCheck.EntryVisitor {
             boolean isRoot = key.remaining() <= NodeKeys.HASH_BYTES;
             name = isRoot ? "" : NodeKeys.wholeName(key);
         }
-        return ContentCheck.hashOf(
-                name, codec.decode(record.array(), record.arrayOffset() + offset, record.remaining() - offset));
+        LargeValue apart = records.largeValueOf(key, record);
+        if (apart == null) {
+            return ContentCheck.hashOf(name, decode(record, offset));
+        }
+        Long dataHash = dataHashes.get(apart);
+        if (dataHash == null) {
+            throw LargeValueReader.damaged(file, apart);
+        }
+        return ContentCheck.hashOf(name, decode(record, offset + LargeValue.BYTES), dataHash);
+    }
+
+    private Node decode(ByteBuffer record, int offset) throws MalformedRecordException {
+        return codec.decode(record.array(), record.arrayOffset() + offset, record.remaining() - offset);
     }
 }

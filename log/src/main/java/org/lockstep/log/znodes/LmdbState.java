@@ -58,6 +58,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private final EntryTable system;
     private final Map<Table, EntryTable> tables = new EnumMap<>(Table.class);
     private final Deltas deltas;
+    private final LargeValues largeValues;
     private final StateReader reader;
     /** Of the state machine's thread. */
     private final NodeKeys comparedKeys = new NodeKeys();
@@ -99,7 +100,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
         this.reader = new StateReader(env, nodes);
         this.deltas = new Deltas(env, nodes, system, readLock, limits);
         this.deltaCount = deltas.size();
-        this.writer = new CheckpointWriter(env, nodes, tables, deltas);
+        this.largeValues = new LargeValues(env, system);
+        this.writer = new CheckpointWriter(env, nodes, tables, deltas, largeValues);
         this.checkpointTime = Meters.timer(registry, "state.checkpoint");
         this.checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
         this.usedBytes = env.usedBytes();
@@ -121,7 +123,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
 
     private long countFreeBytes() {
         try (Txn<ByteBuffer> txn = env.read()) {
-            long pages = LmdbEnv.pages(nodes.stat(txn)) + deltas.pages(txn);
+            long pages = LmdbEnv.pages(nodes.stat(txn)) + deltas.pages(txn) + largeValues.pages(txn);
             for (EntryTable table : tables.values()) {
                 pages += LmdbEnv.pages(table.dbi().stat(txn));
             }
@@ -386,7 +388,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
                 readTxn.renew();
             }
             readTxnActive = true;
-            reader.begin(readTxn, freePages, deltas);
+            reader.begin(readTxn, freePages, deltas, largeValues);
         }
         return readTxn;
     }
@@ -410,7 +412,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
     }
 
     /**
-     * Writes {@code checkpoint} in one transaction and flushes it. Further commits may follow, which merge {@link Deltas}.
+     * Writes {@code checkpoint} in one transaction and flushes it. Commits of {@link LargeValues} may come first, and commits that
+     * merge {@link Deltas} may follow.
      *
      * @throws LogFailedException when the medium fails; the state then stands where it stood, and the process must stop
      */
@@ -426,7 +429,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         Timer.Context timer = checkpointTime.time();
         modify(() -> {
             synchronized (commitLock) { // preparing may create tables, which is a commit too
-                LmdbEnv.Change changes = writer.prepare(checkpoint, directory.isMarked());
+                LmdbEnv.Change changes = writer.prepare(checkpoint, directory.isMarked(), this::commit);
                 commit(txn -> {
                     changes.run(txn);
                     system.put(txn, MARK, checkpoint.mark());
@@ -519,7 +522,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
             List<Dbi<ByteBuffer>> exported = new ArrayList<>(List.of(nodes));
             tables.values().forEach(table -> exported.add(table.dbi()));
             StateExport[] made = new StateExport[1];
-            made[0] = new StateExport(new StateExport.Source(readLock, txn, exported, deltas, env.file(),
+            made[0] = new StateExport(new StateExport.Source(readLock, txn, exported, deltas, largeValues, env.file(),
                     () -> exports.remove(made[0]), this::told), directory.diskId(), mark, chunkBytes, usedBytesMax(growthBytesMax));
             exports.add(made[0]);
             return made[0];
@@ -556,7 +559,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         private Snapshot(Txn<ByteBuffer> txn, long usedBytesMax) {
             this.txn = txn;
             this.usedBytesMax = usedBytesMax;
-            own.begin(txn, freePages, deltas);
+            own.begin(txn, freePages, deltas, largeValues);
         }
 
         /** The mark of the checkpoint this shows; null before the first. */

@@ -30,6 +30,8 @@ public final class StateExport implements OutgoingState {
     private final Txn<ByteBuffer> txn;
     private final List<Dbi<ByteBuffer>> tables;
     private final DeltaReader deltas;
+    private final LargeValueReader largeValues;
+    private final NodeRecords records;
     private final Runnable onClose;
     private final Function<Throwable, RuntimeException> onFailure;
     private final Path file;
@@ -49,8 +51,8 @@ public final class StateExport implements OutgoingState {
      *
      * @param onFailure is told what reading has thrown, and says what to throw
      */
-    record Source(Object readLock, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, Deltas deltas, Path file, Runnable onClose,
-            Function<Throwable, RuntimeException> onFailure) {}
+    record Source(Object readLock, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, Deltas deltas, LargeValues largeValues, Path file,
+            Runnable onClose, Function<Throwable, RuntimeException> onFailure) {}
 
     StateExport(Source source, String diskId, byte[] mark, int chunkBytes, long usedBytesMax) {
         readLock = source.readLock();
@@ -59,6 +61,9 @@ public final class StateExport implements OutgoingState {
         file = source.file();
         deltas = new DeltaReader(file);
         deltas.begin(txn, source.deltas());
+        largeValues = new LargeValueReader(file);
+        largeValues.begin(txn, source.largeValues());
+        records = new NodeRecords(file);
         onClose = source.onClose();
         onFailure = source.onFailure();
         this.chunkBytes = chunkBytes;
@@ -131,12 +136,14 @@ public final class StateExport implements OutgoingState {
                     byte[] key = KnownGaps.Gap.copyOf(cursor.key());
                     ByteBuffer updated = table == 0 ? deltas.find(txn, key, key.length) : null;
                     ByteBuffer value = updated != null ? updated : cursor.val();
-                    int bytes = StateChunks.ENTRY_BYTES + key.length + value.remaining();
+                    LargeValue apart = table == 0 ? records.largeValueOf(cursor.key(), value) : null;
+                    int bytes = StateChunks.ENTRY_BYTES + key.length + value.remaining()
+                            + (apart == null ? 0 : apart.length() - LargeValue.BYTES);
                     if (!isEmpty() && out.position() + bytes > chunkBytes) {
                         return false;
                     }
                     lastKey = key;
-                    add(cursor.key(), value, bytes);
+                    add(cursor.key(), apart == null ? value : records.inline(cursor.key(), value, largeValues.apply(apart)), bytes);
                     more = cursor.next();
                 }
                 return true;

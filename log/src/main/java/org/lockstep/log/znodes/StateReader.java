@@ -44,6 +44,7 @@ final class StateReader implements AutoCloseable {
     private final NodeRecords records;
     private final LeafCheck leaves;
     private final DeltaReader deltas;
+    private final LargeValueReader largeValues;
     private final KnownGaps gaps = new KnownGaps();
     private final ByteBuffer bound = ByteBuffer.allocateDirect(NodeKeys.KEY_BYTES_MAX);
     /** By {@link NodeRecords#fingerprint}. */
@@ -57,12 +58,14 @@ final class StateReader implements AutoCloseable {
         this.records = new NodeRecords(env.file());
         this.leaves = new LeafCheck(env);
         this.deltas = new DeltaReader(env.file());
+        this.largeValues = new LargeValueReader(env.file());
     }
 
     /** To be called when the transaction of the following reads has begun, or was renewed. */
-    void begin(Txn<ByteBuffer> txn, FreePages newestFreePages, Deltas stored) {
+    void begin(Txn<ByteBuffer> txn, FreePages newestFreePages, Deltas stored, LargeValues large) {
         leaves.setFreePages(newestFreePages.ofCommit(txn.getId()));
         deltas.begin(txn, stored);
+        largeValues.begin(txn, large);
         gaps.clear();
     }
 
@@ -78,7 +81,7 @@ final class StateReader implements AutoCloseable {
         ByteBuffer value = nodes.get(txn, key);
         if (value != null && leaves.isInLeaf(value)) {
             leaves.requireCurrentKey(value);
-            return records.decode(keys, value);
+            return records.decode(keys, value, largeValues);
         }
         boolean hasUpper = freshProbe(txn).get(key, GetOp.MDB_SET_RANGE);
         boolean found = hasUpper && probe.key().equals(key);
@@ -91,16 +94,16 @@ final class StateReader implements AutoCloseable {
             return null;
         }
         leaves.requireCurrentKey(probe.key());
-        return decode(value);
+        return decode(value.duplicate()); // reading a large value moves the transaction's own buffer
     }
 
     private Node findDelta(Txn<ByteBuffer> txn) {
         ByteBuffer value = deltas.find(txn, keys.bytes(), keys.length());
-        return value == null ? null : records.decode(keys, value);
+        return value == null ? null : records.decode(keys, value, largeValues);
     }
 
     private Node decode(ByteBuffer value) {
-        Node node = records.decode(keys, value);
+        Node node = records.decode(keys, value, largeValues);
         leaves.requireCurrentValue(value);
         return node;
     }
@@ -229,8 +232,9 @@ final class StateReader implements AutoCloseable {
                         + (NodeKeys.isHashed(cursor.key()) ? records.longName(value) : NodeKeys.wholeName(cursor.key()));
                 keys.set(child);
                 Node updated = findDelta(txn);
-                found.put(child, updated != null ? updated : decode(value));
-                bytes += cursor.key().remaining() + value.remaining();
+                Node node = updated != null ? updated : decode(value);
+                found.put(child, node);
+                bytes += cursor.key().remaining() + (node.hasLargeData() ? node.data.length : value.remaining());
                 more = next(cursor);
             }
         }

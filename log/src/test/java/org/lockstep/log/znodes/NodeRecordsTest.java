@@ -33,7 +33,7 @@ class NodeRecordsTest {
         Node node = new Node(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, open ? AclList.OPEN : CLOSED, data);
         byte[] record = records.encodeToArray(keys.set("/" + "n".repeat(nameLength)), node);
 
-        Node decoded = records.decode(keys, ByteBuffer.wrap(record));
+        Node decoded = records.decode(keys, ByteBuffer.wrap(record), null);
         assertArrayEquals(data, decoded.data);
         assertEquals(node.acl.entries(), decoded.acl.entries());
         assertArrayEquals(record, records.encodeToArray(keys, decoded));
@@ -47,7 +47,7 @@ class NodeRecordsTest {
     }
 
     private void assertDamaged(ByteBuffer value) {
-        assertTrue(assertThrows(DataDirectoryException.class, () -> records.decode(keys, value))
+        assertTrue(assertThrows(DataDirectoryException.class, () -> records.decode(keys, value, null))
                 .isDamage());
     }
 }

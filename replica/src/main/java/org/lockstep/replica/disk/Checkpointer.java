@@ -52,7 +52,7 @@ public final class Checkpointer {
         return compactor.backlogBytes();
     }
 
-    /** Payload bytes applied since the last checkpoint began. */
+    /** Payload bytes applied since the last checkpoint began, as {@link #noteApplied} was told them. */
     public long bytesSinceLast() {
         return bytesSinceLast;
     }
@@ -114,7 +114,8 @@ public final class Checkpointer {
 
     /** Whether none is under way, and one should begin before its time: see {@link EarlyCheckpoints}. */
     public boolean isDueEarly() {
-        return isIdle() && early.isDue(state.changedBytes()) && !store.isPinned();
+        return isIdle() && early.isDue(Math.min(state.changedBytes(), (long) state.changedNodes() * EarlyCheckpoints.MAX_NODE_BYTES))
+                && !store.isPinned();
     }
 
     /** Whether a checkpoint waits for the log to be flushed. */

@@ -12,6 +12,8 @@ import java.util.function.LongSupplier;
 final class EarlyCheckpoints {
     /** Changes that take so much of the heap are many: some 9,000 small znodes. */
     static final long MANY_BYTES = 4 << 20;
+    /** No znode counts for more: a few large values are quick to copy, and expensive to write again and again. */
+    static final int MAX_NODE_BYTES = 2 << 10;
     /** They wait for one in so many parts of the usual time. */
     static final int TIME_PARTS = 4;
 

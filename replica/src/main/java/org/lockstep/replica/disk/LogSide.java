@@ -72,6 +72,11 @@ public final class LogSide implements LogThread.Listener {
         lazy = value;
     }
 
+    /** See {@link MemberLog#hasRoomForLargeWrites}. */
+    public boolean hasRoomForLargeWrites() {
+        return log.hasRoomForLargeWrites();
+    }
+
     public void start() {
         log.onFailure(e -> fatal.onFatal("the log failed", e));
         thread = new LogThread("lockstep-log", loop, log, this, watch, fatal);
