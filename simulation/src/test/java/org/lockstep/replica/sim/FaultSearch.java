@@ -25,6 +25,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
     enum Mode {
         REPLICA(500),
         REAL_LOG(20),
+        SEGMENTS(20, SimConfig.FIRST_SEGMENTS_SEED),
         FRONTEND(100),
         STANDBY(200, SimConfig.FIRST_STANDBY_SEED);
 
@@ -76,7 +77,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
     private static Optional<String> violationOf(long seed, String modeName) {
         Mode mode = Mode.valueOf(modeName);
         try {
-            new Simulation(SimConfig.of(seed, RUN_NANOS), null, mode == Mode.REAL_LOG).run();
+            new Simulation(SimConfig.of(seed, RUN_NANOS), null, mode == Mode.REAL_LOG || mode == Mode.SEGMENTS).run();
             return Optional.empty();
         } catch (SimulationFailure failure) {
             // The simulator also wraps whatever a server throws, linkage errors included. Only its own checks count.

@@ -27,9 +27,12 @@ final class LogFiles implements TailMedium {
     /** The log takes this for the machine's boot: another one after each power loss. */
     private static final String BOOT_ID_PROPERTY = "lockstep.bootId";
     private static final StorageOptions SIZES = new StorageOptions(64 << 20, 32 << 10, 1 << 20, 0);
+    /** Slots of 96 bytes are large, and twelve records fill a segment. */
+    private static final StorageOptions SEGMENT_SIZES = new StorageOptions(64 << 20, 32 << 10, 1 << 20, 0, 48 << 10);
     private static final Path MEMORY = Path.of("/dev/shm");
 
     private final FsyncPolicy policy;
+    private final StorageOptions sizes;
     private final World world;
     private final Machine machine;
     private final IoErrors errors;
@@ -41,8 +44,9 @@ final class LogFiles implements TailMedium {
     private boolean failed;
     private boolean mayPause;
 
-    LogFiles(FsyncPolicy policy, World world, Machine machine, IoErrors errors) {
-        this.policy = policy;
+    LogFiles(SimConfig config, World world, Machine machine, IoErrors errors) {
+        this.policy = config.policy();
+        this.sizes = SimConfig.hasSegments(config.seed()) ? SEGMENT_SIZES : SIZES;
         this.world = world;
         this.machine = machine;
         this.errors = errors;
@@ -63,7 +67,7 @@ final class LogFiles implements TailMedium {
         if (directory == null) {
             directory = openDirectory(path, boots);
         }
-        log = LmdbLog.openMember(directory, policy, SIZES, new MetricRegistry(), this);
+        log = LmdbLog.openMember(directory, policy, sizes, new MetricRegistry(), this);
         return log;
     }
 
@@ -85,6 +89,11 @@ final class LogFiles implements TailMedium {
     @Override
     public ExecutorService newFoldThread() {
         return new FoldThread(world, machine, this);
+    }
+
+    @Override
+    public long usableBytes(Path logDirectory) {
+        return Long.MAX_VALUE;
     }
 
     /** Puts the tail on the medium, while others write on if the caller may wait. */

@@ -72,7 +72,7 @@ final class Machine {
 
     private LogFiles newFiles() {
         SplittableRandom random = new SplittableRandom(config.seed() << 8 | serverId << 4 | disks);
-        return new LogFiles(config.policy(), world, this, new IoErrors(random));
+        return new LogFiles(config, world, this, new IoErrors(random));
     }
 
     /** While the server is down: a blank disk takes the place of its own, or just of the part with the state. */

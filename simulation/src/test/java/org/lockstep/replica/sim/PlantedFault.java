@@ -32,7 +32,7 @@ enum PlantedFault {
     PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 20);
 
     static final Path REPLICA = Path.of("../replica/src/main/java/org/lockstep/replica");
-    private static final Path LOG = Path.of("../log/src/main/java/org/lockstep/log");
+    static final Path LOG = Path.of("../log/src/main/java/org/lockstep/log");
 
     /** Of the real log, which runs in the slower mode only. */
     private final boolean ofLog;

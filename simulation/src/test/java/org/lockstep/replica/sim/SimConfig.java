@@ -26,6 +26,8 @@ import org.lockstep.replica.ReplicaOptions;
 record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<Fault> faults, long gapNanos, int crashPerStep,
         int slowServer, long flushNanos, long delayNanos, long thinkNanos, int clients, int registers, long logKeptBytes,
         long zxidsPerView, int pipeline, int window, int bootstrapExpect, Lasting lasting, long endNanos) {
+    /** From this seed to the next range, the policy is durable, and the real log treats most slots as large. */
+    static final long FIRST_SEGMENTS_SEED = 50_000_000;
     /** From this seed on, servers have a lag timeout, pause often, and leave the view before they stop. */
     static final long FIRST_STANDBY_SEED = 100_000_000;
 
@@ -48,6 +50,7 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
         };
         int observers = random.nextInt(4) == 0 ? 1 : 0;
         FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
+        policy = hasSegments(seed) ? FsyncPolicy.DURABLE : policy;
         List<Fault> faults = new ArrayList<>(List.of(Fault.CLIENT_GONE));
         if (seed >= FIRST_STANDBY_SEED) {
             faults.addAll(List.of(Fault.PAUSE, Fault.PAUSE, Fault.PAUSE, Fault.STOP_ONE));
@@ -68,6 +71,10 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
                 random.nextBoolean() ? 4000 : 1 << 20, !busy && random.nextInt(4) == 0 ? 150 : ReplicaOptions.ZXIDS_PER_VIEW,
                 1 + random.nextInt(busy ? 8 : 2), 1 + random.nextInt(16), random.nextBoolean() ? voters : voters / 2 + 1, lasting,
                 endNanos);
+    }
+
+    static boolean hasSegments(long seed) {
+        return seed >= FIRST_SEGMENTS_SEED && seed < FIRST_STANDBY_SEED;
     }
 
     boolean hasStandby() {

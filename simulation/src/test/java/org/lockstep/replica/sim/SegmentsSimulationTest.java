@@ -1,0 +1,37 @@
+package org.lockstep.replica.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The real log with tiny segments, through power losses and I/O errors. {@code -Dreplica.segments.seeds=N} for more. */
+@Tag("slow")
+class SegmentsSimulationTest {
+    private static final long SEEDS = Long.getLong("replica.segments.seeds", 8);
+    private static final long RUN_NANOS = 30 * World.SECOND;
+
+    @Test
+    void theRealLogMatchesItsModel() {
+        long answered = LongStream.rangeClosed(1, SEEDS)
+                .parallel()
+                .map(number -> run(SimConfig.FIRST_SEGMENTS_SEED + number))
+                .sum();
+        assertTrue(answered > 100 * SEEDS, answered + " requests were answered");
+    }
+
+    @Test
+    void aSegmentThatIsNeverFsyncedIsDetected() throws Exception {
+        new FaultSearch(FaultSearch.Mode.SEGMENTS, PlantedFault.LOG, "order/Tail", "segments.sync();", "")
+                .assertDetected("the real log", 1);
+    }
+
+    private static long run(long seed) {
+        try {
+            return new Simulation(SimConfig.of(seed, RUN_NANOS), null, true).run().answered();
+        } catch (RuntimeException e) {
+            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+        }
+    }
+}
