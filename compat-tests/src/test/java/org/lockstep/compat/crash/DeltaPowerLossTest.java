@@ -25,7 +25,10 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Node;
 
-/** Power fails while checkpoints append and merge deltas. Every image holds exactly the last checkpoint or the next. */
+/**
+ * Power fails while checkpoints append and merge deltas, and write large values ahead. Every image holds exactly
+ * the last checkpoint or the next.
+ */
 @Tag("slow")
 class DeltaPowerLossTest {
     private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 60);
@@ -95,6 +98,9 @@ class DeltaPowerLossTest {
                     tree.put(path, number + "/" + i + ".".repeat(kind == 1 ? 3000 : 100));
                 }
             }
+            for (int i = 0; i < (number % 10 == 5 ? 12 : 0); i++) { // enough for two commits
+                tree.put(path(random.nextInt(20)), number + "/" + i + ".".repeat(400_000));
+            }
             trees.add(Map.copyOf(tree));
         }
         return trees;
@@ -122,7 +128,7 @@ class DeltaPowerLossTest {
                 Node node = after == null
                         ? null
                         : new Node(1, 2, 3, 4, 5, number, 0, 0, 0, 0, AclList.OPEN, after.getBytes(UTF_8));
-                if (before != null && after != null) {
+                if (before != null && before.length() < Node.LARGE_DATA_BYTES && after != null) {
                     sink.update(path(i), node);
                 } else {
                     sink.node(path(i), node);

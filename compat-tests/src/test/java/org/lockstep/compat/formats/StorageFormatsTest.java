@@ -6,11 +6,14 @@ import static org.lockstep.compat.formats.Samples.utf8;
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Cursor;
@@ -22,13 +25,16 @@ import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Report;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.files.LmdbEnv;
+import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.order.TailMedium;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateExport;
 import org.lockstep.replica.disk.Positions;
@@ -63,6 +69,58 @@ class StorageFormatsTest {
             }
         }
         golden.verify();
+    }
+
+    @Test
+    void segmentsOfFormat4() throws Exception {
+        GoldenFile golden = GoldenFile.of("segments", 4);
+        StorageOptions options = new StorageOptions(64 << 20, 64 << 10, 256 << 20, 1 << 20, 64 << 10);
+        ExecutorService foldThread = Executors.newSingleThreadExecutor();
+        try (DataDirectory directory = Samples.newDirectory(dataDir)) {
+            try (LmdbLog log = LmdbLog.openMember(
+                    directory, FsyncPolicy.DURABLE, options, new MetricRegistry(), mediumWith(foldThread))) {
+                log.install(durableView(1, Trim.nothing(0)), Samples.FIRST, Effect.Base.EMPTY, Trim.nothing(0));
+                for (int index = 0; index < 2; index++) { // the first large slot makes the log open segments
+                    log.secure(List.of(slot(index, 0, utf8("large ".repeat(22)))));
+                    log.sync();
+                    foldThread.submit(() -> {}).get();
+                }
+                log.secure(List.of(slot(2, 0, utf8("small"))));
+                golden.add("lockstep.segments", log.record("lockstep.segments"));
+                Trim cut = Trim.of(1, -1);
+                log.install(durableView(2, cut), Samples.FIRST, Effect.Base.LOG, cut); // stores the reference in LMDB
+            }
+            addPages(golden, "tail.segment.0", Files.readAllBytes(directory.logPath().resolve("tail.segment.0")));
+            addTables(golden, directory.logFile(), "slots");
+        }
+        golden.verify();
+    }
+
+    private static ViewRecord durableView(long viewId, Trim trim) {
+        return new ViewRecord(
+                viewId,
+                Samples.ENSEMBLE,
+                Samples.MEMBERS,
+                Samples.VOTERS,
+                viewId == 1 ? ViewRecord.Origin.BOOTSTRAP : ViewRecord.Origin.SURVIVORS,
+                viewId == 1 ? null : Samples.FIRST,
+                trim,
+                null,
+                SharedSettings.of(2, FsyncPolicy.DURABLE));
+    }
+
+    private static TailMedium mediumWith(ExecutorService foldThread) {
+        return new TailMedium() {
+            @Override
+            public FileChannel open(Path file) throws IOException {
+                return MACHINE.open(file);
+            }
+
+            @Override
+            public ExecutorService newFoldThread() {
+                return foldThread;
+            }
+        };
     }
 
     @Test

@@ -209,7 +209,7 @@ public enum Setting {
         "Time (ms) before changes are checkpointed into the state. Above 4 MB of changes, a quarter of this, if checkpoints"
             + " keep up easily"),
     CHECKPOINT_BYTES(MEMORY, "checkpointBytes", bytes(1 << 16, 1L << 50), "16m", RESTART,
-        "Volume of changes that triggers an earlier checkpoint. A single server allows up to three times this for overwrites"),
+        "Volume of changes that triggers an earlier checkpoint. Under `durable`, large values count as a sixteenth of their size"),
     SCRUB_INTERVAL_MILLIS(MEMORY, "scrubIntervalMillis", number(0, Integer.MAX_VALUE), "3600000", RESTART,
         "Time (ms) between background checks of the whole state file; 0 checks only at the start and on suspicion"),
     LOG_KEPT_BYTES(MEMORY, "logKeptBytes", bytes(1 << 16, 1L << 50), "1g", RESTART,
