@@ -6,6 +6,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.state.BatchPreview;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Command;
 import org.lockstep.state.Reply;
@@ -22,6 +23,7 @@ final class Applier implements AppliedRequest {
 
     private final StateMachine state;
     private final BatchReader batch = new BatchReader();
+    private final BatchPreview preview;
     private final Command command = new Command();
     private final Reply reply = new Reply();
     private Position applied;
@@ -49,6 +51,7 @@ final class Applier implements AppliedRequest {
     Applier(StateMachine state, Position applied, LostWrites lostWrites, Runnable lossesFound, ObjLongConsumer<Position> slotApplied,
             IntConsumer ownApplied, DeadlyRequests deadly) {
         this.state = state;
+        this.preview = new BatchPreview(state::prefetch);
         this.applied = applied;
         this.lostWrites = lostWrites;
         this.lossesFound = lossesFound;
@@ -122,6 +125,7 @@ final class Applier implements AppliedRequest {
         deadly.slotBegins(applied, again);
         try {
             batch.wrap(slot.payload(), 0, slot.payload().length);
+            preview.begin(slot.payload(), state.wantsPrefetch());
         } catch (MalformedRecordException e) {
             throw noBatch(e);
         }
@@ -181,6 +185,7 @@ final class Applier implements AppliedRequest {
         while (ownSlot != null && ownSlot.isLocalRead(ownPlaces)) {
             ownSlot.pending(ownPlaces++).onPlace(null);
         }
+        preview.advance();
         boolean more = batch.next(command);
         if (ownSlot != null && more != ownPlaces < ownSlot.pendingCount()) {
             throw new IllegalStateException("slot " + applied + " does not hold the number of requests that were sent in it");

@@ -55,6 +55,10 @@ final class Overlay {
     private long keptNames;
     private int debt;
     private int misses;
+    /** The hashes of the paths that are settled next. */
+    private final int[] settling = new int[32];
+    /** Keeps the compiler from dropping the reads of {@link #prefetchLastOf}. */
+    private int prefetchedSum;
 
     private record Written(int generation, ArrayList<Entry> entries) {}
 
@@ -366,6 +370,9 @@ final class Overlay {
             written.remove();
             return true;
         }
+        if (list.size() % settling.length == 0 && hasSpilled()) {
+            prefetchLastOf(list);
+        }
         Entry entry = list.remove(list.size() - 1);
         entry.forget(oldest.generation());
         if (entry.dirtyGeneration <= doneGeneration) {
@@ -376,6 +383,14 @@ final class Overlay {
             }
         }
         return true;
+    }
+
+    /** Settling these entries looks each up in both levels, long after it was last used. */
+    private void prefetchLastOf(ArrayList<Entry> list) {
+        for (int i = 0; i < settling.length; i++) {
+            settling[i] = list.get(list.size() - 1 - i).path.hashCode();
+        }
+        prefetchedSum += prefetch(settling, settling.length);
     }
 
     /** Created and not looked at since: in a flood of such nodes, keeping them would only make work for the garbage collector. */

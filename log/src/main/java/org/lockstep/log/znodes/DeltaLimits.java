@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param minLeafPages a smaller tree is updated in place, because rewriting all of it is cheap
  * @param minUpdates a checkpoint with fewer updates writes them in place
- * @param minTableEntries a delta table is not merged before it has this many entries
+ * @param minTableEntries a delta table is not merged before it has this many entries, or as many as the tree
  * @param maxTableEntries a delta table is merged when it has this many entries, however large the tree
  * @param slicePages about how many pages one commit of a merge rewrites
  */
@@ -18,6 +18,6 @@ record DeltaLimits(long minLeafPages, int minUpdates, int minTableEntries, int m
 
     static DeltaLimits forHeap(long heapBytes) {
         int maxEntries = (int) Math.min(1 << 20, heapBytes / HEAP_BYTES_PER_ENTRY);
-        return new DeltaLimits(4096, 64, Math.min(1 << 15, maxEntries), maxEntries, 1024);
+        return new DeltaLimits(4096, 64, Math.min(200_000, maxEntries), maxEntries, 512);
     }
 }

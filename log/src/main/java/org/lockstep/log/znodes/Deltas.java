@@ -28,6 +28,8 @@ final class Deltas {
     private static final byte[] SIZES = "deltas".getBytes(StandardCharsets.UTF_8);
     /** A table is full with one entry for this many znodes. A merge then puts several updates into each page. */
     private static final int ZNODES_PER_ENTRY = 5;
+    /** A smaller tree counts as this large, so that its tables do not take turns with every checkpoint. */
+    private static final int SMALL_TREE_ENTRIES = 1 << 15;
     /** Each commit of a merge reads every run. */
     private static final int MAX_RUNS = 1024;
     /** A merge passes this many entries for each new one, so it ends before the newer table is full. */
@@ -134,8 +136,8 @@ final class Deltas {
     }
 
     private int fullSize() {
-        return (int)
-                Math.min(limits.maxTableEntries(), Math.max(limits.minTableEntries(), treeEntries / ZNODES_PER_ENTRY));
+        long least = Math.min(limits.minTableEntries(), Math.max(SMALL_TREE_ENTRIES, treeEntries));
+        return (int) Math.min(limits.maxTableEntries(), Math.max(least, treeEntries / ZNODES_PER_ENTRY));
     }
 
     private DeltaTable tableToAppendTo() {

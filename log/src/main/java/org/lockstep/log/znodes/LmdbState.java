@@ -446,7 +446,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         return mergeBacklog;
     }
 
-    /** Merges a few MiB of pages. The thread and the failures are those of {@link #write}. */
+    /** Merges about 2 MiB of pages. The thread and the failures are those of {@link #write}. */
     public void mergeStep() {
         modify(() -> deltas.mergeStep(this::commit));
     }
