@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * One client's socket: frames in, replies and watch events out, in order.
  *
  * <p><b>Threads.</b> Everything happens on the main event loop, calls from the {@link Reception} included; the socket itself
- * may live on an I/O thread.
+ * may live on an I/O thread, which then also splits the input into frames ({@link IoThreadReader}).
  *
  * <p><b>Output</b> is gathered in one buffer and leaves with {@link #flush()}, so a burst of replies costs one system call.
  * Output may be gated ({@link #holdOutput()}): then it is gathered, in order, until released.
@@ -85,10 +85,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private final UnfinishedInput unfinished;
     private final ConnectionStats stats = new ConnectionStats(System.currentTimeMillis());
     private ChannelHandlerContext context;
-    /** Null for a socket on the main event loop. */
+    /** Null for a socket on an I/O thread. */
+    private FrameSplitter splitter;
+    /** Both null for a socket on the main event loop. */
     private ReadSwitch readSwitch;
+    private IoThreadReader ioReader;
     private Phase phase = Phase.FIRST_BYTES;
-    private ByteBuf input;
+    private final FrameQueue input = new FrameQueue();
     private ByteBuf output;
     private int pauses;
     private boolean parsing;
@@ -156,7 +159,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @SuppressWarnings("deprecation")
     void joinFromIoThread(ChannelPipeline pipeline, EventLoop main) {
         readSwitch = new ReadSwitch(pipeline.channel().config());
-        pipeline.addLast(readSwitch).addLast(main, this);
+        ioReader = new IoThreadReader(new FrameSplitter(options.frameBytesMax(), pipeline.channel().alloc()), readSwitch);
+        pipeline.addLast(ioReader).addLast(main, this);
     }
 
     public ConnectionStats stats() {
@@ -445,7 +449,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     public void pauseReading(Pause reason) {
         pauses |= 1 << reason.ordinal();
         // Most clients at the limit send nothing before their reply. Waiting for more input saves them two system calls.
-        boolean canWait = reason == Pause.OUTSTANDING_LIMIT && (input == null || !input.isReadable());
+        boolean canWait = reason == Pause.OUTSTANDING_LIMIT && input.isEmpty();
         if (phase != Phase.CLOSING && !canWait) {
             setReading(false);
         }
@@ -470,6 +474,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        if (ioReader == null) {
+            splitter = new FrameSplitter(options.frameBytesMax(), ctx.alloc());
+        }
     }
 
     @Override
@@ -482,34 +489,38 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        ByteBuf arrived = (ByteBuf) message;
-        if (readSwitch != null) {
-            readSwitch.arrived(arrived.readableBytes());
+        if (message instanceof IoThreadReader.Read read) {
+            readSwitch.arrived(read.socketBytes);
+            input.addAll(read.frames);
+            onInput();
+            endBurst();
+        } else {
+            splitter.split((ByteBuf) message, input);
+            onInput();
         }
+    }
+
+    private void onInput() {
         if (phase == Phase.CLOSING) {
-            arrived.release();
+            discardInput();
             return;
         }
         if (pauses != 0) {
             setReading(false);
         }
         arrivalCount++;
-        input = input == null ? arrived : append(ctx, input, arrived);
         parse();
     }
 
-    private static ByteBuf append(ChannelHandlerContext ctx, ByteBuf head, ByteBuf tail) {
-        if (head.refCnt() == 1 && head.maxWritableBytes() >= tail.readableBytes() && !head.isReadOnly()) {
-            head.discardSomeReadBytes();
-            head.writeBytes(tail);
-            tail.release();
-            return head;
+    private void discardInput() {
+        if (ioReader == null) {
+            splitter.close();
+        } else {
+            ioReader.discardInput();
         }
-        ByteBuf joined = ctx.alloc().directBuffer(head.readableBytes() + tail.readableBytes());
-        joined.writeBytes(head).writeBytes(tail);
-        head.release();
-        tail.release();
-        return joined;
+        if (!parsing) {
+            input.clear();
+        }
     }
 
     /** Everybody who stood in line before has had a slice. */
@@ -529,7 +540,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void parse() {
-        if (parsing || input == null) {
+        if (parsing || input.isEmpty()) {
             return; // a reception that resumes reading from within a call is served by the loop already running
         }
         if (mustWait) {
@@ -538,14 +549,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         long before = stats.receivedCount;
         handOver();
-        if (input != null && (!input.isReadable() || phase == Phase.CLOSING)) {
-            input.release();
-            input = null;
+        input.releaseHandled();
+        if (phase == Phase.CLOSING) {
+            discardInput();
         }
-        if (mustWait && input != null && pauses == 0) {
+        if (mustWait && !input.isEmpty() && pauses == 0) {
             standInLine();
         }
-        noteUnfinished(input == null ? 0 : input.readableBytes(), stats.receivedCount != before);
+        noteUnfinished(input.bytes(), stats.receivedCount != before);
     }
 
     /** Hands over the requests that have come whole, as far as the time of this burst goes. */
@@ -589,38 +600,31 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean parseOne() {
-        if (input.readableBytes() < Integer.BYTES) {
+        if (!input.hasFrame()) {
+            if (input.invalidLength().isPresent()) {
+                onInvalidLength(input.invalidLength().getAsInt());
+            }
             return false;
         }
-        int start = input.readerIndex();
-        int length = input.getInt(start);
-        if (phase == Phase.FIRST_BYTES) {
-            if (answeredFourLetterWord(length)) {
-                return false;
-            }
+        prefetch();
+        JuteReader frame = input.take(scratch);
+        stats.receivedCount++;
+        if (phase == Phase.OPEN) {
+            request(frame);
+        } else {
             phase = Phase.HANDSHAKE;
+            handshake(frame);
         }
-        if (length < 0 || length > options.frameBytesMax()) {
+        return true;
+    }
+
+    private void onInvalidLength(int length) {
+        if (phase != Phase.FIRST_BYTES || !answeredFourLetterWord(length)) {
             LOG.warn(refused(Refusal.FRAME_SIZE),
                     "Closing {}: the request length of {} bytes is out of range, jute.maxbuffer is {}", remoteAddress(), length,
                     options.frameBytesMax());
             close();
-            return false;
         }
-        if (input.readableBytes() - Integer.BYTES < length) {
-            return false;
-        }
-        prefetch();
-        input.skipBytes(Integer.BYTES);
-        byte[] frame = scratch.ofLength(length);
-        input.readBytes(frame, 0, length);
-        stats.receivedCount++;
-        if (phase == Phase.HANDSHAKE) {
-            handshake(frame, length);
-        } else {
-            request(frame, length);
-        }
-        return true;
     }
 
     /** Called before each complete frame. A single request has no other whose cache misses it could overlap. */
@@ -629,7 +633,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             previewedFrames--;
         } else if (phase == Phase.OPEN && reception.wantsPrefetch()) {
             PathPreview preview = scratch.preview;
-            previewedFrames = preview.scan(input) - 1;
+            previewedFrames = preview.scan(input.peek()) - 1;
             if (preview.count() > 1) {
                 reception.prefetch(preview.hashes(), preview.count());
             }
@@ -651,9 +655,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return true;
     }
 
-    private void handshake(byte[] frame, int length) {
+    private void handshake(JuteReader frame) {
         try {
-            ConnectRequest request = ConnectRequest.decode(scratch.reader(frame, 0, length));
+            ConnectRequest request = ConnectRequest.decode(frame);
             knowsReadOnly = request.knowsReadOnly();
             pauseReading(Pause.HANDSHAKE);
             reception.onConnect(this, request);
@@ -663,17 +667,17 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void request(byte[] frame, int length) {
+    private void request(JuteReader frame) {
+        int length = frame.remaining();
         if (length < REQUEST_HEADER_BYTES) {
             LOG.warn(refused(Refusal.MALFORMED), "Closing {}: a request of {} bytes has no header", remoteAddress(), length);
             close();
             return;
         }
         try {
-            JuteReader header = scratch.reader(frame, 0, length);
-            int xid = header.readInt();
-            int opcode = header.readInt();
-            reception.onRequest(this, xid, opcode, frame, REQUEST_HEADER_BYTES, length - REQUEST_HEADER_BYTES);
+            int xid = frame.readInt();
+            int opcode = frame.readInt();
+            reception.onRequest(this, xid, opcode, frame.buffer(), frame.position(), frame.remaining());
             quick = RequestType.of(opcode).isQuick(Math.max(length, stats.lastReplyBytes));
         } catch (MalformedRecordException e) {
             throw new DecoderException(e); // unreachable: the header's length was checked
@@ -702,10 +706,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         countDrop();
         phase = Phase.CLOSING;
-        if (input != null && !parsing) {
-            input.release();
-            input = null;
-        }
+        discardInput();
         if (output != null) {
             output.release();
             output = null;

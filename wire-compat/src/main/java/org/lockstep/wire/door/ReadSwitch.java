@@ -1,9 +1,6 @@
 package org.lockstep.wire.door;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelConfig;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  * that, and not too much is on the way to it. Otherwise input would pile up whenever the main thread is busy.
  */
 @NullMarked
-final class ReadSwitch extends ChannelInboundHandlerAdapter {
+final class ReadSwitch {
     static final int MAX_BYTES_IN_TRANSIT = 128 << 10;
 
     private final ChannelConfig socket;
@@ -22,10 +19,9 @@ final class ReadSwitch extends ChannelInboundHandlerAdapter {
         this.socket = socket;
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-        addInTransit(((ByteBuf) message).readableBytes());
-        context.fireChannelRead(message);
+    /** The I/O thread has read this many bytes for the main thread. */
+    void sent(int bytes) {
+        addInTransit(bytes);
     }
 
     /** The main thread has taken this many bytes. */

@@ -1,0 +1,124 @@
+package org.lockstep.wire.door;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.OptionalInt;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.wire.JuteReader;
+
+/**
+ * The output of a {@link FrameSplitter}: complete frames that wait to be handled, and what follows them in the stream.
+ * Frames are kept in runs. A run is a buffer of one or more complete frames, each with a valid length prefix. Not
+ * thread-safe.
+ */
+@NullMarked
+final class FrameQueue {
+    private @Nullable ByteBuf firstRun;
+    /** Created on demand, because a queue rarely holds more than one run. */
+    private @Nullable ArrayDeque<ByteBuf> laterRuns;
+
+    private int completeBytes;
+    private int incompleteBytes;
+    private OptionalInt invalidLength = OptionalInt.empty();
+
+    /** Takes ownership of {@code run}. */
+    void add(ByteBuf run) {
+        completeBytes += run.readableBytes();
+        if (firstRun == null) {
+            firstRun = run;
+            return;
+        }
+        if (laterRuns == null) {
+            laterRuns = new ArrayDeque<>();
+        }
+        laterRuns.add(run);
+    }
+
+    /** Takes over the contents of {@code later}, which continues the same stream and must not be used again. */
+    void addAll(FrameQueue later) {
+        for (ByteBuf run; (run = later.pollRun()) != null; ) {
+            add(run);
+        }
+        incompleteBytes = later.incompleteBytes;
+        if (later.invalidLength.isPresent()) {
+            invalidLength = later.invalidLength;
+        }
+    }
+
+    /** Records how much of the frame after the complete ones has arrived. */
+    void setIncompleteBytes(int bytes) {
+        incompleteBytes = bytes;
+    }
+
+    /** Records that the complete frames are followed by a length prefix that is out of range. */
+    void setInvalidLength(int length) {
+        invalidLength = OptionalInt.of(length);
+    }
+
+    OptionalInt invalidLength() {
+        return invalidLength;
+    }
+
+    boolean hasFrame() {
+        return completeBytes > 0;
+    }
+
+    /** The bytes that have arrived and are not handled yet, including those of an incomplete frame. */
+    int bytes() {
+        return completeBytes + incompleteBytes;
+    }
+
+    boolean isEmpty() {
+        return bytes() == 0 && invalidLength.isEmpty();
+    }
+
+    /** The run that begins with the next frame, for looking ahead. Requires {@link #hasFrame}. */
+    ByteBuf peek() {
+        releaseHandled();
+        return requireNonNull(firstRun);
+    }
+
+    /**
+     * Removes the next frame and returns a reader of its contents. Requires {@link #hasFrame}. The reader and its array
+     * are valid until the next call that peeks, takes or releases, or the next use of {@code scratch}.
+     */
+    JuteReader take(FrameScratch scratch) {
+        ByteBuf run = peek();
+        int length = run.readInt();
+        completeBytes -= Integer.BYTES + length;
+        if (run.hasArray()) {
+            int offset = run.arrayOffset() + run.readerIndex();
+            run.skipBytes(length);
+            return scratch.reader(run.array(), offset, length);
+        }
+        byte[] frame = scratch.ofLength(length);
+        run.readBytes(frame, 0, length);
+        return scratch.reader(frame, 0, length);
+    }
+
+    /** Releases the first run if all of its frames have been taken. */
+    void releaseHandled() {
+        if (firstRun != null && !firstRun.isReadable()) {
+            requireNonNull(pollRun()).release();
+        }
+    }
+
+    /** Drops and releases everything. */
+    void clear() {
+        for (ByteBuf run; (run = pollRun()) != null; ) {
+            run.release();
+        }
+        completeBytes = 0;
+        incompleteBytes = 0;
+        invalidLength = OptionalInt.empty();
+    }
+
+    private @Nullable ByteBuf pollRun() {
+        ByteBuf run = firstRun;
+        firstRun = laterRuns == null ? null : laterRuns.poll();
+        return run;
+    }
+}

@@ -1,0 +1,92 @@
+package org.lockstep.wire.door;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Splits a client's bytes into length-prefixed frames, and checks each length. It runs on the thread that reads the
+ * socket. A read that holds only complete frames is passed on as it is, without a copy or an allocation.
+ *
+ * <p>The stream ends at the first invalid length. A four-letter word is reported as one, because it reads as a number
+ * above the largest {@code jute.maxbuffer}.
+ */
+@NullMarked
+final class FrameSplitter {
+    private final int frameBytesMax;
+    private final PartialFrame partial;
+    private boolean closed;
+
+    FrameSplitter(int frameBytesMax, ByteBufAllocator allocator) {
+        this.frameBytesMax = frameBytesMax;
+        this.partial = new PartialFrame(allocator);
+    }
+
+    /** Adds the frames that {@code input} completes to {@code frames}. Takes ownership of {@code input}. */
+    void split(ByteBuf input, FrameQueue frames) {
+        try {
+            if (partial.bytes() > 0) {
+                continuePartial(input, frames);
+            }
+            int runBytes = closed ? 0 : completeBytes(input);
+            if (runBytes > 0 && runBytes == input.readableBytes()) {
+                frames.add(input.retain());
+            } else if (!closed && input.isReadable()) {
+                if (runBytes > 0) {
+                    frames.add(input.readRetainedSlice(runBytes));
+                }
+                continuePartial(input, frames);
+            }
+            frames.setIncompleteBytes(partial.bytes());
+        } finally {
+            input.release();
+        }
+    }
+
+    /** Releases the incomplete frame, and discards all further input. */
+    void close() {
+        closed = true;
+        partial.clear();
+    }
+
+    /** The size of the complete, valid frames at the start of {@code input}. */
+    private int completeBytes(ByteBuf input) {
+        int end = input.writerIndex();
+        int at = input.readerIndex();
+        while (end - at >= Integer.BYTES) {
+            int length = input.getInt(at);
+            if (!isValid(length) || length > end - at - Integer.BYTES) {
+                break;
+            }
+            at += Integer.BYTES + length;
+        }
+        return at - input.readerIndex();
+    }
+
+    /** Reads up to the end of the incomplete frame. */
+    private void continuePartial(ByteBuf input, FrameQueue frames) {
+        if (!fillPartial(input, Integer.BYTES)) {
+            return;
+        }
+        int length = partial.claimedLength();
+        if (!isValid(length)) {
+            frames.setInvalidLength(length);
+            close();
+        } else if (fillPartial(input, Integer.BYTES + length)) {
+            frames.add(partial.take());
+        }
+    }
+
+    /** Returns whether the incomplete frame has reached {@code size} bytes. */
+    private boolean fillPartial(ByteBuf input, int size) {
+        int count = Math.min(size - partial.bytes(), input.readableBytes());
+        if (count > 0) {
+            partial.append(input, count);
+        }
+        return partial.bytes() >= size;
+    }
+
+    private boolean isValid(int length) {
+        return length >= 0 && length <= frameBytesMax;
+    }
+}
