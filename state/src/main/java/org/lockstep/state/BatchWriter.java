@@ -24,9 +24,14 @@ public final class BatchWriter {
     /** This bit of an opcode, small numbers above and below 0, is another than its sign only where the command is left out. */
     static final int LEFT_OUT = 1 << 30;
 
+    /** A body of this size fills a batch, so no command is expected after it. */
+    static final int LARGE_BODY_BYTES = 256 * 1024;
+
     private final JuteWriter out = new JuteWriter(64 * 1024);
     private int count;
     private byte[] lastIds;
+    /** The whole batch if its last body is large, and otherwise null. {@link #out} then lacks that body. */
+    private byte[] finished;
 
     /** Starts an empty batch. {@code timeMillis} is the sender's wall clock: the ctime and mtime of all that the batch does. */
     public void begin(long timeMillis) {
@@ -35,6 +40,7 @@ public final class BatchWriter {
         out.writeInt(0);
         count = 0;
         lastIds = null;
+        finished = null;
     }
 
     /**
@@ -42,6 +48,10 @@ public final class BatchWriter {
      * connection's unchanged array costs nothing when repeated.
      */
     public void add(int opcode, long sessionId, int attach, int cxid, byte[] ids, byte[] body, int bodyOffset, int bodyLength) {
+        if (finished != null) {
+            out.writeRaw(finished, out.length(), finished.length - out.length());
+            finished = null;
+        }
         out.writeInt(opcode);
         out.writeLong(sessionId);
         out.writeInt(attach);
@@ -53,8 +63,21 @@ public final class BatchWriter {
             lastIds = ids;
         }
         out.writeInt(bodyLength);
-        out.writeRaw(body, bodyOffset, bodyLength);
         out.setInt(COUNT_AT, ++count);
+        if (bodyLength < LARGE_BODY_BYTES) {
+            out.writeRaw(body, bodyOffset, bodyLength);
+        } else {
+            finishWith(body, bodyOffset, bodyLength);
+        }
+    }
+
+    /** Builds the batch at its exact size, so that the large body is copied only once. */
+    private void finishWith(byte[] body, int bodyOffset, int bodyLength) {
+        int bodyAt = out.length();
+        byte[] batch = new byte[bodyAt + bodyLength];
+        System.arraycopy(body, bodyOffset, batch, bodyAt, bodyLength); // first, so that the JIT compiler skips zeroing this part
+        System.arraycopy(out.array(), 0, batch, 0, bodyAt);
+        finished = batch;
     }
 
     /** Bytes that {@link #add} would write for a command with {@code ids} and a body of {@code bodyLength}. */
@@ -94,11 +117,11 @@ public final class BatchWriter {
     }
 
     public int length() {
-        return out.length();
+        return finished != null ? finished.length : out.length();
     }
 
-    /** A copy of the batch as it stands. */
+    /** The batch as it stands, in an array that this writer will not change. */
     public byte[] toByteArray() {
-        return out.toByteArray();
+        return finished != null ? finished : out.toByteArray();
     }
 }

@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -89,8 +90,7 @@ public final class JuteReader {
         if (length < 0) {
             return null;
         }
-        byte[] value = new byte[length];
-        System.arraycopy(buffer, position, value, 0, length);
+        byte[] value = Arrays.copyOfRange(buffer, position, position + length); // the JVM need not zero this array first
         position += length;
         return value;
     }
