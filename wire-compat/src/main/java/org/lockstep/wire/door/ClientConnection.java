@@ -48,6 +48,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private static final int OUTPUT_BYTES_INITIAL = 2048;
     /** As much as this is handed to the socket even within a burst, so that the water marks see a client that does not read. */
     private static final int OUTPUT_BYTES_MAX = 256 * 1024;
+    /** Data of this size is copied to the socket's buffer by the I/O thread, if the connection has one. */
+    private static final int IO_THREAD_COPY_BYTES_MIN = 64 * 1024;
     private static final int LAST_WORDS_MILLIS_MAX = 5_000;
     /** How long {@link #closeGracefully} waits for the client to close its end. */
     private static final int LINGER_MILLIS = 500;
@@ -247,24 +249,37 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         int bodyBytes = body == null ? 0 : body.length();
-        ByteBuf out = beginReply(xid, zxid, err, bodyBytes);
+        ByteBuf out = beginReply(xid, zxid, err, bodyBytes, bodyBytes);
         if (bodyBytes > 0) {
             out.writeBytes(body.array(), 0, bodyBytes);
         }
     }
 
-    /** Appends a successful reply with {@code data} inserted at {@code offset} of {@code body}, which saves copying it there. */
+    /**
+     * Appends a successful reply with {@code data} inserted at {@code offset} of {@code body}, which saves copying it there.
+     * {@code data} must never change, because an I/O thread may read it later.
+     */
     public void replySpliced(int xid, long zxid, JuteWriter body, int offset, byte[] data) {
-        if (phase != Phase.CLOSING) {
-            beginReply(xid, zxid, 0, body.length() + data.length)
+        if (phase == Phase.CLOSING) {
+            return;
+        }
+        int bodyBytes = body.length() + data.length;
+        if (ioReader == null || heldOutput || data.length < IO_THREAD_COPY_BYTES_MIN) {
+            beginReply(xid, zxid, 0, bodyBytes, bodyBytes)
                     .writeBytes(body.array(), 0, offset)
                     .writeBytes(data)
                     .writeBytes(body.array(), offset, body.length() - offset);
+            return;
         }
+        ByteBuf head = beginReply(xid, zxid, 0, bodyBytes, offset).writeBytes(body.array(), 0, offset);
+        output = null;
+        ByteBuf tail = Unpooled.copiedBuffer(body.array(), offset, body.length() - offset);
+        context.writeAndFlush(Unpooled.wrappedBuffer(head, Unpooled.wrappedBuffer(data), tail).asReadOnly(), context.voidPromise());
     }
 
-    private ByteBuf beginReply(int xid, long zxid, int err, int bodyBytes) {
-        ByteBuf out = output(Integer.BYTES + REPLY_HEADER_BYTES + bodyBytes);
+    /** @param gatheredBytes how much of the body the caller will write to the returned buffer */
+    private ByteBuf beginReply(int xid, long zxid, int err, int bodyBytes, int gatheredBytes) {
+        ByteBuf out = output(Integer.BYTES + REPLY_HEADER_BYTES + gatheredBytes);
         stats.lastReplyBytes = REPLY_HEADER_BYTES + bodyBytes;
         stats.sentCount++;
         return out.writeInt(REPLY_HEADER_BYTES + bodyBytes).writeInt(xid).writeLong(zxid).writeInt(err);

@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
@@ -35,6 +36,7 @@ import org.lockstep.wire.JuteWriter;
 class ClientDoorTest {
     private static final int FRAME_MAX = 1000;
     private static final int SLOW = 96;
+    private static final int SPLICED = 95;
     private static final int UNFINISHED_MAX = 2000;
     private static final int PATIENCE_MILLIS = 180_000;
 
@@ -49,6 +51,9 @@ class ClientDoorTest {
     private EventLoop loop;
     private ClientDoor door;
     private InetSocketAddress address;
+    private EventLoopGroup ioLoops;
+    /** Idle clients that take the main thread's share of sockets. */
+    private final List<Client> idle = new ArrayList<>();
 
     /** Echoes every request's body; opcode 99 throws, 98 pauses reading, 97 runs out of memory, 96 takes its time. */
     private final class Echo implements Reception {
@@ -94,6 +99,11 @@ class ClientDoorTest {
             if (connection == last) {
                 slowCountAtAnswer = slowCount;
             }
+            if (opcode == SPLICED) {
+                out.reset().writeByte(frame[offset]).writeByte(frame[offset + length - 1]);
+                connection.replySpliced(xid, 5, out, 1, Arrays.copyOfRange(frame, offset + 1, offset + length - 1));
+                return;
+            }
             out.reset().writeRaw(frame, offset, length);
             connection.reply(xid, 5, 0, out);
         }
@@ -121,8 +131,27 @@ class ClientDoorTest {
     void open() throws IOException {
         group = ClientDoor.newEventLoop("door-test", new SpinBeforeSleep(0), (thread, e) -> failures.add(e));
         loop = group.next();
-        door = ClientDoor.open(loop, options(0), new Echo(), UNFINISHED_MAX);
+        ioLoops = ClientDoor.newIoLoops("door-test-io", 1, (thread, e) -> failures.add(e));
+        listen(options(0), new Echo());
+    }
+
+    boolean usesIoThread() {
+        return false;
+    }
+
+    private void listen(DoorOptions options, Echo echo) throws IOException {
+        if (door != null) {
+            door.close();
+        }
+        door = ClientDoor.open(loop, options, echo, UNFINISHED_MAX);
         address = door.address();
+        if (usesIoThread()) {
+            address = door.listen(options.bindAddress(), ioLoops);
+            for (int i = 0; i < SocketSpreader.MAX_SOCKETS_ON_MAIN; i++) {
+                idle.add(new Client().shakeHands());
+            }
+            seen.clear();
+        }
     }
 
     private static DoorOptions options(int port) {
@@ -130,8 +159,12 @@ class ClientDoorTest {
     }
 
     @AfterEach
-    void close() {
+    void close() throws IOException {
+        for (Client client : idle) {
+            client.close();
+        }
         door.close();
+        ioLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
@@ -217,6 +250,71 @@ class ClientDoorTest {
             for (int i = 0; i < bodies.length; i++) {
                 assertArrayEquals(bodies[i], client.readReply(i), "request " + i);
             }
+        }
+    }
+
+    @Test
+    void largeRequestsAndSplicedRepliesKeepTheirBytesAndOrder() throws Exception {
+        listen(new DoorOptions(options(0).bindAddress(), -1, 1 << 20, false), new Echo());
+        Random random = new Random(3);
+        int[] sizes = {500_000, 2, 10_000, 70_000, (1 << 20) - 8, 100, 10_000};
+        byte[][] bodies = new byte[2 * sizes.length][];
+        try (Client client = new Client().shakeHands()) {
+            assertEquals(usesIoThread(), last.channel().eventLoop() != loop);
+            for (int i = 0; i < bodies.length; i++) {
+                bodies[i] = new byte[sizes[i % sizes.length]];
+                random.nextBytes(bodies[i]);
+                client.out.write(request(i, i % 2 == 0 ? SPLICED : 1, bodies[i]));
+            }
+            for (int i = 0; i < bodies.length; i++) {
+                assertArrayEquals(bodies[i], client.readReply(i), "request " + i);
+            }
+        }
+    }
+
+    @Test
+    void aLargeSplicedReplyIsHeldLikeOtherOutput() throws Exception {
+        byte[] data = new byte[200_000];
+        new Random(4).nextBytes(data);
+        try (Client client = new Client().shakeHands()) {
+            loop.submit(() -> {
+                last.holdOutput();
+                last.replySpliced(1, 5, new JuteWriter(), 0, data);
+                last.flush();
+            }).sync();
+            client.socket.setSoTimeout(200);
+            assertThrows(SocketTimeoutException.class, () -> client.in.readInt());
+            client.socket.setSoTimeout(PATIENCE_MILLIS);
+            loop.submit(() -> last.releaseOutput()).sync();
+            assertArrayEquals(data, client.readReply(1));
+        }
+    }
+
+    @Test
+    void anInvalidLengthWaitsBehindThePausedRequestsBeforeIt() throws Exception {
+        Echo echo = new Echo();
+        listen(options(0), echo);
+        try (Client client = new Client().shakeHands()) {
+            byte[] pausing = requests(98, 2);
+            client.out.write(new JuteWriter().writeRaw(pausing, 0, pausing.length).writeInt(-1).toByteArray());
+            for (int xid = 0; xid < 2; xid++) {
+                client.readReply(xid);
+                assertTrue(loop.submit(() -> last.isOpen()).get());
+                loop.submit(() -> last.resumeReading(ClientConnection.Pause.OUTSTANDING_LIMIT)).sync();
+            }
+            client.assertClosed();
+            assertEquals(1, echo.refusals().count(Refusal.FRAME_SIZE));
+        }
+    }
+
+    @Test
+    void aWordIsAnsweredInPiecesButNotAfterTheHandshake() throws Exception {
+        try (Client probe = new Client(); Client client = new Client().shakeHands()) {
+            probe.out.write("ru".getBytes(StandardCharsets.US_ASCII));
+            client.out.write("ruok".getBytes(StandardCharsets.US_ASCII));
+            assertEquals(-1, client.in.read());
+            probe.out.write("ok".getBytes(StandardCharsets.US_ASCII));
+            assertEquals("imok", new String(probe.in.readAllBytes(), StandardCharsets.US_ASCII));
         }
     }
 
@@ -502,9 +600,7 @@ class ClientDoorTest {
     @Test
     void anUncheckedSocketErrorCountsAsADroppedConnection() throws Exception {
         Echo echo = new Echo();
-        door.close();
-        door = ClientDoor.open(loop, options(0), echo, UNFINISHED_MAX);
-        address = door.address();
+        listen(options(0), echo);
         try (Client client = new Client().shakeHands()) {
             last.channel().pipeline().fireExceptionCaught(new UncheckedIOException(new IOException("epoll_ctl failed")));
             client.assertClosed();
