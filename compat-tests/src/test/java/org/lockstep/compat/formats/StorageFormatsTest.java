@@ -90,7 +90,10 @@ class StorageFormatsTest {
                 Trim cut = Trim.of(1, -1);
                 log.install(durableView(2, cut), Samples.FIRST, Effect.Base.LOG, cut); // stores the reference in LMDB
             }
-            addPages(golden, "tail.segment.0", Files.readAllBytes(directory.logPath().resolve("tail.segment.0")));
+            addPages(
+                    golden,
+                    "tail.segment.0",
+                    Files.readAllBytes(directory.logPath().resolve("tail.segment.0")));
             addTables(golden, directory.logFile(), "slots");
         }
         golden.verify();

@@ -109,7 +109,9 @@ final class LargeValues {
             obsolete.forEach(value -> target.delete(txn, key.putLong(0, value.id())));
             deleteUnreferenced(txn, target);
             system.put(
-                    txn, NEXT_ID, ByteBuffer.allocate(Long.BYTES).putLong(nextId).array());
+                    txn,
+                    NEXT_ID,
+                    ByteBuffer.allocate(Long.BYTES).putLong(nextId).array());
         };
     }
 

@@ -214,7 +214,8 @@ class LargeValuesTest {
             try (Txn<ByteBuffer> txn = env.read()) {
                 byte[] record = KnownGaps.Gap.copyOf(
                         nodes.get(txn, new NodeKeys().set(PATH).buffer()));
-                assertEquals("020000000000000000000100001b6447ad0101", HexFormat.of().formatHex(record, 4, 23));
+                assertEquals(
+                        "020000000000000000000100001b6447ad0101", HexFormat.of().formatHex(record, 4, 23));
             }
         });
     }

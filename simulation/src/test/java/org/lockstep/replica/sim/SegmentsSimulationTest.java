@@ -29,7 +29,9 @@ class SegmentsSimulationTest {
 
     private static long run(long seed) {
         try {
-            return new Simulation(SimConfig.of(seed, RUN_NANOS), null, true).run().answered();
+            return new Simulation(SimConfig.of(seed, RUN_NANOS), null, true)
+                    .run()
+                    .answered();
         } catch (RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
