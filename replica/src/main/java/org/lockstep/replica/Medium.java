@@ -187,6 +187,9 @@ final class Medium {
         Position here = flushedHere();
         boolean atOnce = view == null || applied.compareTo(here) <= 0;
         checkpointer.begin(applied, atOnce ? applied : here);
+        if (checkpointer.isIdle()) {
+            log.checkpointSkipped();
+        }
         if (!atOnce && policy.isLazy()) {
             incarnation.requestFlush(applied);
             incarnation.scheduleTurn();

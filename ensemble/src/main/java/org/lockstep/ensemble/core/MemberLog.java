@@ -153,6 +153,9 @@ public interface MemberLog extends AutoCloseable {
         return false;
     }
 
+    /** A checkpoint was due, but nothing had changed. The log may give back disk space. Any thread; does not block. */
+    default void checkpointSkipped() {}
+
     /** Stores a record of the server's own and flushes it, in every policy. */
     void putRecord(String name, byte[] value);
 

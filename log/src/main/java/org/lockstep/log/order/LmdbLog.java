@@ -321,6 +321,11 @@ public final class LmdbLog implements MemberLog {
         return segments.isInUse();
     }
 
+    @Override
+    public void checkpointSkipped() {
+        unfolded.checkpointed();
+    }
+
     /** True when opening found a tail that could not be trusted: slots that were acknowledged may be gone. */
     public boolean tailDiscarded() {
         return unfolded.discarded();
@@ -342,7 +347,7 @@ public final class LmdbLog implements MemberLog {
     public boolean deleteBelow(Position position) {
         copy.deleteBelow(position);
         boolean someAreLeft = disk.order().deleteBelow(position);
-        unfolded.deleteLimitRose();
+        unfolded.checkpointed();
         return someAreLeft;
     }
 

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
@@ -23,7 +24,7 @@ import org.lockstep.log.files.LmdbEnv;
 final class SegmentFiles {
     static final int MAX_FREE_FILES = 16;
 
-    /** A free file is deleted if it is not reused within this many checkpoints. */
+    /** A free file is deleted if it is not reused within this many checkpoints, including skipped ones. */
     static final int MAX_IDLE_CHECKPOINTS = 30;
 
     private static final String PREFIX = "tail.segment.";
@@ -35,7 +36,7 @@ final class SegmentFiles {
     /** The most recently freed file comes first. */
     private final ArrayDeque<Free> free = new ArrayDeque<>();
 
-    private volatile long checkpoints;
+    private final AtomicLong checkpoints = new AtomicLong();
     private volatile boolean hasIdleFiles;
 
     private record Free(int number, long sinceCheckpoint) {}
@@ -109,7 +110,7 @@ final class SegmentFiles {
     void freeUpTo(Position end) {
         referenced.forEach((number, last) -> {
             if (last.compareTo(end) <= 0) {
-                free.addFirst(new Free(number, checkpoints));
+                free.addFirst(new Free(number, checkpoints.get()));
             }
         });
         referenced.values().removeIf(last -> last.compareTo(end) <= 0);
@@ -121,7 +122,7 @@ final class SegmentFiles {
         if (oldest == null
                 || (diskHasRoom
                         && free.size() <= MAX_FREE_FILES
-                        && checkpoints - oldest.sinceCheckpoint < MAX_IDLE_CHECKPOINTS)) {
+                        && checkpoints.get() - oldest.sinceCheckpoint < MAX_IDLE_CHECKPOINTS)) {
             return false;
         }
         try {
@@ -134,9 +135,9 @@ final class SegmentFiles {
         return true;
     }
 
-    /** Counts a checkpoint, and returns whether there is a file that it may free or make surplus. The log thread. */
+    /** Counts a checkpoint, and returns whether there is a file that it may free or make surplus. Any thread. */
     boolean checkpointed() {
-        checkpoints++;
+        checkpoints.incrementAndGet();
         return hasIdleFiles;
     }
 

@@ -133,7 +133,7 @@ final class UnfoldedSlots implements AutoCloseable {
         metrics.tailSlots = slots.size();
         if (!slots.isEmpty()) {
             LOG.info("Recovered {} slots from {} and {}, up to {}", slots.size(), directory.tailFile(0),
-                    directory.tailFile(1).getFileName(), slots.lastKey());
+                    segments.foundUnsealed() ? "the other tail.* files" : directory.tailFile(1).getFileName(), slots.lastKey());
         }
         return broken;
     }
@@ -212,8 +212,8 @@ final class UnfoldedSlots implements AutoCloseable {
         return end;
     }
 
-    /** A checkpoint has let more slots go. */
-    void deleteLimitRose() {
+    /** A checkpoint has let more slots go, or was skipped. Any thread. */
+    void checkpointed() {
         if (disk.segmentFiles().checkpointed()) {
             folder.want();
         }

@@ -155,6 +155,23 @@ class SegmentsTest implements TailMedium {
         assertWhole();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anIdleLogDeletesItsFreeFiles(boolean restarts) throws Exception {
+        start();
+        append(100, LARGE);
+        checkpoint(0);
+        assertTrue(segments().size() > 10);
+        if (restarts) {
+            restart();
+        }
+        for (int i = 0; i < 2 * SegmentFiles.MAX_IDLE_CHECKPOINTS; i++) {
+            log.checkpointSkipped();
+            awaitBackgroundWork();
+        }
+        assertTrue(segments().size() <= 3, segments().toString());
+    }
+
     @Test
     void freeFilesAreDeletedAtOnceWhenTheDiskFillsUp() throws Exception {
         start();

@@ -77,6 +77,11 @@ public final class LogSide implements LogThread.Listener {
         return log.hasRoomForLargeWrites();
     }
 
+    /** See {@link MemberLog#checkpointSkipped}. */
+    public void checkpointSkipped() {
+        log.checkpointSkipped();
+    }
+
     public void start() {
         log.onFailure(e -> fatal.onFatal("the log failed", e));
         thread = new LogThread("lockstep-log", loop, log, this, watch, fatal);
