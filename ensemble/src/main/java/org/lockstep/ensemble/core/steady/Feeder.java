@@ -167,7 +167,7 @@ public final class Feeder {
             } else {
                 follow.reading = true;
                 context.out.add(new Effect.ReadLog(follow.follower.serverId(), follow.stream, follow.sentUpTo, recent.last(),
-                        FEED_BYTES_MAX));
+                        readBytes(follow)));
             }
         }
         if (!follow.broken && hasNewMark(follow)) {
@@ -176,6 +176,12 @@ public final class Feeder {
         if (!follow.broken && handover.isDue(follow.follower, follow.stream, follow.sentUpTo)) {
             context.out.send(follow.follower.serverId(), new Message.Fenced(follow.stream));
         }
+    }
+
+    /** Reads of the log alternate with its fsyncs. A follower catches up only if a read takes more than an fsync adds. */
+    private int readBytes(Follow follow) {
+        long room = context.options.windowBytes() - follow.bytesUnderWay;
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(FEED_BYTES_MAX, room));
     }
 
     /** Whether a mark of what is flushed has been passed and the follower does not know. */
@@ -195,9 +201,24 @@ public final class Feeder {
     private void sendIfUnbroken(Follow follow, LogRange range) {
         if (range.isEmpty() || !range.isUnbroken()) {
             behind(follow);
-        } else {
-            send(follow, range);
+            return;
         }
+        for (LogRange rest = range; !rest.isEmpty();) {
+            LogRange part = firstMessageOf(rest);
+            send(follow, part);
+            rest = rest.behind(part);
+        }
+    }
+
+    private static LogRange firstMessageOf(LogRange range) {
+        long bytes = 0;
+        for (int count = 1; count < range.slots().size(); count++) {
+            bytes += range.slots().get(count - 1).payload().length;
+            if (bytes >= FEED_BYTES_MAX) {
+                return range.first(count);
+            }
+        }
+        return range;
     }
 
     private void send(Follow follow, LogRange range) {

@@ -151,7 +151,13 @@ public final class Bench {
     }
 
     void submit(int index, int value) {
-        servers.get(index).input(core -> core.submit(new byte[] {(byte) value}));
+        submit(index, value, 1);
+    }
+
+    void submit(int index, int value, int bytes) {
+        byte[] payload = new byte[bytes];
+        payload[0] = (byte) value;
+        servers.get(index).input(core -> core.submit(payload));
     }
 
     /** Carries what is under way one hop; returns how many messages that were. */

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -74,6 +76,25 @@ class FollowingTest {
         }
 
         assertEquals(upTo(100), bench.values(0));
+    }
+
+    @Test
+    void aFollowerFarBehindIsFedInLargeReadsAndSmallMessages() {
+        Bench bench = withObserver();
+        bench.silence(OBSERVER);
+        for (int value : upTo(120)) {
+            bench.submit(0, value, 100_000);
+            bench.run(100);
+        }
+        List<Integer> slotsPerFeed = new ArrayList<>();
+        bench.lost = message -> message instanceof Message.Feed feed && !slotsPerFeed.add(feed.slots().size());
+        bench.effects.clear();
+        bench.wake(OBSERVER);
+        bench.run(6000);
+
+        assertEquals(upTo(120), bench.values(OBSERVER));
+        assertEquals(3, Collections.max(slotsPerFeed));
+        assertTrue(bench.effects.stream().anyMatch(effect -> effect instanceof Effect.ReadLog read && read.bytesMax() > 1 << 20));
     }
 
     @Test
