@@ -43,6 +43,11 @@ final class SlotArea {
     private volatile Position beginsBehind = Position.START;
     private volatile Position last = Position.START;
     private volatile Position deleteLimit = Position.START;
+    /**
+     * Since nothing was left to delete. Free pages are kept for a commit of this size: otherwise each large commit that follows
+     * small ones would grow the file.
+     */
+    private long largestCommitBytes;
     private volatile boolean somethingToDelete;
     private Floor risenTo;
 
@@ -190,6 +195,7 @@ final class SlotArea {
                 }
                 rowBytes += SlotCodec.slotBytes(slots.get(i).payload().length);
             }
+            largestCommitBytes = Math.max(largestCommitBytes, rowBytes);
             Position highest = slots.isEmpty() ? last : slots.get(slots.size() - 1).position();
             end = highest.compareTo(last) > 0 ? highest : last;
         }
@@ -206,13 +212,14 @@ final class SlotArea {
         }
 
         private long pagesToDelete(Txn<ByteBuffer> txn) {
-            return FREE_PAGES + COMMITS_OF_FREE_PAGES * (rowBytes / env.pageBytes()) - freePages.count(txn);
+            return FREE_PAGES + COMMITS_OF_FREE_PAGES * (largestCommitBytes / env.pageBytes()) - freePages.count(txn);
         }
 
         void committed() {
             last = end;
             if (deletes) {
                 deleted(!allGone, limit);
+                largestCommitBytes = allGone ? rowBytes : largestCommitBytes;
                 deletedFirst();
             }
         }
