@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A segment is opened in the background, filled, and sealed once LMDB has all its slots. A record in {@code log.mdb}
  * lists the open segments, and a start reads only those. It holds the last generation (8 bytes), then the number (4)
- * and generation (8) of each. A generation is mixed into the disk id of every record, which invalidates whatever an
+ * and generation (8) of each, and the size (4) that its file was given. A generation is mixed into the disk id of every record, which invalidates whatever an
  * earlier use has left in the file.
  *
  * <p>One thread appends, and one fsyncs. Methods that open or seal need the monitor of the {@link DiskLog}.
@@ -103,7 +103,11 @@ final class Segments implements AutoCloseable {
             if (!Files.exists(path)) {
                 throw Damage.ofLog(path, "it is missing");
             }
-            found.add(openFile(path, in.getLong()));
+            long ofGeneration = in.getLong();
+            if (Files.size(path) < in.getInt()) {
+                throw Damage.ofLog(path, "it is cut off at " + Files.size(path) + " bytes");
+            }
+            found.add(openFile(path, ofGeneration));
         }
     }
 
@@ -240,7 +244,7 @@ final class Segments implements AutoCloseable {
             Path path = files.path(number);
             try {
                 generation++;
-                opened.add(new Segment(number, generation, openFile(path, generation)));
+                opened.add(new Segment(number, generation, openAtFullSize(path)));
             } catch (IOException e) {
                 files.keep(number, Position.START);
                 warnOnce(path, e);
@@ -248,6 +252,18 @@ final class Segments implements AutoCloseable {
             }
         }
         return opened;
+    }
+
+    /** The fixed size tells a truncated file from a torn write. The file stays sparse until it is written. */
+    private TailFile openAtFullSize(Path path) throws IOException {
+        TailFile file = openFile(path, generation);
+        try {
+            file.extendTo(segmentBytes);
+            return file;
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
     }
 
     private void warnOnce(Path path, IOException e) {
@@ -287,9 +303,10 @@ final class Segments implements AutoCloseable {
         } catch (IOException e) {
             throw LmdbEnv.failed(directory.logPath(), "switch segments in", e);
         }
-        ByteBuffer record = ByteBuffer.allocate(Long.BYTES + open.size() * (Integer.BYTES + Long.BYTES));
+        ByteBuffer record = ByteBuffer.allocate(Long.BYTES + open.size() * (2 * Integer.BYTES + Long.BYTES));
         record.putLong(generation);
-        open.forEach(segment -> record.putInt(segment.number).putLong(segment.generation));
+        open.forEach(segment ->
+                record.putInt(segment.number).putLong(segment.generation).putInt(segmentBytes));
         disk.putRecord(RECORD, record.array());
         listsClosedSegments = false;
         sealed.forEach(segment -> disk.segmentFiles().keep(segment.number, segment.file.highest()));

@@ -253,6 +253,14 @@ final class TailFile implements AutoCloseable {
         channel.force(false);
     }
 
+    /** Makes a shorter file this long, durably. */
+    void extendTo(long bytes) throws IOException {
+        if (channel.size() < bytes) {
+            channel.write(ByteBuffer.allocate(1), bytes - 1);
+            flush();
+        }
+    }
+
     /** Begins again at the front; what the file holds is not needed any more. */
     synchronized void rewind() {
         endBytes = 0;

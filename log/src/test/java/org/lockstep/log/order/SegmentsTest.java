@@ -241,6 +241,18 @@ class SegmentsTest implements TailMedium {
     }
 
     @Test
+    void aTruncatedOpenSegmentIsNotTakenForATornWrite() throws Exception {
+        start();
+        append(7, LARGE);
+        log.close();
+        try (RandomAccessFile file = new RandomAccessFile(segments().get(0).toFile(), "rw")) {
+            file.setLength(4L * LARGE);
+        }
+        openLog();
+        assertTrue(log.recovered().damaged());
+    }
+
+    @Test
     void readersNeverSeeAFileThatWasReused() throws Exception {
         start();
         AtomicBoolean stop = new AtomicBoolean();
