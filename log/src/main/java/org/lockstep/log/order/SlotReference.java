@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.LogDamagedException;
@@ -19,8 +20,8 @@ import org.lockstep.log.files.LmdbEnv;
  * Says where a large slot is stored in one of the {@link Segments}. Inside the log, it takes the place of the slot's
  * payload.
  *
- * <p>The encoding is 15 bytes of 0xff, a version (1 byte), and the four fields (4 bytes each). No batch of requests
- * begins like that, because its count would be negative.
+ * <p>The encoding is 12 bytes of 0xff, "SEG", a version (1 byte), and the four fields (4 bytes each). No batch of
+ * requests begins like that, because its count would be negative.
  *
  * @param offset where the slot's record begins; a large slot has a record to itself
  * @param checksum that record's CRC32C
@@ -28,19 +29,15 @@ import org.lockstep.log.files.LmdbEnv;
 @NullMarked
 record SlotReference(int segment, int offset, int payloadBytes, int checksum) {
     private static final int BYTES = 32;
-    private static final int PREFIX_BYTES = 15;
+    private static final byte[] PREFIX = HexFormat.of().parseHex("ff".repeat(12) + "534547");
+    private static final int PREFIX_BYTES = PREFIX.length;
     private static final byte VERSION = 1;
 
     /** The reference that {@code slot} holds, or null if it has its real payload. */
     static @Nullable SlotReference of(Slot slot) {
         byte[] payload = slot.payload();
-        if (payload.length != BYTES) {
+        if (payload.length != BYTES || !Arrays.equals(payload, 0, PREFIX_BYTES, PREFIX, 0, PREFIX_BYTES)) {
             return null;
-        }
-        for (int i = 0; i < PREFIX_BYTES; i++) {
-            if (payload[i] != -1) {
-                return null;
-            }
         }
         ByteBuffer in = ByteBuffer.wrap(payload).position(PREFIX_BYTES + 1);
         return new SlotReference(in.getInt(), in.getInt(), in.getInt(), in.getInt());
@@ -88,9 +85,8 @@ record SlotReference(int segment, int offset, int payloadBytes, int checksum) {
     /** The slot that stands in for the real one at {@code position}. */
     Slot at(Position position) {
         byte[] payload = new byte[BYTES];
-        Arrays.fill(payload, 0, PREFIX_BYTES, (byte) -1);
         ByteBuffer.wrap(payload)
-                .position(PREFIX_BYTES)
+                .put(PREFIX)
                 .put(VERSION)
                 .putInt(segment)
                 .putInt(offset)

@@ -16,6 +16,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -278,7 +279,9 @@ class SegmentsTest implements TailMedium {
     @Test
     void anOrdinaryPayloadOfTheSameLengthIsNoReference() {
         start();
-        assertNull(SlotReference.of(slot(at(1, 0), 32)));
+        byte[] ones = new byte[32];
+        Arrays.fill(ones, (byte) -1);
+        assertNull(SlotReference.of(new Slot(at(1, 0), ones)));
         SlotReference reference = new SlotReference(1, 4096, LARGE, -1);
         assertEquals(reference, SlotReference.of(reference.at(at(1, 0))));
     }
