@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.log.files.LmdbEnv;
@@ -97,13 +96,13 @@ final class SegmentFiles {
         changed();
     }
 
-    /** How far the log must be deleted to free all files that end at or before {@code limit}; null if there is none. */
-    @Nullable
-    Position lastFreeableUpTo(Position limit) {
-        return referenced.values().stream()
-                .filter(last -> last.compareTo(limit) <= 0)
-                .max(Position::compareTo)
-                .orElse(null);
+    /** The last slot that may refer to any file. */
+    Position lastReferenced() {
+        return referenced.values().stream().max(Position::compareTo).orElse(Position.START);
+    }
+
+    boolean hasFileEndingBy(Position end) {
+        return referenced.values().stream().anyMatch(last -> last.compareTo(end) <= 0);
     }
 
     /** The log has no slot up to {@code end} any more, and nobody is reading one. */

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -62,6 +63,7 @@ final class Segments implements AutoCloseable {
     private volatile boolean hasRoom;
     private int smallRecordsLeft;
     private long generation;
+    private Position deletedUpTo = Position.START;
     private boolean listsClosedSegments;
     private boolean warned;
 
@@ -222,18 +224,36 @@ final class Segments implements AutoCloseable {
         return unfinished || deleted;
     }
 
-    /** Other slots are deleted only when their pages are needed, which would keep segments for too long. */
+    /** Other slots are deleted only when their pages are needed. References take few pages, so they would stay too long. */
     private boolean freeDeletable(Predicate<Position> unfolded) {
-        Position end = disk.segmentFiles().lastFreeableUpTo(disk.order().deleteLimit());
-        if (end == null || unfolded.test(end)) {
+        Position end = lastDeletable();
+        if (unfolded.test(end)) {
             return false;
         }
-        if (!disk.deleteSome(end, medium.newFoldPace())) {
+        if (!end.equals(deletedUpTo) && !disk.deleteSome(end, medium.newFoldPace())) {
             return true;
         }
-        disk.awaitReaders();
-        disk.segmentFiles().freeUpTo(end);
+        deletedUpTo = end;
+        if (disk.segmentFiles().hasFileEndingBy(end)) {
+            disk.awaitReaders();
+            disk.segmentFiles().freeUpTo(end);
+        }
         return false;
+    }
+
+    /** The limit for deletion, or the last slot in any segment if that comes first. */
+    private Position lastDeletable() {
+        Position last = disk.segmentFiles().lastReferenced();
+        for (Segment segment : open) {
+            last = Collections.max(List.of(last, segment.file.highest()));
+        }
+        return Collections.min(List.of(last, disk.order().deleteLimit()));
+    }
+
+    /** Whether an open segment has slots that are not deleted yet. Any thread. */
+    boolean hasOpenSlots() {
+        Position floor = disk.order().floor().position();
+        return open.stream().anyMatch(segment -> segment.file.highest().compareTo(floor) > 0);
     }
 
     private List<Segment> openSpares() {

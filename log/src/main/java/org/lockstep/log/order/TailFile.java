@@ -81,7 +81,7 @@ final class TailFile implements AutoCloseable {
     private long flushedBytes;
     /** How often the file has begun anew. */
     private long rounds;
-    private Position highest = Position.START;
+    private volatile Position highest = Position.START;
 
     /**
      * @param channel to {@code file}; closed by {@link #close}

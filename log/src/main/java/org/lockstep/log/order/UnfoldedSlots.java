@@ -214,7 +214,7 @@ final class UnfoldedSlots implements AutoCloseable {
 
     /** A checkpoint has let more slots go, or was skipped. Any thread. */
     void checkpointed() {
-        if (disk.segmentFiles().checkpointed()) {
+        if (disk.segmentFiles().checkpointed() || segments.hasOpenSlots()) {
             folder.want();
         }
     }

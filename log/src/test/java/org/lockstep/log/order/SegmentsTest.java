@@ -174,6 +174,16 @@ class SegmentsTest implements TailMedium {
     }
 
     @Test
+    void slotsAreDeletedBeforeTheirSegmentIsFull() throws Exception {
+        start();
+        append(5, LARGE);
+        checkpoint(1);
+        assertFalse(log.reachesBackTo(at(1, 2)));
+        restart();
+        assertWhole();
+    }
+
+    @Test
     void freeFilesAreDeletedAtOnceWhenTheDiskFillsUp() throws Exception {
         start();
         append(100, LARGE);
