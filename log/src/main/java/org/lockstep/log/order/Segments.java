@@ -282,7 +282,7 @@ final class Segments implements AutoCloseable {
             return file;
         } catch (IOException e) {
             file.close();
-            throw e;
+            throw LmdbEnv.failed(path, "extend", e);
         }
     }
 

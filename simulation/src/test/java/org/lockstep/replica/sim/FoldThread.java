@@ -30,6 +30,7 @@ final class FoldThread extends AbstractExecutorService {
         files.mayBreakMain();
         try {
             task.run();
+            files.deferErrors();
         } catch (Killed e) {
             return; // it has failed, and that has ended the process
         }

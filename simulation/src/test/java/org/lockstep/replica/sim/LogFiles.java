@@ -107,7 +107,7 @@ final class LogFiles implements TailMedium {
     }
 
     private void pause() {
-        if (mayPause) {
+        if (mayPause && Fiber.current() != null) { // the fold thread is no fiber
             SimProcess process = machine.process();
             long end = world.now() + machine.diskNanos();
             world.at(end, () -> { });
@@ -135,6 +135,11 @@ final class LogFiles implements TailMedium {
     /** What it was asked for is done, as it says: so nothing can have failed. */
     void requireToldErrors() {
         SimulationFailure.require(!errors.takeHeard(), "server %d: the real log keeps an I/O error to itself", machine.serverId());
+    }
+
+    /** The log reports an error of its background thread only with the next append. */
+    void deferErrors() {
+        failed |= errors.takeHeard();
     }
 
     /** Whether something has failed since the last call: the process that hears of it ends. */
