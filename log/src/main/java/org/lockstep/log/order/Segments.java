@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A segment is opened in the background, filled, and sealed once LMDB has all its slots. A record in {@code log.mdb}
  * lists the open segments, and a start reads only those. It holds the last generation (8 bytes), then the number (4)
- * and generation (8) of each, and the size (4) that its file was given. A generation is mixed into the disk id of every record, which invalidates whatever an
- * earlier use has left in the file.
+ * and generation (8) of each, and the size (4) that its file was given. A generation is mixed into the disk id of
+ * every record, which invalidates whatever an earlier use has left in the file.
  *
  * <p>One thread appends, and one fsyncs. Methods that open or seal need the monitor of the {@link DiskLog}.
  */
@@ -224,7 +224,7 @@ final class Segments implements AutoCloseable {
         return unfinished || deleted;
     }
 
-    /** Other slots are deleted only when their pages are needed. References take few pages, so they would stay too long. */
+    /** Other slots are deleted only when their pages are needed. References take few, and would stay too long. */
     private boolean freeDeletable(Predicate<Position> unfolded) {
         Position end = lastDeletable();
         if (unfolded.test(end)) {

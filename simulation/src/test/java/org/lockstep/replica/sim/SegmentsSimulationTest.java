@@ -6,7 +6,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The real log with tiny segments, through power losses and I/O errors. {@code -Dreplica.segments.seeds=N} for more. */
+/** The real log with tiny segments, through power losses and I/O errors. */
 @Tag("slow")
 class SegmentsSimulationTest {
     private static final long SEEDS = Long.getLong("replica.segments.seeds", 8);
