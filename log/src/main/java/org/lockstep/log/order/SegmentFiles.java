@@ -140,6 +140,11 @@ final class SegmentFiles {
         return hasIdleFiles;
     }
 
+    /** How many checkpoints were counted. Any thread. */
+    long checkpoints() {
+        return checkpoints.get();
+    }
+
     long sizeBytes() {
         return existing.stream()
                 .mapToLong(number -> path(number).toFile().length())

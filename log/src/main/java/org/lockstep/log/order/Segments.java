@@ -41,6 +41,9 @@ final class Segments implements AutoCloseable {
     /** Small records follow a large one into its segment, because fsyncing two files would take twice as long. */
     static final int SMALL_RECORDS_AFTER_LARGE = 16;
 
+    /** Open segments are sealed after this many checkpoints without a large slot. */
+    static final int MAX_UNUSED_CHECKPOINTS = 5;
+
     private static final Logger LOG = LoggerFactory.getLogger(Segments.class);
     private static final String RECORD = "lockstep.segments";
     /** A slot is large if it fills at least this fraction of a segment. */
@@ -60,7 +63,9 @@ final class Segments implements AutoCloseable {
     private final Queue<Segment> spares = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Segment active;
     private volatile boolean wantsSpares;
+    private volatile boolean wantsSealing;
     private volatile boolean hasRoom;
+    private long checkpointOfLastLarge;
     private int smallRecordsLeft;
     private long generation;
     private Position deletedUpTo = Position.START;
@@ -145,10 +150,16 @@ final class Segments implements AutoCloseable {
         Segment current = active;
         boolean fits = current != null && current.file.endBytes() + recordBytes <= segmentBytes;
         if (!isLarge) {
+            if ((current != null || !spares.isEmpty())
+                    && disk.segmentFiles().checkpoints() - checkpointOfLastLarge > MAX_UNUSED_CHECKPOINTS) {
+                retire();
+                return null;
+            }
             smallRecordsLeft = fits ? Math.max(-1, smallRecordsLeft - 1) : -1;
             return smallRecordsLeft >= 0 ? current : null;
         }
         smallRecordsLeft = SMALL_RECORDS_AFTER_LARGE;
+        checkpointOfLastLarge = disk.segmentFiles().checkpoints();
         if (!fits) {
             if (current != null) {
                 current.full = true;
@@ -159,9 +170,18 @@ final class Segments implements AutoCloseable {
         return active;
     }
 
+    /** Gives up all open segments, so that a burst of large writes does not cost their disk space for good. */
+    private void retire() {
+        for (Segment segment = active != null ? active : spares.poll(); segment != null; segment = spares.poll()) {
+            segment.full = true;
+        }
+        active = null;
+        wantsSealing = true;
+    }
+
     /** Whether {@link #maintain} should run soon. */
     boolean needsMaintenance() {
-        return wantsSpares;
+        return wantsSpares || wantsSealing;
     }
 
     /** Whether all open segments are fsynced, except perhaps {@code ignored}. */
@@ -210,6 +230,7 @@ final class Segments implements AutoCloseable {
         }
         boolean wanted = wantsSpares;
         wantsSpares = false;
+        wantsSealing = false;
         hasRoom = medium.usableBytes(directory.logPath()) > (long) ROOM_IN_SEGMENTS * segmentBytes;
         boolean unfinished = freeDeletable(unfolded);
         List<Segment> sealed = open.stream()

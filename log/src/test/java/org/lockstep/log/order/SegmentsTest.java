@@ -148,11 +148,15 @@ class SegmentsTest implements TailMedium {
         assertTrue(segments().size() <= 8, segments().toString());
         append(200, LARGE);
         assertTrue(segments().size() > 25);
-        for (int i = 0; i <= SegmentFiles.MAX_IDLE_CHECKPOINTS + 1; i++) {
+        for (int i = 0; i < SegmentFiles.MAX_IDLE_CHECKPOINTS + 2 * Segments.MAX_UNUSED_CHECKPOINTS; i++) {
             append(1, SMALL);
             checkpoint(0);
         }
-        assertTrue(segments().size() <= 3, segments().toString());
+        assertEquals(List.of(), segments());
+
+        append(12, LARGE);
+        assertTrue(log.hasRoomForLargeWrites());
+        restart();
         assertWhole();
     }
 
