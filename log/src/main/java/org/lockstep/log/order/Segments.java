@@ -129,6 +129,11 @@ final class Segments implements AutoCloseable {
 
     // ---- appending
 
+    /** The ordinary write-ahead files build their records in it too. */
+    RecordBuffer buffer() {
+        return buffer;
+    }
+
     /** Whether the slot belongs in a segment, if the policy is {@code durable}. */
     boolean isLarge(Slot slot) {
         return slot.payload().length >= segmentBytes / LARGE_SLOTS_PER_SEGMENT && isEnabled();

@@ -50,7 +50,6 @@ public final class Tail implements AutoCloseable {
     private final DataFiles directory;
     private final boolean flushes;
     private final int fileBytes;
-    private final RecordBuffer buffer = new RecordBuffer();
     private final Segments segments;
     private final TailFile[] files;
     private final SlotChain chain = new SlotChain();
@@ -76,7 +75,7 @@ public final class Tail implements AutoCloseable {
 
     private TailFile open(int number, TailMedium medium) throws IOException {
         Path path = directory.tailFile(number);
-        TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes, buffer);
+        TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes, segments.buffer());
         if (flushes) {
             try (Preallocation zeros = new Preallocation(path, fileBytes / STEPS)) {
                 zeros.ensure(0);

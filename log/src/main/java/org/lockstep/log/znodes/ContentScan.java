@@ -97,15 +97,14 @@ final class ContentScan implements TreeCheck.EntryVisitor {
 
     /** See {@link NodeRecords} for the layout of the record. */
     private long contentHash(ByteBuffer key, ByteBuffer record) throws MalformedRecordException {
-        int offset = Integer.BYTES;
         String name;
         if (NodeKeys.isHashed(key)) {
             name = records.longName(record);
-            offset += Integer.BYTES + record.getInt(offset);
         } else {
             boolean isRoot = key.remaining() <= NodeKeys.HASH_BYTES;
             name = isRoot ? "" : NodeKeys.wholeName(key);
         }
+        int offset = (int) NodeRecords.nodeOffset(NodeKeys.isHashed(key), record);
         LargeValue apart = records.largeValueOf(key, record);
         if (apart == null) {
             return ContentCheck.hashOf(name, decode(record, offset));
