@@ -1,4 +1,4 @@
-# After mvn package, from the root of the source tree: docker build -t lockstep -t lockstep:0.1.0-SNAPSHOT -f dist/src/docker/Dockerfile dist
+# After mvn package, from the root of the source tree: docker build -t lockstep -t lockstep:0.4.0 -f dist/src/docker/Dockerfile dist
 FROM eclipse-temurin:17-jre
 
 ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \

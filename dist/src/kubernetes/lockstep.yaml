@@ -72,7 +72,7 @@ spec:
                   matchLabels: {app: lockstep}
       containers:
         - name: lockstep
-          image: lockstep:0.1.0-SNAPSHOT
+          image: lockstep:0.4.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -2,6 +2,6 @@ apiVersion: v2
 name: lockstep
 description: A Lockstep ensemble, a drop-in replacement for Apache ZooKeeper
 type: application
-version: 0.1.0-SNAPSHOT
-appVersion: 0.1.0-SNAPSHOT
+version: 0.4.0
+appVersion: 0.4.0
 kubeVersion: ">=1.25.0-0"
