@@ -45,12 +45,14 @@ public final class DiskLog implements AutoCloseable {
     private final RecordTable records;
     private final MemberRecords member;
     private final SlotArea[] areas;
+    private final ReuseRule reuseRule = new ReuseRule(this);
     private final SegmentFiles segmentFiles;
     private final Preallocation preallocation;
     private final LogMetrics metrics;
     /** Readers share it; held alone while the map moves or the tables change places. */
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private volatile int live;
+    private volatile SlotChain committedChain;
     private volatile LogDamagedException damage;
     private volatile LogFailedException failure;
     private int commits;
@@ -61,7 +63,7 @@ public final class DiskLog implements AutoCloseable {
         this.member = new MemberRecords(env, records);
         this.areas = new SlotArea[] {new SlotArea(env, records, SlotTable.NAME, this::freePages),
             new SlotArea(env, records, SlotTable.OTHER_NAME, this::freePages)};
-        this.segmentFiles = new SegmentFiles(env.file().getParent());
+        this.segmentFiles = new SegmentFiles(env.file().getParent(), reuseRule);
         this.preallocation = new Preallocation(env.file(), stepBytes);
         this.metrics = metrics;
     }
@@ -123,6 +125,7 @@ public final class DiskLog implements AutoCloseable {
         } catch (LmdbException e) {
             throw MetaPages.damaged(env.file(), "reading it failed (" + e.getMessage() + ")");
         }
+        publishChain();
         segmentFiles.findFree();
         preallocation.ensure(env.usedBytes());
     }
@@ -153,6 +156,22 @@ public final class DiskLog implements AutoCloseable {
     /** The table that holds the copy, if there is one. */
     SlotArea copy() {
         return areas[1 - live];
+    }
+
+    /** Where each sender's slots end in the order, as of its last commit. Never changed afterwards. Any thread. */
+    SlotChain committedChain() {
+        return committedChain;
+    }
+
+    /** The order's own chain runs ahead while a commit is in flight, so this must follow the commit. */
+    private void publishChain() {
+        SlotChain copy = new SlotChain();
+        copy.continueFrom(order().chain());
+        committedChain = copy;
+    }
+
+    ReuseRule reuseRule() {
+        return reuseRule;
     }
 
     SegmentFiles segmentFiles() {
@@ -200,6 +219,7 @@ public final class DiskLog implements AutoCloseable {
             live = newTable;
             damage = null;
             known.run();
+            publishChain();
         } finally {
             lock.writeLock().unlock();
         }
@@ -233,11 +253,9 @@ public final class DiskLog implements AutoCloseable {
     /** Deletes a bounded part of the slots up to {@code end}, and returns whether none of them is left. */
     boolean deleteSome(Position end, Pace pace) {
         SlotArea order = order();
-        boolean[] finished = {end.compareTo(order.floor().position()) <= 0};
-        if (!finished[0]) {
-            commit("delete slots from", txn -> finished[0] = order.deleteFirst(txn, end, DELETED_BYTES_PER_COMMIT, pace));
-            order.deletedFirst();
-        }
+        boolean[] finished = {false};
+        commit("delete slots from", txn -> finished[0] = order.deleteFirst(txn, end, DELETED_BYTES_PER_COMMIT, pace));
+        order.deletedFirst();
         return finished[0];
     }
 
@@ -259,6 +277,7 @@ public final class DiskLog implements AutoCloseable {
 
     private void appended(SlotArea.Addition addition) {
         addition.committed();
+        publishChain();
         preallocation.ensure(env.usedBytes());
         if (commits++ % NOTE_EVERY_COMMITS == 0) {
             note();

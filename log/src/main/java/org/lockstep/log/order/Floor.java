@@ -35,7 +35,7 @@ record Floor(Position position, long[] lastIndexes) {
                 Arrays.fill(lastIndexes, known, lastIndexes.length, -1);
             }
             lastIndexes[next.rank()] = next.index();
-            position = next;
+            position = next.compareTo(position) > 0 ? next : position; // a late slot may have been folded below the floor
         }
 
         Floor floor() {

@@ -62,7 +62,8 @@ public final class LmdbLog implements MemberLog {
         this.disk = disk;
         this.metrics = metrics;
         this.copy = new LogCopy(disk);
-        this.segments = new Segments(disk, directory, medium, options.segmentBytes(), metrics);
+        this.segments = new Segments(disk, new OpenSegments(disk, directory, medium, options.segmentBytes(), metrics),
+                options.segmentBytes());
         this.unfolded = new UnfoldedSlots(ViewRecord.policyOf(disk.member().installed(), configured), disk, metrics, medium, segments);
         this.reader = new OrderReader(disk, unfolded.slots());
     }
@@ -249,7 +250,7 @@ public final class LmdbLog implements MemberLog {
                     }
                 }
             }
-            if (!secured.stream().allMatch(segments::mayFold)) {
+            if (!secured.stream().allMatch(segments.open()::mayFold)) {
                 unfolded.sync();
             }
             new Installation(disk, view, as, cut, bootId).run(base, secured);

@@ -15,7 +15,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.log.files.LmdbEnv;
 
 /**
- * Tracks which files of {@link Segments} the log refers to, and which are free. Free files are kept for a while,
+ * Tracks which files of segments the log refers to, and which are free. Free files are kept for a while,
  * because overwriting a file is much faster than growing one. Callers hold the monitor of the {@link DiskLog}, unless a
  * method says otherwise.
  */
@@ -29,6 +29,7 @@ final class SegmentFiles {
     private static final String PREFIX = "tail.segment.";
 
     private final Path directory;
+    private final ReuseRule rule;
     private final BitSet existing = new BitSet();
     /** The last slot that may refer to each file. */
     private final Map<Integer, Position> referenced = new TreeMap<>();
@@ -40,7 +41,8 @@ final class SegmentFiles {
 
     private record Free(int number, long sinceCheckpoint) {}
 
-    SegmentFiles(Path logDirectory) {
+    SegmentFiles(Path logDirectory, ReuseRule rule) {
+        this.rule = rule;
         this.directory = logDirectory;
     }
 
@@ -83,11 +85,19 @@ final class SegmentFiles {
     }
 
     /** Returns the number of a file that may be overwritten. It may not exist yet. */
-    int take() {
+    int takeFree() {
         int number = free.isEmpty() ? existing.nextClearBit(0) : free.remove().number;
         existing.set(number);
         changed();
         return number;
+    }
+
+    /** Stops tracking a file that is still open, and returns the last slot that refers to it. */
+    Position take(int number) {
+        free.removeIf(file -> file.number == number);
+        Position last = referenced.remove(number);
+        changed();
+        return last == null ? Position.START : last;
     }
 
     /** Keeps the file until the log has no slot up to {@code last} any more. */
@@ -107,6 +117,7 @@ final class SegmentFiles {
 
     /** The log has no slot up to {@code end} any more, and nobody is reading one. */
     void freeUpTo(Position end) {
+        rule.requireUnreferenced(end);
         referenced.forEach((number, last) -> {
             if (last.compareTo(end) <= 0) {
                 free.addFirst(new Free(number, checkpoints.get()));

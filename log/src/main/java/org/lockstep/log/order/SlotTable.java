@@ -111,6 +111,13 @@ final class SlotTable {
         table.drop(txn);
     }
 
+    /** The position of the first slot in the table, or null. */
+    Position first(Txn<ByteBuffer> txn) {
+        try (Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
+            return cursor.first() ? SlotKey.position(cursor.key().getLong(0), cursor.key().getLong(8)) : null;
+        }
+    }
+
     /** The place of the last slot in the table, or null. */
     Position last(Txn<ByteBuffer> txn) {
         try (Cursor<ByteBuffer> cursor = table.openCursor(txn)) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -32,9 +31,9 @@ import org.lockstep.log.files.StorageOptions;
  * volume can lose its unsynced pages while the kernel runs on. Without that file what is whole counts, and each record tells how
  * far the medium was when it was written: so a place that was never flushed is told from one that was damaged.
  *
- * <p>Under {@code durable}, large slots go to {@link Segments} instead.
+ * <p>Under {@code durable}, large slots go to {@link Segments} instead. The {@link ReuseRule} says when any of these files may be reused.
  *
- * <p>One thread calls everything but {@link #sync}, {@link #appended} and {@link #letGo}.
+ * <p>One thread calls everything but {@link #sync}.
  */
 public final class Tail implements AutoCloseable {
     /** So that no record shares a page with one that counts already: the medium may tear a page. */
@@ -51,17 +50,15 @@ public final class Tail implements AutoCloseable {
     private final boolean flushes;
     private final int fileBytes;
     private final Segments segments;
+    private final ReuseRule rule;
     private final TailFile[] files;
     private final SlotChain chain = new SlotChain();
     private volatile int current;
     private volatile boolean failed;
-    /** Records that were appended, by the number of the last: in a file, known to who folds, and in the main log. */
-    private final long[] lastRecord = new long[2];
-    private volatile long appended;
-    private volatile long folded;
 
-    private Tail(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium, Segments segments)
-            throws IOException {
+    private Tail(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium, Segments segments,
+            ReuseRule rule) throws IOException {
+        this.rule = rule;
         this.directory = directory;
         this.segments = segments;
         this.flushes = flushes;
@@ -75,7 +72,7 @@ public final class Tail implements AutoCloseable {
 
     private TailFile open(int number, TailMedium medium) throws IOException {
         Path path = directory.tailFile(number);
-        TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes, segments.buffer());
+        TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes, segments.open().buffer(), rule);
         if (flushes) {
             try (Preallocation zeros = new Preallocation(path, fileBytes / STEPS)) {
                 zeros.ensure(0);
@@ -90,9 +87,9 @@ public final class Tail implements AutoCloseable {
      *
      * @param flushes whether {@link #sync} puts on the medium what is appended
      */
-    static Tail open(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium, Segments segments)
-            throws IOException {
-        return new Tail(directory, flushes, options, medium, segments);
+    static Tail open(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium, Segments segments,
+            ReuseRule rule) throws IOException {
+        return new Tail(directory, flushes, options, medium, segments, rule);
     }
 
     /** True when a lazy policy has begun a tail before the machine rebooted: what it held unflushed is lost. */
@@ -146,19 +143,7 @@ public final class Tail implements AutoCloseable {
      * @throws LogDamagedException when a record or a slot is missing that was on the medium before others that are there
      */
     Beginning begin(SlotChain main, long viewId, boolean written, boolean oneSender, Consumer<Slot> visitor) throws IOException {
-        List<TailFile> unsealed = new ArrayList<>();
-        try {
-            segments.openUnsealed(unsealed);
-            return begin(Stream.concat(Stream.of(files), unsealed.stream()).toList(), main, viewId, written, oneSender, visitor);
-        } finally {
-            for (TailFile file : unsealed) {
-                file.close();
-            }
-        }
-    }
-
-    private Beginning begin(List<TailFile> all, SlotChain main, long viewId, boolean written, boolean oneSender,
-            Consumer<Slot> visitor) throws IOException {
+        List<TailFile> all = Stream.concat(Stream.of(files), segments.open().recover().stream()).toList();
         NavigableMap<Position, TailFile.Entry> found = new TreeMap<>();
         boolean[] passedOver = {false};
         boolean torn = false;
@@ -167,7 +152,7 @@ public final class Tail implements AutoCloseable {
         for (TailFile file : all) {
             TailFile.Wholeness wholeness = file.read((entry, flushed) -> {
                 Position position = entry.position;
-                boolean wanted = (viewId == 0 || position.viewId() == viewId) && main.isNew(position);
+                boolean wanted = rule.isPending(position);
                 newer[0] |= viewId != 0 && position.viewId() > viewId;
                 passedOver[0] |= wanted && !flushed && !written;
                 if (wanted && (flushed || written)) {
@@ -187,10 +172,6 @@ public final class Tail implements AutoCloseable {
             throw MetaPages.damaged(directory.logFile(), "it has no view after " + viewId + ", but " + files[0].file() + " or "
                     + files[1].file().getFileName() + " holds slots of a later view: it is an older copy");
         }
-        current = files[1].highest().compareTo(files[0].highest()) > 0 ? 1 : 0;
-        lastRecord[1 - current] = 1;
-        lastRecord[current] = 2;
-        appended = 2;
         chain.continueFrom(main);
         if (written && !oneSender && (broken || !continues(main, found))) {
             return new Beginning(false, true, true);
@@ -205,8 +186,9 @@ public final class Tail implements AutoCloseable {
                         + " the slot of the same sender at index " + each.prevIndex + " is missing");
             }
             chain.extend(each.position);
-            visitor.accept(each.read());
+            visitor.accept(each.recover());
         }
+        current = files[1].highest().compareTo(files[0].highest()) > 0 ? 1 : 0;
         return new Beginning(!passedOver[0], torn || broken, broken);
     }
 
@@ -240,11 +222,13 @@ public final class Tail implements AutoCloseable {
         for (TailFile file : files) {
             if (erases) {
                 file.erase();
+            } else {
+                file.rewind(Long.MAX_VALUE);
             }
-            file.rewind();
         }
-        segments.sealAll();
-        folded = appended;
+        segments.retireAll();
+        segments.open().sync();
+        segments.open().seal();
     }
 
     /** Under {@code durable}, before the first append: puts on the medium what was found, be it in the page cache alone. */
@@ -252,21 +236,6 @@ public final class Tail implements AutoCloseable {
         for (TailFile file : files) {
             file.writeAgain();
         }
-    }
-
-    /** Who folds knows the slots of all records by now. */
-    void appendedAreKnown() {
-        appended = lastRecord[current];
-    }
-
-    /** How many records there are of which who folds knows the slots. Any thread. */
-    long appended() {
-        return appended;
-    }
-
-    /** So many records are not needed any more. Any thread. */
-    void letGo(long records) {
-        folded = records;
     }
 
     /** A lazy policy begins: nothing that was flushed here is needed any more. */
@@ -290,13 +259,9 @@ public final class Tail implements AutoCloseable {
         return prevIndexes;
     }
 
-    /**
-     * Turns to the other file when a record has no room in this one and nothing there is needed; else this one gets longer.
-     *
-     * @param firstNeeded the first slot that is not in the main log; null for none
-     */
-    private void makeRoom(int bytes, Position firstNeeded) {
-        if (files[current].endBytes() + bytes > fileBytes && files[current].endBytes() > 0 && isOtherFree(firstNeeded)) {
+    /** Turns to the other file when a record has no room in this one and nothing there is needed; else this one gets longer. */
+    private void makeRoom(int bytes) {
+        if (files[current].endBytes() + bytes > fileBytes && files[current].endBytes() > 0 && isOtherFree()) {
             turnToOther();
         }
     }
@@ -311,14 +276,13 @@ public final class Tail implements AutoCloseable {
         }
     }
 
-    private boolean isOtherFree(Position firstNeeded) {
-        int other = 1 - current;
-        return lastRecord[other] <= folded || firstNeeded == null || files[other].highest().compareTo(firstNeeded) < 0;
+    private boolean isOtherFree() {
+        return !rule.hasPendingSlots(files[1 - current]);
     }
 
     /** Whether it is time to fold, so that the other file is free when this one is full. */
-    boolean wantsFold(Position firstNeeded) {
-        return files[current].endBytes() > fileBytes / PARTS && !isOtherFree(firstNeeded);
+    boolean wantsFold() {
+        return files[current].endBytes() > fileBytes / PARTS && !isOtherFree();
     }
 
     private int padBytes() {
@@ -333,28 +297,26 @@ public final class Tail implements AutoCloseable {
     /**
      * Writes a record of {@code slots} into the page cache.
      *
-     * @param firstNeeded the first slot that is not in the main log; null for none
      * @return the reference to a {@linkplain #isLarge large} slot that went into a segment; else null
      */
-    SlotReference append(List<Slot> slots, long[] prevIndexes, Position firstNeeded) {
+    SlotReference append(List<Slot> slots, long[] prevIndexes) {
         requireSound();
         int bytes = TailFile.recordBytes(slots, padBytes());
         boolean large = slots.size() == 1 && isLarge(slots.get(0));
-        Segments.Segment segment = segments.choose(bytes, large);
+        OpenSegments.Segment segment = segments.choose(bytes, large);
         if (segment == null) {
-            makeRoom(bytes, firstNeeded);
+            makeRoom(bytes);
             appendTo(files[current], slots, prevIndexes);
-            lastRecord[current] = Math.max(lastRecord[0], lastRecord[1]) + 1;
             return null;
         }
-        int offset = (int) segment.file.endBytes();
-        int checksum = appendTo(segment.file, slots, prevIndexes);
-        return large ? new SlotReference(segment.number, offset, slots.get(0).payload().length, checksum) : null;
+        int offset = (int) segment.file().endBytes();
+        int checksum = appendTo(segment.file(), slots, prevIndexes);
+        return large ? new SlotReference(segment.number(), offset, slots.get(0).payload().length, checksum) : null;
     }
 
     private int appendTo(TailFile file, List<Slot> slots, long[] prevIndexes) {
         boolean othersFlushed = (file == files[0] || files[0].isFlushed()) && (file == files[1] || files[1].isFlushed())
-                && segments.areFlushed(file);
+                && segments.open().areFlushed(file);
         try {
             return file.append(slots, prevIndexes, padBytes(), othersFlushed);
         } catch (IOException e) {
@@ -368,7 +330,7 @@ public final class Tail implements AutoCloseable {
         requireSound();
         int newer = current;
         try {
-            segments.sync();
+            segments.open().sync();
             files[1 - newer].flushAppended();
             files[newer].flushAppended();
         } catch (IOException e) {

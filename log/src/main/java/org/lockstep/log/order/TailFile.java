@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
@@ -12,8 +14,8 @@ import org.lockstep.log.files.Damage;
 import org.lockstep.log.files.DirectoryFormat;
 
 /**
- * One of the two files of the {@link Tail}: records one behind the other, each of them slots that were secured together. Written
- * over from the front when all of it is in the main log, so what stands behind the last record is zeros or older records.
+ * One write-ahead file of the {@link Tail}: records one behind the other, each of them slots that were secured together. Written
+ * over from the front when the {@link ReuseRule} allows it, so what stands behind the last record is zeros or older records.
  *
  * <p>A record: CRC32C over what follows it (4), length of the whole (4, a multiple of 8), kind (4: flushed before it counted, or
  * not), how many slots (2), by how many pages the medium was behind (2), the disk's id in short (8); then of each slot view (8),
@@ -59,7 +61,9 @@ final class TailFile implements AutoCloseable {
             this.sum = sum;
         }
 
-        Slot read() throws IOException {
+        /** Reads the slot, which its file then holds until it is in the main log. */
+        Slot recover() throws IOException {
+            holds(position);
             ByteBuffer payload = ByteBuffer.allocate(bytes);
             readFully(payload, at);
             if (payload.hasRemaining() || sum(payload.rewind()) != sum) {
@@ -75,6 +79,7 @@ final class TailFile implements AutoCloseable {
     private final FileChannel channel;
     private final CRC32C crc = new CRC32C();
     private final RecordBuffer buffer;
+    private final ReuseRule rule;
     /** Records begin at multiples of this. */
     private final int alignBytes;
     private long endBytes;
@@ -82,16 +87,20 @@ final class TailFile implements AutoCloseable {
     /** How often the file has begun anew. */
     private long rounds;
     private volatile Position highest = Position.START;
+    /** The last slot here of each sender, by rank. LMDB takes a sender's slots in order, so these stand for all. */
+    private Position[] lastSlots = {};
 
     /**
      * @param channel to {@code file}; closed by {@link #close}
      * @param flushes whether records to come say that they were flushed, which {@link #flush} must then do
      */
-    TailFile(Path file, FileChannel channel, long shortDiskId, boolean flushes, RecordBuffer buffer) {
-        this(file, channel, shortDiskId, flushes, buffer, STEP_BYTES);
+    TailFile(Path file, FileChannel channel, long shortDiskId, boolean flushes, RecordBuffer buffer, ReuseRule rule) {
+        this(file, channel, shortDiskId, flushes, buffer, rule, STEP_BYTES);
     }
 
-    private TailFile(Path file, FileChannel channel, long shortDiskId, boolean flushes, RecordBuffer buffer, int alignBytes) {
+    private TailFile(Path file, FileChannel channel, long shortDiskId, boolean flushes, RecordBuffer buffer, ReuseRule rule,
+            int alignBytes) {
+        this.rule = rule;
         this.buffer = buffer;
         this.alignBytes = alignBytes;
         this.file = file;
@@ -101,8 +110,8 @@ final class TailFile implements AutoCloseable {
     }
 
     /** One of the {@link Segments}, whose records are always whole pages. */
-    static TailFile segment(Path file, FileChannel channel, long id, RecordBuffer buffer) {
-        return new TailFile(file, channel, id, true, buffer, (int) PAGE_BYTES);
+    static TailFile segment(Path file, FileChannel channel, long id, RecordBuffer buffer, ReuseRule rule) {
+        return new TailFile(file, channel, id, true, buffer, rule, (int) PAGE_BYTES);
     }
 
     /** The payload of the only slot in the segment's record at {@code offset}; null unless that record has this checksum. */
@@ -132,6 +141,25 @@ final class TailFile implements AutoCloseable {
         return highest;
     }
 
+    /** Records that this file has the slot at {@code position}, or is about to get it. */
+    synchronized void holds(Position position) {
+        if (position.rank() >= lastSlots.length) {
+            lastSlots = Arrays.copyOf(lastSlots, position.rank() + 1);
+        }
+        lastSlots[position.rank()] = position;
+        highest = position.compareTo(highest) > 0 ? position : highest;
+    }
+
+    /** Whether any slot here passes {@code isPending}, which is tried on the last one of each sender. Any thread. */
+    synchronized boolean holdsAny(Predicate<Position> isPending) {
+        for (Position last : lastSlots) {
+            if (last != null && isPending.test(last)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** What a record of {@code slots} takes when it is padded to a multiple of {@code padBytes}. */
     static int recordBytes(List<Slot> slots, int padBytes) {
         int bytes = HEADER_BYTES;
@@ -159,7 +187,7 @@ final class TailFile implements AutoCloseable {
             byte[] payload = slots.get(i).payload();
             out.putLong(position.viewId()).putLong(position.index()).putInt(position.rank());
             out.putInt(payload.length).putLong(prevIndexes[i]).put(payload);
-            highest = position.compareTo(highest) > 0 ? position : highest;
+            holds(position);
         }
         while (out.position() < length) {
             out.put(ZEROS, 0, Math.min(ZEROS.length, length - out.position()));
@@ -261,37 +289,42 @@ final class TailFile implements AutoCloseable {
         }
     }
 
-    /** Begins again at the front; what the file holds is not needed any more. */
-    synchronized void rewind() {
-        endBytes = 0;
-        flushedBytes = 0;
-        rounds++;
-        highest = Position.START;
+    /** Begins again at the front, and gives back what the file has behind {@code bytesMax}. */
+    void rewind(long bytesMax) throws IOException {
+        rule.requireNoPendingSlots(this);
+        if (endBytes > bytesMax) {
+            channel.truncate(bytesMax);
+        }
+        synchronized (this) {
+            endBytes = 0;
+            flushedBytes = 0;
+            rounds++;
+            highest = Position.START;
+            Arrays.fill(lastSlots, null);
+        }
     }
 
     /** Takes away everything, on the medium as well. */
     void erase() throws IOException {
+        rewind(Long.MAX_VALUE);
         channel.truncate(0);
         channel.force(true);
     }
 
-    /** As {@link #rewind()}, and gives back what the file has behind {@code bytesMax}. */
-    void rewind(long bytesMax) throws IOException {
-        if (endBytes > bytesMax) {
-            channel.truncate(bytesMax);
-        }
-        rewind();
+    /** Closes a segment that no start is to read any more. */
+    void seal() throws IOException {
+        rule.requireNoPendingSlots(this);
+        close();
     }
 
     /**
      * Hands every slot of every record to {@code visitor}; the next record goes behind the first ones, where they stop being
-     * records. All that is found counts as flushed.
+     * records. All that is found counts as flushed. Only once, before anything is written.
      *
      * @return how whole the file is
      */
     Wholeness read(Visitor visitor) throws IOException {
         Window in = new Window(channel.size());
-        rewind();
         Wholeness found = Wholeness.WHOLE;
         long gap = -1;
         long at = 0;
@@ -407,10 +440,7 @@ final class TailFile implements AutoCloseable {
             int sum = sum(in.duplicate().limit(next + bytes).position(next));
             Entry entry = new Entry(position, prevIndex, place + next - at, bytes, sum, certain);
             next += bytes;
-            if (visitor.slot(entry, flushed)) {
-                taken = true;
-                highest = position.compareTo(highest) > 0 ? position : highest;
-            }
+            taken |= visitor.slot(entry, flushed);
         }
         return taken;
     }

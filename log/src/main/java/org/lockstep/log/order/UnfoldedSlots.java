@@ -46,12 +46,14 @@ final class UnfoldedSlots implements AutoCloseable {
     private final TailMedium medium;
     private final TailFolder folder;
     private final Segments segments;
+    private final OpenSegments openSegments;
     private volatile Tail tail;
     private boolean discarded;
     private long foundBytes;
 
     UnfoldedSlots(FsyncPolicy policy, DiskLog disk, LogMetrics metrics, TailMedium medium, Segments segments) {
         this.segments = segments;
+        this.openSegments = segments.open();
         this.policy = policy;
         this.disk = disk;
         this.metrics = metrics;
@@ -85,10 +87,10 @@ final class UnfoldedSlots implements AutoCloseable {
             noteLoss(directory); // before the files go: who dies in between must not come back believing that nothing was lost
             Tail.discard(directory);
         }
-        tail = Tail.open(directory, !policy.isLazy(), options, medium, segments);
+        tail = Tail.open(directory, !policy.isLazy(), options, medium, segments, disk.reuseRule());
         boolean broken = read(directory, written, toleratesDamage);
         boolean goesOn = policy.isLazy() ? written : !Tail.isLazy(directory);
-        if (goesOn && !discarded && !broken && !segments.foundUnsealed()) { // as it is: a start that is refused later has lost nothing
+        if (goesOn && !discarded && !broken && openSegments.isEmpty()) { // as it is: a start that is refused later has lost nothing
             if (!policy.isLazy()) {
                 tail.writeAgain();
             }
@@ -133,7 +135,7 @@ final class UnfoldedSlots implements AutoCloseable {
         metrics.tailSlots = slots.size();
         if (!slots.isEmpty()) {
             LOG.info("Recovered {} slots from {} and {}, up to {}", slots.size(), directory.tailFile(0),
-                    segments.foundUnsealed() ? "the other tail.* files" : directory.tailFile(1).getFileName(), slots.lastKey());
+                    openSegments.isEmpty() ? directory.tailFile(1).getFileName() : "the other tail.* files", slots.lastKey());
         }
         return broken;
     }
@@ -183,21 +185,18 @@ final class UnfoldedSlots implements AutoCloseable {
     void secure(List<Slot> batch) {
         folder.requireSound();
         disk.requireSound();
-        var first = slots.firstEntry();
-        Position firstNeeded = first == null ? null : first.getKey();
         List<Slot> kept = batch;
         for (int from = 0, to; from < batch.size(); from = to) {
             to = endOfRecord(batch, from);
             List<Slot> together = batch.subList(from, to);
-            SlotReference reference = tail.append(together, tail.extend(together), firstNeeded);
+            SlotReference reference = tail.append(together, tail.extend(together));
             if (reference != null) {
                 kept = kept == batch ? new ArrayList<>(batch) : kept;
                 kept.set(from, reference.at(batch.get(from).position()));
             }
         }
         put(kept);
-        tail.appendedAreKnown();
-        if (!policy.isLazy() && (tail.wantsFold(firstNeeded) || segments.needsMaintenance())) {
+        if (!policy.isLazy() && (tail.wantsFold() || openSegments.needsMaintenance())) {
             folder.want();
         }
     }
@@ -214,7 +213,7 @@ final class UnfoldedSlots implements AutoCloseable {
 
     /** A checkpoint has let more slots go, or was skipped. Any thread. */
     void checkpointed() {
-        if (disk.segmentFiles().checkpointed() || segments.hasOpenSlots()) {
+        if (disk.segmentFiles().checkpointed() || openSegments.hasSlots()) {
             folder.want();
         }
     }
@@ -227,7 +226,7 @@ final class UnfoldedSlots implements AutoCloseable {
             if (!policy.isLazy()) {
                 foldAll(medium.newFoldPace());
             }
-            if (segments.maintain(position -> slots.floorKey(position) != null)) {
+            if (openSegments.maintain(position -> slots.floorKey(position) != null)) {
                 folder.want();
             }
         }
@@ -268,23 +267,19 @@ final class UnfoldedSlots implements AutoCloseable {
     private void foldAll(Pace pace) {
         synchronized (disk) {
             slots.headMap(new Position(disk.member().installedId(), -1, 0)).clear();
-            long records = tail.appended(); // before the look at the slots: there are no fewer of them then
-            if (fold(slots.values(), SlotKind.SECURED, pace)) {
-                tail.letGo(records);
-            }
+            fold(slots.values(), SlotKind.SECURED, pace);
         }
     }
 
-    /** Returns false if some had to be left, because their segment is not fsynced yet. */
-    private boolean fold(Collection<Slot> chosen, SlotKind kind, Pace pace) {
+    /** Stops at the first slot whose segment is not fsynced yet. */
+    private void fold(Collection<Slot> chosen, SlotKind kind, Pace pace) {
         List<Slot> batch;
         synchronized (wholeBatches) {
             batch = new ArrayList<>(chosen);
         }
-        int chosenCount = batch.size();
-        batch = batch.stream().takeWhile(segments::mayFold).toList();
+        batch = batch.stream().takeWhile(openSegments::mayFold).toList();
         if (batch.isEmpty()) {
-            return chosenCount == 0;
+            return;
         }
         Timer.Context timer = metrics.fold.time();
         disk.append(disk.order(), batch, kind, pace);
@@ -293,18 +288,15 @@ final class UnfoldedSlots implements AutoCloseable {
             slots.remove(slot.position());
         }
         metrics.tailSlots = slots.size();
-        return batch.size() == chosenCount;
     }
 
     /** A view was installed with what was needed of these: none is needed any more. */
     void installed() {
-        long records = tail.appended();
         synchronized (wholeBatches) {
             slots.clear();
         }
-        tail.letGo(records);
         metrics.tailSlots = 0;
-        segments.viewInstalled();
+        openSegments.seal();
     }
 
     /**
@@ -328,6 +320,6 @@ final class UnfoldedSlots implements AutoCloseable {
             tail.close();
             tail = null;
         }
-        segments.close();
+        openSegments.close();
     }
 }

@@ -23,7 +23,7 @@ class SegmentsSimulationTest {
 
     @Test
     void aSegmentThatIsNeverFsyncedIsDetected() throws Exception {
-        new FaultSearch(FaultSearch.Mode.SEGMENTS, PlantedFault.LOG, "order/Tail", "segments.sync();", "")
+        new FaultSearch(FaultSearch.Mode.SEGMENTS, PlantedFault.LOG, "order/OpenSegments", "segment.file.flushAppended();", "segment.file.extendTo(0);")
                 .assertDetected("the real log", 1);
     }
 
