@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
  * Something that may wait while the world goes on: a thread of its own, of which only one runs at any time, be it this one or the
  * world's.
  */
-final class Fiber {
+public final class Fiber {
     private static final ThreadLocal<Fiber> CURRENT = new ThreadLocal<>();
     /** Each flush of the real log is a fiber: to make a thread takes longer than what it does. */
     private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
@@ -26,16 +26,16 @@ final class Fiber {
     private boolean over;
     private boolean abandoned;
 
-    Fiber(Runnable task) {
+    public Fiber(Runnable task) {
         this.task = task;
     }
 
     /** The one that the caller runs on; null on the world's thread. */
-    static Fiber current() {
+    public static Fiber current() {
         return CURRENT.get();
     }
 
-    void start() {
+    public void start() {
         THREADS.execute(this::run);
         worlds.acquireUninterruptibly();
         rethrow();
@@ -64,7 +64,7 @@ final class Fiber {
     }
 
     /** On the fiber: lets the world go on until {@code condition} holds. */
-    void await(BooleanSupplier condition) {
+    public void await(BooleanSupplier condition) {
         awaited = condition;
         worlds.release();
         mine.acquireUninterruptibly();
@@ -73,7 +73,7 @@ final class Fiber {
         }
     }
 
-    boolean isOver() {
+    public boolean isOver() {
         return over;
     }
 
@@ -82,7 +82,7 @@ final class Fiber {
     }
 
     /** On the world's thread: goes on until it waits again, or ends. */
-    void resume() {
+    public void resume() {
         mine.release();
         worlds.acquireUninterruptibly();
         rethrow();

@@ -1,0 +1,80 @@
+package org.lockstep.log.sim;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Random;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+import org.lockstep.log.DataDirectory;
+
+/**
+ * One seed of the crash test: a series of processes on one data directory. Each ends in a kill or a power loss, some
+ * while they recover.
+ */
+public final class CrashRun implements LongUnaryOperator {
+    private static final int PROCESSES = 12;
+    private static final Path MEMORY = Path.of("/dev/shm");
+
+    /** Runs the seed, and returns how many recoveries were checked. */
+    @Override
+    public long applyAsLong(long seed) {
+        try {
+            Path parent = Files.isWritable(MEMORY) ? MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
+            Path scratch = Files.createTempDirectory(parent, "lockstep-crash").toRealPath();
+            try {
+                return run(new Random(seed * 0x9e3779b97f4a7c15L), scratch);
+            } finally {
+                try (Stream<Path> all = Files.walk(scratch)) {
+                    all.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static long run(Random random, Path scratch) throws IOException {
+        Workload workload = new Workload(random);
+        VolatileDisk disk = new VolatileDisk(random, Files.createDirectory(scratch.resolve("deleted")));
+        Scheduler scheduler = new Scheduler(random);
+        History history = new History();
+        Path dataDir = scratch.resolve("data");
+        FileCalls.attach(disk, scheduler);
+        DataDirectory.open(dataDir, workload.options(), "boot-0").close();
+        disk.fsyncAll();
+        int boots = 0;
+        long recoveries = 0;
+        for (int i = 0; i < PROCESSES; i++) {
+            boolean last = i == PROCESSES - 1;
+            scheduler.reset(!last && random.nextInt(4) == 0 ? 1 + random.nextInt(40) : Long.MAX_VALUE);
+            disk.setFreeBytes(last ? Long.MAX_VALUE : workload.freeBytes());
+            try (StorageProcess process = new StorageProcess(random, workload, disk, scheduler, history)) {
+                try {
+                    process.recover(dataDir, "boot-" + boots);
+                    recoveries++;
+                    scheduler.crashAt(last ? 1 : 1 + random.nextInt(100 << random.nextInt(5)));
+                    process.runUntilCrash();
+                } catch (RuntimeException e) {
+                    scheduler.fail(e);
+                }
+            }
+            requireExcused(scheduler.failure(), disk);
+            if (random.nextBoolean()) {
+                disk.losePower();
+                history.log.losePower();
+                boots++;
+            }
+        }
+        return recoveries;
+    }
+
+    /** A process may stop by itself only because the disk is full. */
+    private static void requireExcused(RuntimeException failure, VolatileDisk disk) {
+        if (failure != null && (failure instanceof Violation || !disk.ranFull())) {
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package org.lockstep.log.sim;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.lmdbjava.Txn;
+
+/**
+ * Where {@link InstrumentedStorage} sends the file operations of the code under test. Before and after each, another
+ * thread may run or the process may crash. One run at a time uses this class.
+ */
+public final class FileCalls {
+    private static VolatileDisk disk;
+    private static Scheduler scheduler;
+
+    private FileCalls() {}
+
+    static void attach(VolatileDisk newDisk, Scheduler newScheduler) {
+        disk = newDisk;
+        scheduler = newScheduler;
+    }
+
+    public static void crashPoint() {
+        scheduler.crashPoint();
+    }
+
+    public static FileChannel open(Path file, OpenOption... options) throws IOException {
+        if (List.of(options).contains(StandardOpenOption.CREATE) && !Files.exists(file)) {
+            crashPoint();
+        }
+        return disk.open(file, options);
+    }
+
+    public static int write(FileChannel channel, ByteBuffer bytes) throws IOException {
+        int written = write(channel, bytes, channel.position());
+        channel.position(channel.position() + written);
+        return written;
+    }
+
+    public static int write(FileChannel channel, ByteBuffer bytes, long offset) throws IOException {
+        crashPoint();
+        int written = disk.write(channel, bytes, offset);
+        crashPoint();
+        return written;
+    }
+
+    /** What is written while an fsync runs is not covered by it. */
+    public static void force(FileChannel channel, boolean metadata) throws IOException {
+        Runnable completion = disk.beginFsync(channel);
+        crashPoint();
+        channel.size(); // fails if another thread has closed the file meanwhile
+        completion.run();
+        crashPoint();
+    }
+
+    public static FileChannel truncate(FileChannel channel, long size) throws IOException {
+        crashPoint();
+        disk.truncate(channel, size);
+        crashPoint();
+        return channel;
+    }
+
+    public static Path move(Path from, Path to, CopyOption... options) throws IOException {
+        crashPoint();
+        disk.move(from, to, options);
+        crashPoint();
+        return to;
+    }
+
+    public static boolean deleteIfExists(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return false;
+        }
+        crashPoint();
+        disk.delete(file);
+        crashPoint();
+        return true;
+    }
+
+    /** An LMDB commit is atomic and durable here. {@code PowerLossTest} crashes inside commits. */
+    public static void commit(Txn<?> txn) {
+        crashPoint();
+        txn.commit();
+        crashPoint();
+    }
+}

@@ -1,0 +1,141 @@
+package org.lockstep.log.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import org.lockstep.replica.sim.Fiber;
+
+/**
+ * Runs the threads of one process, one at a time. The seed decides at every file operation whether another thread goes
+ * on, and when the process crashes.
+ */
+final class Scheduler {
+    /** Unwinds the threads of a crashed process. */
+    static final class Crash extends RuntimeException {
+        Crash() {
+            super("the process has crashed", null, false, false);
+        }
+    }
+
+    /** @param locksLog whether the step holds the monitor of the log's database, for which no other may then wait */
+    record Step(Runnable work, boolean locksLog) {}
+
+    private static final class SimulatedThread {
+        final Supplier<Step> nextStep;
+        final int speed;
+        Step step;
+        Fiber fiber;
+
+        SimulatedThread(Supplier<Step> nextStep, int speed) {
+            this.nextStep = nextStep;
+            this.speed = speed;
+        }
+    }
+
+    private final Random random;
+    private final List<SimulatedThread> threads = new ArrayList<>();
+    private double switchProbability;
+    private long pointsUntilCrash = Long.MAX_VALUE;
+    private RuntimeException failure;
+
+    Scheduler(Random random) {
+        this.random = random;
+    }
+
+    /** Begins a process that crashes at this crash point. */
+    void reset(long crashPoint) {
+        threads.clear();
+        failure = null;
+        switchProbability = random.nextDouble();
+        crashAt(crashPoint);
+    }
+
+    void crashAt(long crashPoint) {
+        pointsUntilCrash = crashPoint;
+    }
+
+    /** Adds a thread, whose speed is up to 32 times that of another. {@code nextStep} returns null while it is idle. */
+    void addThread(Supplier<Step> nextStep) {
+        threads.add(new SimulatedThread(nextStep, 1 << random.nextInt(6)));
+    }
+
+    /** A thread has failed, which ends the process. */
+    void fail(RuntimeException e) {
+        if (!hasCrashed()) {
+            failure = e;
+            pointsUntilCrash = 0;
+        }
+    }
+
+    boolean hasCrashed() {
+        return pointsUntilCrash <= 0;
+    }
+
+    /** What ended the process; null if it crashed as planned. */
+    RuntimeException failure() {
+        return failure;
+    }
+
+    void crashPoint() {
+        Fiber fiber = Fiber.current();
+        if (fiber != null && !hasCrashed() && random.nextDouble() < switchProbability) {
+            fiber.await(() -> true);
+        }
+        if (--pointsUntilCrash <= 0) {
+            throw new Crash();
+        }
+    }
+
+    /** Returns when all threads have ended. */
+    void runUntilCrash() {
+        while (--pointsUntilCrash > 0) {
+            advance(pick());
+        }
+        for (SimulatedThread thread : threads) {
+            if (thread.fiber != null) {
+                thread.fiber.resume();
+            }
+        }
+    }
+
+    private SimulatedThread pick() {
+        int ticket = random.nextInt(threads.stream().mapToInt(thread -> thread.speed).sum());
+        for (SimulatedThread thread : threads) {
+            ticket -= thread.speed;
+            if (ticket < 0) {
+                return thread;
+            }
+        }
+        throw new AssertionError();
+    }
+
+    private void advance(SimulatedThread thread) {
+        if (thread.fiber != null) {
+            thread.fiber.resume();
+        } else {
+            thread.step = thread.step != null ? thread.step : thread.nextStep.get();
+            if (thread.step == null || thread.step.locksLog && isLogLocked()) {
+                return;
+            }
+            thread.fiber = new Fiber(() -> run(thread.step));
+            thread.fiber.start();
+        }
+        if (thread.fiber.isOver()) {
+            thread.fiber = null;
+            thread.step = null;
+        }
+    }
+
+    private boolean isLogLocked() {
+        return threads.stream().anyMatch(thread -> thread.fiber != null && thread.step.locksLog);
+    }
+
+    private void run(Step step) {
+        try {
+            step.work.run();
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+}

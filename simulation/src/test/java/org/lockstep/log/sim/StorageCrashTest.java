@@ -1,0 +1,83 @@
+package org.lockstep.log.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.replica.sim.SourceEdit;
+
+/**
+ * Crashes the real log and state at any file operation, and compares what a restart finds with what was acknowledged.
+ * See {@link CrashRun}. {@code -Dcrash.firstSeed=N} and {@code -Dcrash.seeds=N} choose the seeds of the slow tier.
+ */
+class StorageCrashTest {
+    private static final long QUICK_SEEDS = 30;
+    private static final long MAX_SEEDS_PER_FAULT = 1000;
+    private static final long MIN_RECOVERIES_PER_SEED = 8;
+
+    @Test
+    void noAcknowledgedWriteIsLost() throws Exception {
+        check(1, QUICK_SEEDS);
+    }
+
+    @Tag("slow")
+    @Test
+    void theRemainingSeedsPass() throws Exception {
+        check(Long.getLong("crash.firstSeed", QUICK_SEEDS + 1), Long.getLong("crash.seeds", 200));
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource
+    void aPlantedFaultIsFound(PlantedStorageFault fault) throws Exception {
+        LongUnaryOperator faulty = load(fault.edits);
+        Pattern symptom = Pattern.compile(fault.symptom);
+        for (long seed = 1; seed <= MAX_SEEDS_PER_FAULT; seed++) {
+            String failure = failureOf(faulty, seed);
+            if (symptom.matcher(failure).find()) {
+                System.out.println(fault + ", seed " + seed + ": " + failure);
+                assertEquals(failure, failureOf(faulty, seed), "seed " + seed + " does not run the same twice");
+                assertEquals("", failureOf(load(List.of()), seed), "seed " + seed + " also fails without the fault");
+                return;
+            }
+        }
+        fail("no seed ends in this symptom: " + fault.symptom);
+    }
+
+    private static void check(long firstSeed, long seeds) throws Exception {
+        LongUnaryOperator run = load(List.of());
+        long recoveries = 0;
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+            try {
+                recoveries += run.applyAsLong(seed);
+            } catch (RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+        assertTrue(recoveries >= MIN_RECOVERIES_PER_SEED * seeds, "only " + recoveries + " recoveries were checked");
+    }
+
+    /** Empty if the seed passes. */
+    private static String failureOf(LongUnaryOperator run, long seed) {
+        try {
+            run.applyAsLong(seed);
+            return "";
+        } catch (RuntimeException e) {
+            return e.toString().replaceAll("lockstep-crash\\d+", "scratch");
+        }
+    }
+
+    private static LongUnaryOperator load(List<SourceEdit> fault) throws Exception {
+        return (LongUnaryOperator) new InstrumentedStorage(fault)
+                .loadClass(CrashRun.class.getName())
+                .getConstructor()
+                .newInstance();
+    }
+}

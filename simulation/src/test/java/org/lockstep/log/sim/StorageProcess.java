@@ -1,0 +1,294 @@
+package org.lockstep.log.sim;
+
+import com.codahale.metrics.MetricRegistry;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.order.TailMedium;
+import org.lockstep.log.sim.ExpectedLog.Promise;
+import org.lockstep.log.sim.Scheduler.Step;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.log.znodes.TinyState;
+import org.lockstep.replica.disk.Positions;
+
+/**
+ * One process, from its start to its crash. It recovers the real log and state and checks them. Then it uses them as a
+ * server's main, log, fold and checkpoint threads do.
+ */
+final class StorageProcess implements TailMedium, AutoCloseable {
+    private final Random random;
+    private final Workload workload;
+    private final VolatileDisk disk;
+    private final Scheduler scheduler;
+    private final History history;
+    private final Queue<Runnable> foldTasks = new ArrayDeque<>();
+    private DataDirectory directory;
+    private LmdbLog log;
+    private LmdbState state;
+    /** Each sender's last index; null while no slots may be appended, because a view is due. */
+    private long[] lastIndexes;
+
+    private int idleSteps;
+
+    StorageProcess(Random random, Workload workload, VolatileDisk disk, Scheduler scheduler, History history) {
+        this.random = random;
+        this.workload = workload;
+        this.disk = disk;
+        this.scheduler = scheduler;
+        this.history = history;
+    }
+
+    void recover(Path dataDir, String bootId) {
+        directory = DataDirectory.open(dataDir, workload.options(), bootId);
+        log = LmdbLog.openMember(
+                directory, workload.configuredPolicy(), workload.options(), new MetricRegistry(), this);
+        state = TinyState.open(directory, workload.options());
+        Violation.require(!log.recovered().damaged(), "a crash has damaged the log");
+        if (history.nextView != null && history.nextView.equals(log.installed())) {
+            history.installed();
+        }
+        if (history.nextState != null && history.nextState.position().equals(Positions.ofMark(state.mark()))) {
+            history.checkpointed();
+        }
+        history.nextView = null;
+        history.nextState = null;
+        Violation.require(Objects.equals(history.view, log.installed()), "the installed view is lost");
+        history.state.verify(state);
+        List<Slot> found = readLog();
+        history.log.verify(found);
+        history.log.keepOnly(found, isLazy() ? Promise.SURVIVES_KILL : Promise.SURVIVES_POWER_LOSS);
+    }
+
+    private List<Slot> readLog() {
+        Position after = history.deletable;
+        Violation.require(log.reachesBackTo(after), "the log does not reach back to %s", after);
+        List<Slot> found = new ArrayList<>();
+        while (true) {
+            LogRange part = log.read(after, Long.MAX_VALUE, Trim.nothing(0), 1 << 20);
+            if (part.slots().isEmpty()) {
+                return found;
+            }
+            found.addAll(part.slots());
+            after = found.get(found.size() - 1).position();
+        }
+    }
+
+    void runUntilCrash() {
+        log.onFailure(scheduler::fail);
+        scheduler.addThread(this::nextOnMainThread);
+        scheduler.addThread(this::nextOnLogThread);
+        scheduler.addThread(() -> foldTasks.isEmpty() ? null : new Step(foldTasks.remove(), true));
+        scheduler.addThread(this::nextOnCheckpointThread);
+        scheduler.runUntilCrash();
+    }
+
+    private boolean isLazy() {
+        return ViewRecord.policyOf(history.view, workload.configuredPolicy()).isLazy();
+    }
+
+    // ---- main thread
+
+    private Step nextOnMainThread() {
+        if (lastIndexes == null) {
+            return null;
+        }
+        if (idleSteps > 0) {
+            idleSteps--;
+            return new Step(log::checkpointSkipped, false);
+        }
+        int choice = random.nextInt(100);
+        if (choice < 6) {
+            idleSteps = random.nextInt(40);
+        } else if (choice < 8) {
+            lastIndexes = null;
+        } else if (choice < 10) {
+            disk.setFreeBytes(workload.freeBytes());
+        } else if (choice < 13) {
+            return new Step(() -> history.log.verify(readLog()), false);
+        } else {
+            return new Step(this::append, false);
+        }
+        return null;
+    }
+
+    private void append() {
+        List<Slot> batch = new ArrayList<>();
+        for (int size : workload.batch()) {
+            int rank = random.nextInt(lastIndexes.length);
+            lastIndexes[rank] += 1 + random.nextInt(2);
+            byte[] payload = new byte[size];
+            for (int i = 0; i < size; i += 101) {
+                payload[i] = (byte) random.nextInt();
+            }
+            batch.add(new Slot(new Position(history.view.viewId(), lastIndexes[rank], rank), payload));
+        }
+        batch.sort(Comparator.comparing(Slot::position));
+        history.log.add(batch);
+        log.secure(batch);
+        history.log.promise(batch, Promise.SURVIVES_KILL);
+    }
+
+    // ---- log thread
+
+    private Step nextOnLogThread() {
+        if (lastIndexes == null) {
+            return new Step(this::installView, true);
+        }
+        int choice = random.nextInt(10);
+        if (choice < 2) {
+            return new Step(this::deleteCheckpointedSlots, false);
+        }
+        if (!isLazy()) {
+            return new Step(() -> fsyncAll(log::sync), false);
+        }
+        return new Step(choice < 3 ? () -> fsyncAll(log::flushAll) : this::fsyncStableSlots, true);
+    }
+
+    private void fsyncAll(Runnable fsync) {
+        List<Slot> appended = history.log.having(Promise.SURVIVES_KILL);
+        fsync.run();
+        history.log.promise(appended, Promise.SURVIVES_POWER_LOSS);
+    }
+
+    private void fsyncStableSlots() {
+        Position end = lastStable(Promise.SURVIVES_KILL);
+        if (end != null && end.viewId() == history.view.viewId()) {
+            List<Slot> stable = history.log.between(Position.START, end);
+            log.flush(end.viewId(), Order.of(end));
+            history.log.promise(stable, Promise.SURVIVES_POWER_LOSS);
+        }
+    }
+
+    private Position lastStable(Promise promise) {
+        return history.log.lastStable(history.view.viewId(), history.view.members().size(), promise);
+    }
+
+    private void deleteCheckpointedSlots() {
+        history.deletable = history.state.position();
+        history.log.forgetUpTo(history.deletable);
+        log.deleteBelow(history.deletable);
+    }
+
+    /** The new view may cut off slots, but none that the state has applied. */
+    private void installView() {
+        ViewRecord old = history.view;
+        Trim cut = Trim.nothing(0);
+        if (old != null) {
+            long[] last = history.log
+                    .end(old.viewId(), old.members().size(), Promise.SURVIVES_KILL)
+                    .toArray();
+            Position applied = (history.nextState != null ? history.nextState : history.state).position();
+            for (int rank = 0; rank < last.length; rank++) {
+                last[rank] -= random.nextInt(2) * random.nextInt(8);
+                last[rank] = Math.max(last[rank], applied.viewId() == old.viewId() ? applied.index() : -1);
+            }
+            cut = Trim.of(last);
+        }
+        ViewRecord view = workload.nextView(old, cut);
+        history.nextView = view;
+        log.install(view, view.members().get(0), old == null ? Effect.Base.EMPTY : Effect.Base.LOG, cut);
+        history.installed();
+        lastIndexes = Trim.nothing(view.members().size()).toArray();
+    }
+
+    // ---- checkpoint thread
+
+    private Step nextOnCheckpointThread() {
+        if (state.mergeBacklog() > 0 && random.nextBoolean()) {
+            return new Step(state::mergeStep, false);
+        }
+        Position end = lastIndexes == null ? null : lastStable(Promise.SURVIVES_POWER_LOSS);
+        if (end == null || end.compareTo(history.state.position()) <= 0) {
+            return null;
+        }
+        return new Step(() -> checkpoint(end), false);
+    }
+
+    private void checkpoint(Position end) {
+        history.nextState = history.state.apply(history.log.between(history.state.position(), end));
+        state.writeWithoutMerging(history.nextState);
+        history.checkpointed();
+    }
+
+    // ---- what the log runs on
+
+    @Override
+    public FileChannel open(Path file) throws IOException {
+        return MACHINE.open(file);
+    }
+
+    @Override
+    public long usableBytes(Path logDirectory) {
+        return disk.freeBytes();
+    }
+
+    @Override
+    public ExecutorService newFoldThread() {
+        return new AbstractExecutorService() {
+            @Override
+            public void execute(Runnable task) {
+                foldTasks.add(task);
+            }
+
+            @Override
+            public void shutdown() {
+                foldTasks.clear();
+            }
+
+            @Override
+            public List<Runnable> shutdownNow() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public boolean isShutdown() {
+                return scheduler.hasCrashed();
+            }
+
+            @Override
+            public boolean isTerminated() {
+                return scheduler.hasCrashed();
+            }
+
+            @Override
+            public boolean awaitTermination(long timeout, TimeUnit unit) {
+                return true;
+            }
+        };
+    }
+
+    /** Frees what the kernel would free. After the crash, no file operation succeeds. */
+    @Override
+    public void close() {
+        for (AutoCloseable resource : new AutoCloseable[] {log, state, directory}) {
+            try {
+                if (resource != null) {
+                    resource.close();
+                }
+            } catch (Scheduler.Crash e) {
+                continue;
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+}

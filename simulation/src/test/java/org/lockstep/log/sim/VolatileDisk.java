@@ -1,0 +1,176 @@
+package org.lockstep.log.sim;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Real files, of which a power loss takes back any part that was not fsynced: sectors, truncations, and the creation,
+ * renaming or deletion of a file whose directory was not fsynced.
+ */
+final class VolatileDisk {
+    private static final int PAGE_BYTES = 4096;
+
+    private interface Undo {
+        void run() throws IOException;
+    }
+
+    private record DirectoryChange(Path directory, Undo undo) {}
+
+    private final Random random;
+    private final Path deletedFiles;
+    private final Map<Path, CachedFile> files = new TreeMap<>();
+    private final Map<FileChannel, Path> channels = new IdentityHashMap<>();
+    private final List<DirectoryChange> directoryChanges = new ArrayList<>();
+    private long freeBytes = Long.MAX_VALUE;
+    private boolean ranFull;
+    private int deletions;
+
+    /** @param deletedFiles an empty directory, where deleted files wait for a power loss to bring them back */
+    VolatileDisk(Random random, Path deletedFiles) {
+        this.random = random;
+        this.deletedFiles = deletedFiles;
+    }
+
+    /** Limits by how much files may grow from now on. LMDB's own writes are not counted. */
+    void setFreeBytes(long bytes) {
+        freeBytes = bytes;
+        ranFull = false;
+    }
+
+    long freeBytes() {
+        return freeBytes;
+    }
+
+    /** Whether a write has failed for lack of space. */
+    boolean ranFull() {
+        return ranFull;
+    }
+
+    FileChannel open(Path path, OpenOption... options) throws IOException {
+        boolean existed = Files.exists(path);
+        FileChannel channel = FileChannel.open(path, options);
+        if (!existed) {
+            directoryChanges.add(new DirectoryChange(path.getParent(), () -> {
+                Files.delete(path);
+                files.remove(path);
+            }));
+        }
+        if (List.of(options).contains(StandardOpenOption.WRITE) || Files.isDirectory(path)) {
+            channels.put(channel, path);
+        }
+        return channel;
+    }
+
+    private CachedFile file(Path path) {
+        return files.computeIfAbsent(path, CachedFile::new);
+    }
+
+    /** Sometimes writes only the first pages, as a process does that is killed in the middle. */
+    int write(FileChannel channel, ByteBuffer source, long offset) throws IOException {
+        int length = source.remaining();
+        if (length > PAGE_BYTES && random.nextInt(8) == 0) {
+            length = PAGE_BYTES * (1 + random.nextInt(length / PAGE_BYTES));
+        }
+        long growth = Math.max(0, offset + length - channel.size());
+        if (growth > freeBytes) {
+            ranFull = true;
+            throw new IOException("No space left on device");
+        }
+        freeBytes -= growth;
+        byte[] bytes = new byte[length];
+        source.get(bytes);
+        Path path = channels.get(channel);
+        CachedFile file = file(path);
+        file.write(offset, bytes);
+        if (path.toString().endsWith(".mdb")) {
+            file.beginFsync().run(); // zeros ahead of use: undoing them would also undo LMDB's later commits
+        }
+        return length;
+    }
+
+    void truncate(FileChannel channel, long size) throws IOException {
+        file(channels.get(channel)).truncate(size);
+    }
+
+    /** Returns what completes the fsync. */
+    Runnable beginFsync(FileChannel channel) {
+        Path path = channels.get(channel);
+        if (!Files.isDirectory(path)) {
+            return file(path).beginFsync();
+        }
+        List<DirectoryChange> covered = directoryChanges.stream()
+                .filter(change -> change.directory.equals(path))
+                .toList();
+        return () -> directoryChanges.removeAll(covered);
+    }
+
+    void move(Path from, Path to, CopyOption... options) throws IOException {
+        Undo restoreTarget = Files.exists(to) ? remove(to) : () -> {};
+        Files.move(from, to, options);
+        relink(from, to);
+        directoryChanges.add(new DirectoryChange(to.getParent(), () -> {
+            Files.move(to, from);
+            relink(to, from);
+            restoreTarget.run();
+        }));
+    }
+
+    void delete(Path path) throws IOException {
+        directoryChanges.add(new DirectoryChange(path.getParent(), remove(path)));
+    }
+
+    private Undo remove(Path path) throws IOException {
+        Path hidden = deletedFiles.resolve(String.valueOf(deletions++));
+        Files.move(path, hidden);
+        relink(path, hidden);
+        return () -> {
+            Files.move(hidden, path);
+            relink(hidden, path);
+        };
+    }
+
+    private void relink(Path from, Path to) {
+        CachedFile file = files.remove(from);
+        if (file != null) {
+            file.movedTo(to);
+            files.put(to, file);
+        }
+    }
+
+    /** Makes everything durable. */
+    void fsyncAll() {
+        files.values().forEach(file -> file.beginFsync().run());
+        directoryChanges.clear();
+    }
+
+    /** No file may be open. Directories lose their latest changes, as on a file system with a journal. */
+    void losePower() throws IOException {
+        channels.clear();
+        for (int lost = random.nextInt(directoryChanges.size() + 1); lost > 0; lost--) {
+            directoryChanges.remove(directoryChanges.size() - 1).undo.run();
+        }
+        directoryChanges.clear();
+        for (CachedFile file : files.values()) {
+            file.losePower(survival());
+        }
+    }
+
+    private BooleanSupplier survival() {
+        double[] shares = {0, 0, 0.5, 0.9, 0.99, 1};
+        double share = shares[random.nextInt(shares.length)];
+        return () -> random.nextDouble() < share;
+    }
+}

@@ -1,0 +1,129 @@
+package org.lockstep.log.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.files.StorageOptions;
+
+/** Draws the file sizes, views, batches and free space of one seed. */
+final class Workload {
+    private static final int MAX_BATCH_SLOTS = 50;
+    private static final int PAGE_BYTES = 4096;
+    /** The headers of a write-ahead record with one slot. */
+    private static final int RECORD_OVERHEAD_BYTES = 56;
+
+    private static final int LMDB_CHUNK_BYTES = 2014;
+    private static final int LARGE_VALUE_BYTES = 64 << 10;
+
+    private final Random random;
+    private final StorageOptions options;
+    private final int[] thresholds;
+    private final FsyncPolicy firstPolicy;
+    private FsyncPolicy policy;
+    private boolean level2;
+    private int[] sizes;
+    private int maxSlots;
+
+    Workload(Random random) {
+        this.random = random;
+        int tailBytes = 16 << 10 << random.nextInt(3);
+        int segmentBytes = 64 << 10 << random.nextInt(3);
+        options = new StorageOptions(256 << 20, tailBytes, 256 << 20, random.nextInt(2) << 16, segmentBytes);
+        thresholds = new int[] {
+            0,
+            segmentBytes / 512,
+            LMDB_CHUNK_BYTES,
+            PAGE_BYTES,
+            2 * PAGE_BYTES,
+            tailBytes / 4,
+            tailBytes / 2,
+            tailBytes,
+            8 * tailBytes,
+            LARGE_VALUE_BYTES,
+            segmentBytes / 2,
+            segmentBytes
+        };
+        firstPolicy = anyPolicy();
+        policy = firstPolicy;
+        level2 = random.nextInt(4) > 0;
+        changeLoad();
+    }
+
+    private FsyncPolicy anyPolicy() {
+        return random.nextBoolean() ? FsyncPolicy.DURABLE : FsyncPolicy.values()[random.nextInt(3)];
+    }
+
+    StorageOptions options() {
+        return options;
+    }
+
+    /** The policy of views at feature level 1. */
+    FsyncPolicy configuredPolicy() {
+        return firstPolicy;
+    }
+
+    /** A load keeps to a few sizes for a while, since a mixture of all would hide what needs a run of similar slots. */
+    private void changeLoad() {
+        sizes = IntStream.range(0, 1 + random.nextInt(3))
+                .map(unused -> thresholds[random.nextInt(thresholds.length)])
+                .toArray();
+        maxSlots = 1 + random.nextInt(random.nextBoolean() ? 5 : MAX_BATCH_SLOTS);
+    }
+
+    /** The payload sizes of the next batch. */
+    List<Integer> batch() {
+        if (random.nextInt(10) == 0) {
+            changeLoad();
+        }
+        List<Integer> batch = new ArrayList<>();
+        long bytes = 0;
+        for (int slots = 1 + random.nextInt(maxSlots); slots > 0 && bytes < 3L * options.segmentBytes(); slots--) {
+            int size = sizes[random.nextInt(sizes.length)] - RECORD_OVERHEAD_BYTES * random.nextInt(2);
+            size += random.nextBoolean() ? random.nextInt(3) - 1 : random.nextInt(200) - 100;
+            batch.add(Math.max(0, size));
+            bytes += size;
+        }
+        return batch;
+    }
+
+    /** Plenty, too little for segments, or nearly nothing. */
+    long freeBytes() {
+        return switch (random.nextInt(12)) {
+            case 0 -> 32L * options.segmentBytes();
+            case 1 -> 66L * options.segmentBytes();
+            case 2 -> random.nextInt(4 * options.segmentBytes());
+            default -> Long.MAX_VALUE;
+        };
+    }
+
+    /** The view after {@code previous}, which is null for the first. It may change the policy or the feature level. */
+    ViewRecord nextView(ViewRecord previous, Trim cut) {
+        level2 |= random.nextInt(8) == 0;
+        if (random.nextInt(5) == 0) {
+            policy = anyPolicy();
+        }
+        long viewId = previous == null ? 1 : previous.viewId() + 1;
+        List<MemberId> members = IntStream.rangeClosed(1, random.nextBoolean() ? 1 : 3)
+                .mapToObj(id -> new MemberId(id, new UUID(id, 1), viewId))
+                .toList();
+        List<Voter> voters = IntStream.rangeClosed(1, members.size())
+                .mapToObj(id -> new Voter(id, new UUID(id, 1)))
+                .toList();
+        ViewRecord.Origin origin = previous == null ? ViewRecord.Origin.BOOTSTRAP : ViewRecord.Origin.SURVIVORS;
+        MemberId source = previous == null ? null : members.get(0);
+        UUID ensemble = new UUID(7, 7);
+        ViewRecord view = new ViewRecord(viewId, ensemble, members, voters, origin, source, cut);
+        SharedSettings settings = SharedSettings.of(SharedSettings.LEVEL_REPLICATED, policy);
+        return level2
+                ? new ViewRecord(viewId, ensemble, members, voters, origin, source, cut, view.roster(), settings)
+                : view;
+    }
+}

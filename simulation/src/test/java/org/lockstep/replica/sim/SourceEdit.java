@@ -1,0 +1,84 @@
+package org.lockstep.replica.sim;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.tools.FileObject;
+import javax.tools.ForwardingJavaFileManager;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileManager;
+import javax.tools.JavaFileObject;
+import javax.tools.SimpleJavaFileObject;
+import javax.tools.ToolProvider;
+
+/**
+ * A change that plants a fault in a source file. It is compiled in memory, so the product knows nothing of it.
+ *
+ * @param original text that occurs once in the file
+ */
+public record SourceEdit(Path file, String original, String replacement) {
+    /** Compiles the edited files, and returns their classes by name. */
+    public static Map<String, byte[]> compile(List<SourceEdit> edits) throws IOException {
+        Map<Path, String> sources = new HashMap<>();
+        for (SourceEdit edit : edits) {
+            sources.put(edit.file, edit.applyTo(sources.getOrDefault(edit.file, Files.readString(edit.file))));
+        }
+        Map<String, byte[]> classes = new HashMap<>();
+        if (sources.isEmpty()) {
+            return classes;
+        }
+        List<JavaFileObject> units = sources.entrySet().stream()
+                .map(source -> unit(source.getKey(), source.getValue()))
+                .toList();
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        try (JavaFileManager files = writingTo(classes, compiler.getStandardFileManager(null, null, null))) {
+            List<String> options = List.of("--release", "17", "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"));
+            if (!compiler.getTask(null, files, null, options, null, units).call()) {
+                throw new IllegalStateException(sources.keySet() + " do not compile with the fault planted");
+            }
+        }
+        return classes;
+    }
+
+    private String applyTo(String source) {
+        int at = source.indexOf(original);
+        if (at < 0 || source.indexOf(original, at + 1) >= 0) {
+            throw new IllegalStateException(file + " must contain this text exactly once: " + original);
+        }
+        return source.replace(original, replacement);
+    }
+
+    private static JavaFileObject unit(Path file, String source) {
+        return new SimpleJavaFileObject(file.toUri(), JavaFileObject.Kind.SOURCE) {
+            @Override
+            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+                return source;
+            }
+        };
+    }
+
+    private static JavaFileManager writingTo(Map<String, byte[]> classes, JavaFileManager standard) {
+        return new ForwardingJavaFileManager<>(standard) {
+            @Override
+            public JavaFileObject getJavaFileForOutput(
+                    Location location, String name, JavaFileObject.Kind kind, FileObject sibling) {
+                return new SimpleJavaFileObject(URI.create("memory:///" + name.replace('.', '/') + ".class"), kind) {
+                    @Override
+                    public ByteArrayOutputStream openOutputStream() {
+                        return new ByteArrayOutputStream() {
+                            @Override
+                            public void close() {
+                                classes.put(name, toByteArray());
+                            }
+                        };
+                    }
+                };
+            }
+        };
+    }
+}
