@@ -3,9 +3,11 @@ package org.lockstep.replica;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
@@ -258,6 +260,13 @@ public final class DeadlyRequests {
     Position lastApplied() {
         Request done = read(DONE_AT);
         return done.equals(UNKNOWN) ? Position.START : done.slot();
+    }
+
+    /** As {@link #lastApplied()}, from a {@code file} that may be missing. It is not changed. */
+    static Position lastApplied(Path file, String bootId) throws IOException {
+        byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        ByteBuffer copy = ByteBuffer.wrap(Arrays.copyOf(content, FILE_BYTES));
+        return new DeadlyRequests(copy, bootId.hashCode(), List.of(), List.of(), List.of(), false).lastApplied();
     }
 
     /** Whether more is left out than the record said. */

@@ -211,7 +211,8 @@ final class ServerMembership {
             throw new StartException(
                     ExitCode.DATA_DAMAGED,
                     directory.logFile() + " is damaged: " + obstacle.text()
-                            + "; nothing was changed: restore the data directory from a backup",
+                            + "; nothing was changed: restore the data directory from a backup, or run"
+ + " zkServer.sh recover to keep what is intact and accept the loss of the rest",
                     null);
         }
         throw new StartException(

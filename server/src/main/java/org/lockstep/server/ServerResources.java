@@ -185,8 +185,11 @@ final class ServerResources implements ReplicaResources {
      *
      * @param applied where the state stands
      */
-    void requireStart(Recovered found, Position applied) throws StartException {
-        membership.requireStart(directory, newSelf(), found, applied);
+    void requireStart(MemberLog log, Position applied) throws StartException {
+        membership.requireStart(directory, newSelf(), log.recovered(), applied);
+        if (membership.isAlone()) {
+            LossGuard.check(directory, log, config.fsyncPolicy());
+        }
     }
 
     @Override

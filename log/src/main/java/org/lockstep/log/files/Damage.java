@@ -5,8 +5,8 @@ import org.lockstep.ensemble.core.LogDamagedException;
 
 /** What operators are told of a file that fails its checks. */
 public final class Damage {
-    private static final String ADVICE = "; nothing was changed: restore the data directory from a backup, or move it away to let "
-            + "this server rejoin its ensemble with an empty one";
+    private static final String ADVICE = "; nothing was changed: restore the data directory from a backup, run zkServer.sh "
+            + "recover to keep what is intact and accept the loss of the rest, or move it away to let this server rejoin its ensemble with an empty one";
 
     private Damage() {}
 

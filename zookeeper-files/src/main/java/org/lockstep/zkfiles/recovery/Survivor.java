@@ -24,6 +24,7 @@ import org.lockstep.log.order.LogSalvage;
 import org.lockstep.log.order.Tail;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.replica.DeadlyRequests;
+import org.lockstep.replica.MissingWrites;
 import org.lockstep.replica.OfflineReplay;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
@@ -143,6 +144,11 @@ public final class Survivor implements AutoCloseable {
                 damagedLog("the log or a write-ahead file in " + source.logPath() + " has a corrupt entry");
             }
             applied = replay.applied();
+            MissingWrites missing =
+                    MissingWrites.find(found, source.statePath(), work.bootId(), log.record(MissingWrites.RECORD));
+            if (missing != null && missing.applied().compareTo(applied) > 0 && !followed && !logDamaged) {
+                damagedLog(missing.description());
+            }
         }
     }
 

@@ -1,0 +1,103 @@
+package org.lockstep.compat.crash;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.servers.LockstepProcess;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+
+/** A standalone server whose last acknowledged write is damaged on disk. */
+@Tag("slow")
+class LostWritesRefusalTest {
+    private static final int DATA_DAMAGED = 17;
+
+    @TempDir
+    private Path temp;
+
+    @Test
+    void itStopsUntilTheLossIsAccepted() throws Exception {
+        ServerOptions options = options();
+        try (ServerProcess server = new LockstepProcess(options)) {
+            writeAndDamage(server);
+            assertRefused(server);
+            options.jvmFlag("-Dlockstep.bootId=after-a-reboot");
+            assertRefused(server);
+
+            ScriptRunner.Run recovery = new ScriptRunner(temp, "zkServer.sh")
+                    .run("recover", "--yes", temp.resolve("zoo.cfg").toString());
+            assertEquals(0, recovery.code(), recovery::toString);
+            assertTrue(recovery.out().contains("acknowledged writes are lost"), recovery::toString);
+            assertFalse(recovery.out().contains("has every write"), recovery::toString);
+            assertChildren(server.start(), "kept");
+        }
+    }
+
+    @Test
+    void itServesAgainOnceTheFileIsRepaired() throws Exception {
+        try (ServerProcess server = new LockstepProcess(options())) {
+            writeAndDamage(server);
+            assertRefused(server);
+            flipLastWrite(server);
+            assertChildren(server.start(), "kept", "last-write");
+        }
+    }
+
+    @Test
+    void aNonDurablePolicyOnlyWarns() throws Exception {
+        try (ServerProcess server = new LockstepProcess(options().set("forceSync", "no"))) {
+            writeAndDamage(server);
+            assertChildren(server.start(), "kept");
+            assertTrue(server.log().contains("acknowledged writes after zxid"), server::logTail);
+        }
+    }
+
+    private ServerOptions options() {
+        return new ServerOptions(temp).set("checkpointMillis", "600000").set("maxUnsyncedMillis", "60000");
+    }
+
+    private static void writeAndDamage(ServerProcess server) throws Exception {
+        ZooKeeper client = new ZooKeeper(server.start().connectString(), 30_000, event -> {});
+        for (String path : List.of("/kept", "/last-write")) {
+            client.create(path, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        }
+        server.kill();
+        client.close();
+        flipLastWrite(server);
+    }
+
+    private static void flipLastWrite(ServerProcess server) throws Exception {
+        Path file = server.dataDir().resolve("lockstep-3/tail.0");
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("last-write") - 1] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    private static void assertRefused(ServerProcess server) throws Exception {
+        server.launch();
+        assertEquals(DATA_DAMAGED, server.awaitExit(PATIENCE), server::logTail);
+        assertTrue(server.logTail().contains("run zkServer.sh recover to accept the loss"), server::logTail);
+    }
+
+    private static void assertChildren(ServerProcess server, String... names) throws Exception {
+        ZooKeeper client = new ZooKeeper(server.connectString(), 30_000, event -> {});
+        List<String> children = client.getChildren("/", false);
+        client.close();
+        children.remove("zookeeper");
+        assertEquals(Set.of(names), Set.copyOf(children));
+    }
+}
