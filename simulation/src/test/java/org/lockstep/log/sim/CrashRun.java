@@ -55,7 +55,7 @@ public final class CrashRun implements LongUnaryOperator {
                 try {
                     process.recover(dataDir, "boot-" + boots);
                     recoveries++;
-                    scheduler.crashAt(last ? 1 : 1 + random.nextInt(100 << random.nextInt(5)));
+                    scheduler.crashAt(last ? 1 : lifetime(random));
                     process.runUntilCrash();
                 } catch (RuntimeException e) {
                     scheduler.fail(e);
@@ -69,6 +69,11 @@ public final class CrashRun implements LongUnaryOperator {
             }
         }
         return recoveries;
+    }
+
+    /** In crash points. Some processes end before they have installed a view. */
+    private static int lifetime(Random random) {
+        return 1 + random.nextInt(random.nextInt(6) == 0 ? 4 : 100 << random.nextInt(5));
     }
 
     /** A process may stop by itself only because the disk is full. */
