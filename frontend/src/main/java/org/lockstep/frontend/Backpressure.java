@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.Connection;
-import org.lockstep.frontend.connection.ReadBudget;
+import org.lockstep.frontend.connection.QueueBudget;
 import org.lockstep.frontend.connection.RequestQueue;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.wire.door.ClientConnection.Pause;
@@ -19,15 +19,15 @@ final class Backpressure {
     private static final long QUEUED_BYTES_MAX = 4 << 20;
 
     private final RequestOrder order;
-    private final ReadBudget readBudget;
+    private final QueueBudget queueBudget;
     /** Paused connections that had writes in flight. They all stay paused while the replica is full. */
     private final Set<Connection> writers = new LinkedHashSet<>();
 
     private final Set<Connection> readers = new LinkedHashSet<>();
 
-    Backpressure(RequestOrder order, ReadBudget readBudget) {
+    Backpressure(RequestOrder order, QueueBudget queueBudget) {
         this.order = order;
-        this.readBudget = readBudget;
+        this.queueBudget = queueBudget;
     }
 
     /** To be called after each request that is taken in. */
@@ -39,7 +39,7 @@ final class Backpressure {
         boolean writes = queue.writesInFlight() > 0;
         if (queue.size() >= QUEUED_REQUESTS_MAX
                 || queue.bytes() >= QUEUED_BYTES_MAX
-                || readBudget.isUsedUp()
+                || queueBudget.isUsedUp()
                 || writes && order.isFull()) {
             connection.channel.pauseReading(Pause.OUTSTANDING_LIMIT);
             (writes ? writers : readers).add(connection);
@@ -77,7 +77,7 @@ final class Backpressure {
         boolean underLimit = queue.size() == 0
                 || queue.size() <= QUEUED_REQUESTS_MAX / 2
                         && queue.bytes() <= QUEUED_BYTES_MAX / 2
-                        && !readBudget.isUsedUp();
+                        && !queueBudget.isUsedUp();
         if (underLimit && paused.remove(connection)) {
             connection.resumeReading(Pause.OUTSTANDING_LIMIT);
             connection.channel.flush();

@@ -30,7 +30,8 @@ import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Flushes;
 import org.lockstep.frontend.connection.FrontendClock;
-import org.lockstep.frontend.connection.ReadBudget;
+import org.lockstep.frontend.connection.LargeReplyQueue;
+import org.lockstep.frontend.connection.QueueBudget;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.UnreadOutput;
 import org.lockstep.frontend.session.HandshakeQueue;
@@ -53,10 +54,12 @@ import org.lockstep.state.Reply;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.TimedTurns;
 import org.lockstep.state.Turn;
+import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ConnectRequest;
+import org.lockstep.wire.door.InputBudget;
 import org.lockstep.wire.door.Reception;
 import org.lockstep.wire.door.Refusal;
 import org.lockstep.wire.door.Refusals;
@@ -95,9 +98,11 @@ public final class Frontend implements Reception, ViewListener {
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Connection.Host host = new ConnectionHost();
     private final ConnectionLimits limits;
-    private final ReadBudget readBudget;
+    private final InputBudget inputBudget;
+    private final QueueBudget queueBudget;
     private final Backpressure backpressure;
     private final UnreadOutput unreadOutput;
+    private final LargeReplyQueue largeReplyQueue;
     private final Flushes flushes;
 
     private final Sessions sessions;
@@ -132,14 +137,14 @@ public final class Frontend implements Reception, ViewListener {
     private boolean burstHasWrites;
 
     public Frontend(EventLoop loop, RequestOrder order, FrontendOptions options, LostWrites lostWrites, MetricRegistry metrics) {
-        this(loop, order, options, lostWrites, metrics, new FrontendClock(System::nanoTime), UnreadOutput.bytesMaxOfThisJvm(), ReadBudget.bytesMaxOfThisJvm());
+        this(loop, order, options, lostWrites, metrics, new FrontendClock(System::nanoTime), UnreadOutput.bytesMaxOfThisJvm(), MemoryShare.QUEUED_REQUESTS.ofHeap());
     }
 
     /**
      * @param unreadBytesMax the limit on the unsent output of all connections together
-     * @param waitingReadBytesMax the limit on the waiting reads of all connections together
+     * @param queuedBytesMax the limit on the unanswered requests of all connections together
      */
-    Frontend(EventLoop loop, RequestOrder order, FrontendOptions options, LostWrites lostWrites, MetricRegistry metrics, FrontendClock clock, long unreadBytesMax, long waitingReadBytesMax) {
+    Frontend(EventLoop loop, RequestOrder order, FrontendOptions options, LostWrites lostWrites, MetricRegistry metrics, FrontendClock clock, long unreadBytesMax, long queuedBytesMax) {
         this.loop = loop;
         this.order = order;
         this.options = options;
@@ -155,9 +160,20 @@ public final class Frontend implements Reception, ViewListener {
         decodeTime = Meters.timer(metrics, "write.decode");
 
         limits = new ConnectionLimits(this::options, refusals, clock);
-        readBudget = new ReadBudget(waitingReadBytesMax);
-        backpressure = new Backpressure(order, readBudget);
+        inputBudget = new InputBudget(loop, InputBudget.bytesMaxOfThisJvm());
+        queueBudget = new QueueBudget(queuedBytesMax);
+        backpressure = new Backpressure(order, queueBudget);
         unreadOutput = new UnreadOutput(connections, unreadBytesMax);
+        largeReplyQueue = new LargeReplyQueue(loop, unreadOutput);
+        new MemoryGauges(metrics)
+                .add("input.bytes", inputBudget::usedBytes)
+                .add("input.limit.bytes", inputBudget::bytesMax)
+                .add("input.waiting", inputBudget::waitingCount)
+                .add("queued.bytes", queueBudget::usedBytes)
+                .add("queued.limit.bytes", () -> queuedBytesMax)
+                .add("output.bytes", unreadOutput::usedBytes)
+                .add("output.limit.bytes", () -> unreadBytesMax)
+                .add("output.waiting", largeReplyQueue::size);
         flushes = new Flushes(unreadOutput, tasks);
         fullDisks = new FullDisks(order, options.serverId(), clock);
 
@@ -168,14 +184,14 @@ public final class Frontend implements Reception, ViewListener {
         readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
 
         authenticator = new Authenticator(this::options, stats);
-        admission = new Admission(state, options, clock, tasks, this::isDiskLow, audit::refused);
+        admission = new Admission(state, options, clock, tasks, this::isDiskLow, order::isShortOfMemory, audit::refused);
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
-        pipeline = new Pipeline(order, authenticator, admission, replies, audit, tasks, clock);
+        pipeline = new Pipeline(order, authenticator, admission, replies, largeReplyQueue, audit, tasks, clock);
 
         state.limitWatches(options.limits().watches());
         state.setSessionListener(sessions);
         order.setQuiet(() -> activity.isQuiet(clock.exactNanos()));
-        order.setRoomMade(backpressure::resumeAll);
+        order.setRoomMade(this::roomMade);
         order.setAroundDelivery(clock::refresh, this::afterDelivery);
         timers = List.of(every(options.handshakeTimeoutMillis(), this::closeSilentConnections), every(sessions.tickMillis(), this::tick));
     }
@@ -441,11 +457,16 @@ public final class Frontend implements Reception, ViewListener {
     }
 
     @Override
+    public InputBudget inputBudget() {
+        return inputBudget;
+    }
+
+    @Override
     public boolean onAccept(ClientConnection channel) {
         if (drain != null || !limits.admit(channel.remoteAddress(), connections.size())) {
             return false;
         }
-        Connection connection = new Connection(host, channel, readBudget, clock.nowMillis(), limits.isFull(connections.size()));
+        Connection connection = new Connection(host, channel, queueBudget, clock.nowMillis(), limits.isFull(connections.size()));
         channel.attach(connection);
         connections.add(connection);
         return true;
@@ -547,12 +568,18 @@ public final class Frontend implements Reception, ViewListener {
     }
 
     @Override
+    public void onMemoryReserved(ClientConnection channel) {
+        connectionOf(channel).resumeReading(Pause.MEMORY);
+    }
+
+    @Override
     public void onClosed(ClientConnection channel) {
         Connection connection = connectionOf(channel);
         connections.remove(connection);
         limits.closed(channel.remoteAddress().getAddress());
         handshakeQueue.closed(connection);
         unreadOutput.closed(connection);
+        largeReplyQueue.closed(connection);
         backpressure.closed(connection);
         activity.closed(connection);
         pipeline.closed(connection);
@@ -591,6 +618,9 @@ public final class Frontend implements Reception, ViewListener {
         readOnlySessions.tick();
         admission.tick();
         pipeline.tick();
+        if (unreadOutput.usedBytes() > 0) {
+            unreadOutput.refresh();
+        }
         if (reconfigurations != null) {
             reconfigurations.tick();
         }
@@ -598,7 +628,12 @@ public final class Frontend implements Reception, ViewListener {
             providers.tick();
         }
         fullDisks.tick(diskLow.getAsBoolean(), isServing());
+        roomMade();
+    }
+
+    private void roomMade() {
         backpressure.resumeAll();
+        admission.roomMade();
     }
 
     private void closeSilentConnections() {
@@ -615,7 +650,7 @@ public final class Frontend implements Reception, ViewListener {
         if (answered > 0) {
             stats.pipeline().connectionsPerDelivery.update(answered);
         }
-        backpressure.resumeAll();
+        roomMade();
         if (drain != null) {
             drain.closeAnswered();
         }

@@ -13,6 +13,7 @@ import org.lockstep.frontend.auth.ProviderWrites;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.connection.LargeReplyQueue;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.RequestQueue;
 import org.lockstep.frontend.connection.Stage;
@@ -56,6 +57,7 @@ final class Pipeline {
             Authenticator authenticator,
             Admission admission,
             Replies replies,
+            LargeReplyQueue largeReplyQueue,
             Audit audit,
             BackgroundTasks tasks,
             FrontendClock clock) {
@@ -64,7 +66,7 @@ final class Pipeline {
         this.replies = replies;
         this.longReads = new LongReads(order.state(), tasks);
         this.streams = new ReplyStreams(tasks, clock);
-        this.reads = new ReadStage(order, replies, streams, tasks, clock);
+        this.reads = new ReadStage(order, replies, streams, largeReplyQueue, tasks, clock);
         this.writes = new WriteStage(order, audit, this::answerReads);
         listStages();
     }

@@ -9,6 +9,7 @@ import org.lockstep.frontend.auth.ProviderAuth;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.connection.LargeReplyQueue;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.connection.UnreadOutput;
@@ -22,6 +23,7 @@ import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
+import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.RecordTooLargeException;
 import org.lockstep.wire.door.Refusal;
@@ -39,33 +41,31 @@ final class ReadStage implements Stage {
     private static final int PING_XID = -2;
     /** The limit on a reply that is built in one piece. */
     private static final int REPLY_BYTES_MAX =
-            (int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
+            (int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, MemoryShare.CURRENT_REPLY.ofHeap());
 
     /** Listings and data above this size are streamed. */
     static final int INLINE_BYTES_MAX = Math.min(8 << 20, REPLY_BYTES_MAX / 2);
-
-    /** All streamed replies together may keep this fraction of the heap alive. */
-    private static final int STREAMS_HEAP_PARTS = 4;
 
     private final RequestOrder order;
     private final StateMachine state;
     private final FreshReads fresh;
     private final Replies replies;
     private final ReplyStreams streams;
+    private final LargeReplyQueue largeReplyQueue;
     private final FrontendClock clock;
     private final Executor watchSetting;
     private final JuteReader in = new JuteReader();
     private final JuteWriter out = new JuteWriter().limit(REPLY_BYTES_MAX);
-    private final LargeReplies large =
-            new LargeReplies(INLINE_BYTES_MAX, Runtime.getRuntime().maxMemory() / STREAMS_HEAP_PARTS);
+    private final LargeReplies large = new LargeReplies(INLINE_BYTES_MAX, MemoryShare.STREAMED_REPLIES.ofHeap());
     private @Nullable ProviderAuth providers;
 
-    ReadStage(RequestOrder order, Replies replies, ReplyStreams streams, BackgroundTasks tasks, FrontendClock clock) {
+    ReadStage(RequestOrder order, Replies replies, ReplyStreams streams, LargeReplyQueue largeReplyQueue, BackgroundTasks tasks, FrontendClock clock) {
         this.order = order;
         this.state = order.state();
         this.fresh = order.freshReads();
         this.replies = replies;
         this.streams = streams;
+        this.largeReplyQueue = largeReplyQueue;
         this.clock = clock;
         this.watchSetting = new WatchSetting(tasks, order::whenWhole);
     }
@@ -147,8 +147,14 @@ final class ReadStage implements Stage {
         }
         StreamedReply streamed = large.take(out);
         LargeReplies.Splice splice = large.takeSplice();
-        if (splice != null) {
+        int replyBytes = out.length() + (splice == null ? 0 : splice.data().length);
+        if (streamed == null && error == ErrorCode.OK && !largeReplyQueue.tryPass(read, replyBytes)) {
+            return false;
+        }
+        if (splice != null && largeReplyQueue.mayKeepData()) {
             read.connection.channel.replySpliced(read.xid(), zxid, out, splice.offset(), splice.data());
+        } else if (splice != null) {
+            read.connection.channel.replyCopied(read.xid(), zxid, out, splice.offset(), splice.data());
         } else if (streamed == null) {
             read.connection.channel.reply(read.xid(), zxid, error, out);
         } else if (streams.send(read.connection, read.xid(), zxid, streamed)) {

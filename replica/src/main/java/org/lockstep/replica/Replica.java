@@ -37,6 +37,7 @@ import org.lockstep.state.Identities;
 import org.lockstep.state.Membership;
 import org.lockstep.state.StateMachine;
 import org.lockstep.state.Turn;
+import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.OpCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,8 +56,6 @@ import org.slf4j.LoggerFactory;
 public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
     private static final long OUTSTANDING_BYTES_MAX = 64L << 20;
-    /** Each member applies what all of them take in, and changes take more room in its heap than in a request. */
-    private static final int OUTSTANDING_HEAP_PARTS = 32;
 
     private final MainLoop loop;
     private final StateMachine state;
@@ -114,7 +113,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.barriers = new Barriers(state.barrierPaths(), loop::nanoTime,
                 millis -> loop.schedule(this::startPostponedBarrier, millis));
         this.settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()));
-        this.outstandingBytesMax = Math.min(OUTSTANDING_BYTES_MAX, options.heapBytes() / OUTSTANDING_HEAP_PARTS);
+        this.outstandingBytesMax = Math.min(OUTSTANDING_BYTES_MAX, MemoryShare.SUBMITTED_WRITES.ofHeap(options.heapBytes()));
         this.fatal = new FailStop(loop, end, this::abandon);
         this.metrics = new ReplicaMetrics(registry);
         this.departure = new Departure(loop);
@@ -324,9 +323,12 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     /** {@inheritDoc} Too many are under way, or the medium cannot keep up, whose backlog would fill the heap. */
     @Override
     public boolean isFull() {
-        return own.outstandingCount() >= options.outstandingMax()
-                || own.outstandingBytes() >= outstandingBytesMax
-                || medium.isBehind();
+        return own.outstandingCount() >= options.outstandingMax() || isShortOfMemory();
+    }
+
+    @Override
+    public boolean isShortOfMemory() {
+        return own.outstandingBytes() >= outstandingBytesMax || medium.isBehind();
     }
 
     /** Ordered requests of this server taken in and not yet applied. */

@@ -49,6 +49,11 @@ public interface RequestOrder {
     /** True when no more requests should be taken in. */
     boolean isFull();
 
+    /** True when it is full because of the size of what it holds, and not merely the number of requests. */
+    default boolean isShortOfMemory() {
+        return false;
+    }
+
     /**
      * Calls {@code released} when everything ordered up to the request just applied has reached the medium, as far as a
      * {@code sync} promises that under the fsync policy; returns false when it promises nothing of the kind.

@@ -30,6 +30,7 @@ public final class Admission {
     private final LargeRequests largeRequests;
     private final RequestThrottle throttle;
     private final LargeWrites largeWrites;
+    private final WriteBacklog backlog;
     private final QuotaCreations quotas;
 
     /** @param auditRefusal records a refused write in the audit log */
@@ -39,6 +40,7 @@ public final class Admission {
             FrontendClock clock,
             BackgroundTasks tasks,
             BooleanSupplier isDiskLow,
+            BooleanSupplier isShortOfMemory,
             Consumer<Request> auditRefusal) {
         this.clock = clock;
         this.isDiskLow = isDiskLow;
@@ -48,6 +50,7 @@ public final class Admission {
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);
+        this.backlog = new WriteBacklog(isShortOfMemory, tasks);
         this.quotas = new QuotaCreations(tasks, clock);
     }
 
@@ -58,7 +61,7 @@ public final class Admission {
 
     /** The stages that an ordered request passes, in order. */
     public List<Stage> writeStages() {
-        return List.of(largeRequests, throttle, largeWrites, this::validate);
+        return List.of(largeRequests, throttle, largeWrites, backlog, this::validate);
     }
 
     private Outcome validate(Request request) {
@@ -124,6 +127,7 @@ public final class Admission {
     public void closed(Connection connection) {
         throttle.closed(connection);
         largeWrites.closed(connection);
+        backlog.closed(connection);
         quotas.closed(connection);
         for (Request request = connection.queue.first(); request != null; request = request.next()) {
             if (request.isSubmitted()) {
@@ -132,6 +136,11 @@ public final class Admission {
                 release(request);
             }
         }
+    }
+
+    /** The replica may have freed memory. */
+    public void roomMade() {
+        backlog.signal();
     }
 
     /** To be called periodically. */

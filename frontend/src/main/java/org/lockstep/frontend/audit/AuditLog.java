@@ -4,6 +4,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.lockstep.wire.MemoryShare;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +18,7 @@ public final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
     private static final int ENTRIES_MAX = 1 << 16;
     /** An entry names all identities of its client: the number of entries alone does not bound the heap. */
-    private static final long LETTERS_MAX = Runtime.getRuntime().maxMemory() / 16;
+    private static final long LETTERS_MAX = MemoryShare.AUDIT.ofHeap();
     private static final long CLOSE_MILLIS = 1000;
     private static final String END = "";
 

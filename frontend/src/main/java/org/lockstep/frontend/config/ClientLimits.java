@@ -1,6 +1,7 @@
 package org.lockstep.frontend.config;
 
 import org.lockstep.state.HeapShare;
+import org.lockstep.wire.MemoryShare;
 
 /**
  * What a client may have, so that no request costs more than the servers can bear; names as in zoo.cfg.
@@ -14,8 +15,7 @@ public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watch
     /** What an identity may take on average. All of them travel with each request that is ordered. */
     private static final int IDENTITY_BYTES = 256;
 
-    public static final ClientLimits DEFAULTS = of(64, 1000, Runtime.getRuntime().maxMemory() / 4,
-            Runtime.getRuntime().maxMemory() / 3);
+    public static final ClientLimits DEFAULTS = of(64, 1000, MemoryShare.WATCHES.ofHeap(), MemoryShare.EPHEMERALS.ofHeap());
 
     /** One connection may have half of the {@code watchBytes}, one session three quarters of the {@code ephemeralBytes}. */
     public static ClientLimits of(int maxIdentities, int maxAclEntries, long watchBytes, long ephemeralBytes) {

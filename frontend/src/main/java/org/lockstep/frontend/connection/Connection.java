@@ -99,7 +99,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     private long loggedRefusals;
 
     public Connection(
-            Host host, ClientConnection channel, ReadBudget readBudget, long nowMillis, boolean isAboveLimit) {
+            Host host, ClientConnection channel, QueueBudget queueBudget, long nowMillis, boolean isAboveLimit) {
         InetAddress remote = channel.remoteAddress().getAddress();
         List<Id> ids = new ArrayList<>(channel.identities());
         ids.add(0, new Id("ip", remote.getHostAddress()));
@@ -109,7 +109,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         this.identities = new Identities(ids);
         this.acceptedMillis = nowMillis;
         this.isAboveLimit = isAboveLimit;
-        this.queue = new RequestQueue(this, readBudget);
+        this.queue = new RequestQueue(this, queueBudget);
     }
 
     public boolean isOpen() {
@@ -202,6 +202,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         return !waitsForClient
                 && (channel.isPaused(Pause.BLOCKED)
                         || channel.isPaused(Pause.OUTSTANDING_LIMIT)
+                        || channel.isPaused(Pause.MEMORY)
                         || channel.isPaused(Pause.DRAIN));
     }
 

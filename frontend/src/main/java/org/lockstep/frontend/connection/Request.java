@@ -45,7 +45,7 @@ public final class Request implements Pending {
 
     boolean queued;
     boolean dispatched;
-    int countedBytes;
+    boolean counted;
 
     /** The index of the stage that it has reached. */
     public int stage;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class RequestQueue {
     private final Connection connection;
-    private final ReadBudget readBudget;
+    private final QueueBudget queueBudget;
     private @Nullable Request first;
     private @Nullable Request last;
     private @Nullable Request nextToDispatch;
@@ -31,9 +31,9 @@ public final class RequestQueue {
     private int asynchronousReads;
     private boolean locked;
 
-    RequestQueue(Connection connection, ReadBudget readBudget) {
+    RequestQueue(Connection connection, QueueBudget queueBudget) {
         this.connection = connection;
-        this.readBudget = readBudget;
+        this.queueBudget = queueBudget;
     }
 
     /**
@@ -62,8 +62,8 @@ public final class RequestQueue {
     public void returnFrame(Request request) {
         if (request.queued) {
             request.body();
-            request.countedBytes = request.length();
-            countBytes(request, request.countedBytes);
+            request.counted = true;
+            count(request, 1);
         } else if (!request.isSubmitted()) {
             request.reset();
             spare = request;
@@ -101,19 +101,18 @@ public final class RequestQueue {
         request.next = null;
         request.queued = false;
         size--;
-        if (request.countedBytes > 0) {
-            countBytes(request, -request.countedBytes);
+        if (request.counted) {
+            count(request, -1);
         }
         if (request.dispatched) {
             countDispatched(request, -1);
         }
     }
 
-    private void countBytes(Request request, int change) {
-        bytes += change;
-        if (!request.isOrdered()) {
-            readBudget.add(change);
-        }
+    private void count(Request request, int sign) {
+        bytes += (long) sign * request.length();
+        queueBudget.count(request, sign);
+        connection.channel.countKeptRequest(sign * request.length());
     }
 
     private void countDispatched(Request request, int change) {

@@ -4,6 +4,7 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.door.ClientLog;
 import org.lockstep.wire.door.Refusal;
 
@@ -15,10 +16,9 @@ import org.lockstep.wire.door.Refusal;
 public final class UnreadOutput {
     private static final ClientLog LOG = ClientLog.of(UnreadOutput.class);
     public static final long OF_ONE_BYTES_MAX = 64L << 20;
-    /** Output is direct memory, of which the JVM allows as much as of heap. */
-    private static final int SHARE_OF_MEMORY = 4;
     /** So much less is left when clients had to go, or the next event would send the next. */
     private static final int RELIEF_SHARE = 8;
+    private static final int NEARLY_EMPTY_PARTS = 8;
 
     private final Collection<Connection> connections;
     private final long ofAllBytesMax;
@@ -33,7 +33,7 @@ public final class UnreadOutput {
 
     /** The bound over all clients that suits this JVM, in bytes. */
     public static long bytesMaxOfThisJvm() {
-        return Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory()) / SHARE_OF_MEMORY;
+        return MemoryShare.OUTPUT.ofDirect(PlatformDependent.maxDirectMemory());
     }
 
     /** Output was gathered for {@code connection}: ends it, or others, if that is too much. */
@@ -53,6 +53,32 @@ public final class UnreadOutput {
         connection.unreadBytes = 0;
     }
 
+    /** The unsent output, as of each connection's last check. */
+    public long usedBytes() {
+        return totalBytes;
+    }
+
+    /** Brings {@link #usedBytes} up to date. */
+    public void refresh() {
+        connections.forEach(this::note);
+    }
+
+    /** Large replies may fill half of the limit. The rest is for output that cannot wait. */
+    boolean hasRoomForLargeReply() {
+        if (totalBytes >= ofAllBytesMax / 2) {
+            refresh();
+        }
+        return totalBytes < ofAllBytesMax / 2;
+    }
+
+    boolean isNearlyEmpty() {
+        return totalBytes < ofAllBytesMax / NEARLY_EMPTY_PARTS;
+    }
+
+    void makeRoomForLargeReplies() {
+        dropLargest(ofAllBytesMax / 4, "and the replies of other clients are waiting for that memory");
+    }
+
     private void note(Connection connection) {
         long bytes = connection.channel.pendingOutputBytes();
         totalBytes += bytes - connection.unreadBytes;
@@ -60,18 +86,21 @@ public final class UnreadOutput {
     }
 
     private void relieve() {
-        connections.forEach(this::note);
-        if (totalBytes <= ofAllBytesMax) {
-            return;
+        refresh();
+        if (totalBytes > ofAllBytesMax) {
+            dropLargest(ofAllBytesMax - ofAllBytesMax / RELIEF_SHARE,
+                    "the most of any client; all clients together have " + totalBytes + " queued, and the limit is " + ofAllBytesMax);
         }
+    }
+
+    private void dropLargest(long remainingBytes, String why) {
         List<Connection> largestFirst = connections.stream()
                 .sorted(Comparator.comparingLong((Connection connection) -> connection.unreadBytes).reversed()).toList();
         for (Connection connection : largestFirst) {
-            if (totalBytes <= ofAllBytesMax - ofAllBytesMax / RELIEF_SHARE) {
+            if (totalBytes <= remainingBytes) {
                 return;
             }
-            drop(connection, "the most of any client; all clients together have " + totalBytes + " queued, and the limit is "
-                    + ofAllBytesMax);
+            drop(connection, why);
         }
     }
 

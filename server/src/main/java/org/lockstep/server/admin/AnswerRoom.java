@@ -1,15 +1,16 @@
 package org.lockstep.server.admin;
 
+import org.lockstep.wire.MemoryShare;
+
 /** Bounds an answer that lists what clients have made: it is put together in the heap, which may be full of just that. */
 final class AnswerRoom {
-    private static final int SHARE_OF_MEMORY = 32;
     private static final int LINE_COST_BYTES = 200;
 
     private long leftBytes;
     private long omittedCount;
 
     AnswerRoom() {
-        this(Runtime.getRuntime().maxMemory() / SHARE_OF_MEMORY);
+        this(MemoryShare.ADMIN_ANSWER.ofHeap());
     }
 
     AnswerRoom(long bytes) {

@@ -19,6 +19,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.TextFiles;
 
 /** Turns properties into a {@link ServerConfig}: every default, range and contradiction is here. */
@@ -391,9 +392,16 @@ final class ConfigReader {
     private void readMemory() {
         long heap = Runtime.getRuntime().maxMemory();
         source.value(Setting.IO_THREADS, Setting.IO_THREADS.form, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
-        source.value(Setting.CACHE_BYTES, Setting.CACHE_BYTES.form, heap / 8);
-        source.value(Setting.WATCH_BYTES, Setting.WATCH_BYTES.form, heap / 4);
-        source.value(Setting.EPHEMERAL_BYTES, Setting.EPHEMERAL_BYTES.form, heap / 3);
+        long total = MemoryShare.heapTotal(heap, share(Setting.CACHE_BYTES, MemoryShare.CACHE),
+                share(Setting.WATCH_BYTES, MemoryShare.WATCHES), share(Setting.EPHEMERAL_BYTES, MemoryShare.EPHEMERALS));
+        if (total > heap) {
+            source.warnings().add("cacheBytes, watchBytes and ephemeralBytes raise the memory limits to " + (total >> 20)
+                    + " MB in total, but the heap is " + (heap >> 20) + " MB, so clients can exhaust it; lower them or raise the heap");
+        }
+    }
+
+    private long share(Setting setting, MemoryShare absent) {
+        return (Long) source.value(setting, setting.form, absent.ofHeap());
     }
 
     private FsyncPolicy fsyncPolicy() throws ConfigException {

@@ -214,13 +214,13 @@ public enum Setting {
         "Time (ms) between background checks of the whole state file; 0 checks only at the start and on suspicion"),
     LOG_KEPT_BYTES(MEMORY, "logKeptBytes", bytes(1 << 16, 1L << 50), "1g", RESTART,
         "Approximate amount of log kept for absent or slow servers. A server further behind copies the whole state"),
-    CACHE_BYTES(MEMORY, "cacheBytes", bytes(0, 1L << 50), "an eighth of the heap", RESTART,
+    CACHE_BYTES(MEMORY, "cacheBytes", bytes(0, 1L << 50), "8% of the heap", RESTART,
         "Heap for caching checkpointed znodes. Another 50% caches very large child lists"),
-    WATCH_BYTES(MEMORY, "watchBytes", bytes(1 << 16, 1L << 50), "a quarter of the heap", RESTART,
+    WATCH_BYTES(MEMORY, "watchBytes", bytes(1 << 16, 1L << 50), "12% of the heap", RESTART,
         "Memory for watches, at 200 bytes plus the path each. One connection may use half. The last eighth is reserved for"
             + " connections using at most 64 KiB (less as it fills). Requests over the limit fail with BADARGUMENTS, and the"
             + " connection is logged"),
-    EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, 1L << 50), "a third of the heap", RESTART,
+    EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, 1L << 50), "12% of the heap", RESTART,
         "Memory for the paths of ephemerals, containers, TTL nodes and quotas, which are always in memory. One session may"
             + " use three quarters. Otherwise like `watchBytes`"),
 

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.lockstep.log.QuietThread;
+import org.lockstep.wire.MemoryShare;
 
 /**
  * HTTP for those who look at the server. One thread has the sockets and two make the answers: an answer may wait for the main event
@@ -33,7 +34,6 @@ final class HttpPort {
     private static final int REQUEST_BYTES_MAX = 64 << 10;
     /** Far above what monitors and browsers have open; below what would hurt the server's own clients. */
     private static final int CONNECTIONS_MAX = 200;
-    private static final int UNREAD_SHARE_OF_MEMORY = 16;
 
     private final EventLoopGroup sockets = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("lockstep-http", true),
             NioIoHandler.newFactory());
@@ -50,7 +50,7 @@ final class HttpPort {
         }
     });
     private final OpenConnections connections = new OpenConnections(CONNECTIONS_MAX,
-            Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory()) / UNREAD_SHARE_OF_MEMORY);
+            MemoryShare.ADMIN_OUTPUT.ofDirect(PlatformDependent.maxDirectMemory()));
 
     /**
      * Listens on one more address.

@@ -10,16 +10,17 @@ public final class SimDoor {
     private static final DoorOptions OPTIONS = new DoorOptions(new InetSocketAddress(0), 1, BYTES_MAX, false);
 
     private final FrameScratch scratch = new FrameScratch();
-    private final UnfinishedInput unfinished = new UnfinishedInput(BYTES_MAX);
+    private final InputBudget budget;
     private final TimeSlices slices;
     private final Reception reception;
 
     public SimDoor(EventLoop loop, Reception reception) {
+        this.budget = new InputBudget(loop, BYTES_MAX);
         this.slices = new TimeSlices(loop);
         this.reception = reception;
     }
 
     public ChannelHandler newConnection() {
-        return new ClientConnection(reception, OPTIONS, scratch, slices, unfinished);
+        return new ClientConnection(reception, OPTIONS, scratch, slices, budget);
     }
 }

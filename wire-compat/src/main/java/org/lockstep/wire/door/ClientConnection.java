@@ -69,6 +69,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         SLICE,
         /** One of its requests cannot be dispatched yet, and nothing may overtake it. */
         BLOCKED,
+        /** Its incomplete frame waits for a reservation in the {@link InputBudget}. */
+        MEMORY,
         /** The server is stopping. */
         DRAIN
     }
@@ -84,7 +86,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private final DoorOptions options;
     private final FrameScratch scratch;
     private final TimeSlices slices;
-    private final UnfinishedInput unfinished;
+    private final InputBudget budget;
     private final ConnectionStats stats = new ConnectionStats(System.currentTimeMillis());
     private ChannelHandlerContext context;
     /** Null for a socket on an I/O thread. */
@@ -94,6 +96,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private IoThreadReader ioReader;
     private Phase phase = Phase.FIRST_BYTES;
     private final FrameQueue input = new FrameQueue();
+    private InputAccount account;
     private ByteBuf output;
     private int pauses;
     private boolean parsing;
@@ -106,7 +109,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean quick;
     /** The last burst was a long one: the next waits for a time slice. */
     private boolean mustWait;
-    private boolean hasUnfinished;
     private boolean heldOutput;
     private final FramesInDoubt inDoubt = new FramesInDoubt();
     private boolean accepted;
@@ -117,8 +119,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private Certificate[] certificates;
 
     ClientConnection(Reception reception, DoorOptions options, FrameScratch scratch, TimeSlices slices,
-            UnfinishedInput unfinished) {
-        this.unfinished = unfinished;
+            InputBudget budget) {
+        this.budget = budget;
         this.slices = slices;
         this.reception = reception;
         this.options = options;
@@ -160,7 +162,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
      */
     @SuppressWarnings("deprecation")
     void joinFromIoThread(ChannelPipeline pipeline, EventLoop main) {
-        readSwitch = new ReadSwitch(pipeline.channel().config());
+        readSwitch = new ReadSwitch(pipeline.channel(), budget);
         ioReader = new IoThreadReader(new FrameSplitter(options.frameBytesMax(), pipeline.channel().alloc()), readSwitch);
         pipeline.addLast(ioReader).addLast(main, this);
     }
@@ -263,18 +265,26 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (phase == Phase.CLOSING) {
             return;
         }
-        int bodyBytes = body.length() + data.length;
         if (ioReader == null || heldOutput || data.length < IO_THREAD_COPY_BYTES_MIN) {
-            beginReply(xid, zxid, 0, bodyBytes, bodyBytes)
-                    .writeBytes(body.array(), 0, offset)
-                    .writeBytes(data)
-                    .writeBytes(body.array(), offset, body.length() - offset);
+            replyCopied(xid, zxid, body, offset, data);
             return;
         }
+        int bodyBytes = body.length() + data.length;
         ByteBuf head = beginReply(xid, zxid, 0, bodyBytes, offset).writeBytes(body.array(), 0, offset);
         output = null;
         ByteBuf tail = Unpooled.copiedBuffer(body.array(), offset, body.length() - offset);
         context.writeAndFlush(Unpooled.wrappedBuffer(head, Unpooled.wrappedBuffer(data), tail).asReadOnly(), context.voidPromise());
+    }
+
+    /** As {@link #replySpliced}, but keeps no reference to {@code data}. */
+    public void replyCopied(int xid, long zxid, JuteWriter body, int offset, byte[] data) {
+        if (phase != Phase.CLOSING) {
+            int bodyBytes = body.length() + data.length;
+            beginReply(xid, zxid, 0, bodyBytes, bodyBytes)
+                    .writeBytes(body.array(), 0, offset)
+                    .writeBytes(data)
+                    .writeBytes(body.array(), offset, body.length() - offset);
+        }
     }
 
     /** @param gatheredBytes how much of the body the caller will write to the returned buffer */
@@ -453,6 +463,15 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return arrivalCount;
     }
 
+    /** Charges the {@link InputBudget} for a request that the reception keeps. The same size, negated, ends that. */
+    public void countKeptRequest(int bytes) {
+        account.countRequest(bytes);
+    }
+
+    void onMemoryReserved() {
+        reception.onMemoryReserved(this);
+    }
+
     private void setReading(boolean value) {
         if (readSwitch == null) {
             context.channel().config().setAutoRead(value);
@@ -489,6 +508,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        account = new InputAccount(this, budget, input, ReadSizes.of(ctx.channel(), budget));
         if (ioReader == null) {
             splitter = new FrameSplitter(options.frameBytesMax(), ctx.alloc());
         }
@@ -505,9 +525,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (message instanceof IoThreadReader.Read read) {
-            readSwitch.arrived(read.socketBytes);
             input.addAll(read.frames);
-            onInput();
+            try {
+                onInput();
+            } finally {
+                readSwitch.arrived(read.socketBytes); // only now, or the socket could be read again just before a pause
+            }
             endBurst();
         } else {
             splitter.split((ByteBuf) message, input);
@@ -524,7 +547,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             setReading(false);
         }
         arrivalCount++;
-        parse();
+        if (account.cancelWaitIfComplete()) {
+            onMemoryReserved();
+        } else {
+            parse();
+        }
     }
 
     private void discardInput() {
@@ -536,6 +563,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (!parsing) {
             input.clear();
         }
+        account.release();
+        account.countInput();
     }
 
     /** Everybody who stood in line before has had a slice. */
@@ -560,9 +589,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         if (mustWait) {
             standInLine();
+            countInput();
             return;
         }
-        long before = stats.receivedCount;
         handOver();
         input.releaseHandled();
         if (phase == Phase.CLOSING) {
@@ -571,7 +600,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (mustWait && !input.isEmpty() && pauses == 0) {
             standInLine();
         }
-        noteUnfinished(input.bytes(), stats.receivedCount != before);
+        countInput();
     }
 
     /** Hands over the requests that have come whole, as far as the time of this burst goes. */
@@ -600,10 +629,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void noteUnfinished(int bytes, boolean anew) {
-        if (bytes > 0 || hasUnfinished) {
-            hasUnfinished = bytes > 0;
-            unfinished.note(this, bytes, anew);
+    /** Accounts for the input that is left over. */
+    private void countInput() {
+        account.countInput();
+        if (input.hasFrame()) {
+            input.compact();
+        } else if (isReading() && phase != Phase.CLOSING) {
+            account.reserveIfNeeded();
         }
     }
 
@@ -630,6 +662,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             phase = Phase.HANDSHAKE;
             handshake(frame);
         }
+        account.release();
         return true;
     }
 
@@ -726,7 +759,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             output.release();
             output = null;
         }
-        noteUnfinished(0, true);
         if (accepted) {
             accepted = false;
             reception.onClosed(this);

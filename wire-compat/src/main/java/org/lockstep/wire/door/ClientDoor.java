@@ -44,17 +44,18 @@ public final class ClientDoor implements AutoCloseable {
     private final EventLoop loop;
     private final DoorOptions options;
     private final Refusals refusals;
+    private final InputBudget budget;
     private final Supplier<ClientConnection> connections;
     private final List<Channel> listeners = new ArrayList<>();
 
-    private ClientDoor(EventLoop loop, DoorOptions options, Reception reception, long unfinishedBytesMax) {
+    private ClientDoor(EventLoop loop, DoorOptions options, Reception reception) {
         FrameScratch scratch = new FrameScratch();
         TimeSlices slices = new TimeSlices(loop);
-        UnfinishedInput unfinished = new UnfinishedInput(unfinishedBytesMax);
         this.loop = loop;
         this.options = options;
         this.refusals = reception.refusals();
-        this.connections = () -> new ClientConnection(reception, options, scratch, slices, unfinished);
+        this.budget = reception.inputBudget();
+        this.connections = () -> new ClientConnection(reception, options, scratch, slices, budget);
     }
 
     /**
@@ -99,17 +100,12 @@ public final class ClientDoor implements AutoCloseable {
 
     /** A door without a listener. Connections are served on {@code loop}. */
     public static ClientDoor of(EventLoop loop, DoorOptions options, Reception reception) {
-        return new ClientDoor(loop, options, reception, UnfinishedInput.bytesMaxOfThisJvm());
+        return new ClientDoor(loop, options, reception);
     }
 
     /** Opens the door. Throws an {@link IOException} that names the address when it cannot be bound. */
     public static ClientDoor open(EventLoop loop, DoorOptions options, Reception reception) throws IOException {
-        return open(loop, options, reception, UnfinishedInput.bytesMaxOfThisJvm());
-    }
-
-    /** @param unfinishedBytesMax how much of requests that are not whole yet is kept for all clients */
-    static ClientDoor open(EventLoop loop, DoorOptions options, Reception reception, long unfinishedBytesMax) throws IOException {
-        ClientDoor door = new ClientDoor(loop, options, reception, unfinishedBytesMax);
+        ClientDoor door = of(loop, options, reception);
         door.listen(options.bindAddress());
         return door;
     }
@@ -156,6 +152,7 @@ public final class ClientDoor implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         channel.config().setOptions(socketOptions());
+                        ReadSizes.of(channel, budget); // a TLS socket is read before it has a ClientConnection
                         channel.pipeline().addLast(first.get());
                     }
                 });

@@ -16,12 +16,16 @@ import org.lockstep.wire.JuteReader;
  */
 @NullMarked
 final class FrameQueue {
+    /** A waiting run is copied if its buffer is more than this many times as large. */
+    private static final int OVERHEAD_MAX = 4;
+
     private @Nullable ByteBuf firstRun;
     /** Created on demand, because a queue rarely holds more than one run. */
     private @Nullable ArrayDeque<ByteBuf> laterRuns;
 
     private int completeBytes;
     private int incompleteBytes;
+    private int incompleteFrameBytes;
     private OptionalInt invalidLength = OptionalInt.empty();
 
     /** Takes ownership of {@code run}. */
@@ -42,15 +46,21 @@ final class FrameQueue {
         for (ByteBuf run; (run = later.pollRun()) != null; ) {
             add(run);
         }
-        incompleteBytes = later.incompleteBytes;
+        setIncomplete(later.incompleteBytes, later.incompleteFrameBytes);
         if (later.invalidLength.isPresent()) {
             invalidLength = later.invalidLength;
         }
     }
 
-    /** Records how much of the frame after the complete ones has arrived. */
-    void setIncompleteBytes(int bytes) {
-        incompleteBytes = bytes;
+    /** Records how much of the frame after the complete ones has arrived, and how large it will be. */
+    void setIncomplete(int arrivedBytes, int frameBytes) {
+        incompleteBytes = arrivedBytes;
+        incompleteFrameBytes = frameBytes;
+    }
+
+    /** The size that the incomplete frame will have, including its length prefix; 0 until that prefix has arrived. */
+    int incompleteFrameBytes() {
+        return incompleteFrameBytes;
     }
 
     /** Records that the complete frames are followed by a length prefix that is out of range. */
@@ -106,13 +116,36 @@ final class FrameQueue {
         }
     }
 
+    /** Copies the runs that keep a mostly unused buffer alive, because they may have to wait for long. */
+    void compact() {
+        releaseHandled();
+        if (firstRun != null) {
+            firstRun = compacted(firstRun);
+        }
+        if (laterRuns != null) {
+            for (int left = laterRuns.size(); left > 0; left--) {
+                laterRuns.add(compacted(laterRuns.remove()));
+            }
+        }
+    }
+
+    private static ByteBuf compacted(ByteBuf run) {
+        int bufferBytes = (run.unwrap() == null ? run : run.unwrap()).capacity();
+        if (bufferBytes <= InputBudget.SMALL_BYTES || run.readableBytes() >= bufferBytes / OVERHEAD_MAX) {
+            return run;
+        }
+        ByteBuf copy = run.copy();
+        run.release();
+        return copy;
+    }
+
     /** Drops and releases everything. */
     void clear() {
         for (ByteBuf run; (run = pollRun()) != null; ) {
             run.release();
         }
         completeBytes = 0;
-        incompleteBytes = 0;
+        setIncomplete(0, 0);
         invalidLength = OptionalInt.empty();
     }
 

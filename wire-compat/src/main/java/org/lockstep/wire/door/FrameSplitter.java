@@ -37,7 +37,8 @@ final class FrameSplitter {
                 }
                 continuePartial(input, frames);
             }
-            frames.setIncompleteBytes(partial.bytes());
+            int arrived = partial.bytes();
+            frames.setIncomplete(arrived, arrived < Integer.BYTES ? 0 : Integer.BYTES + partial.claimedLength());
         } finally {
             input.release();
         }

@@ -1,5 +1,6 @@
 package org.lockstep.wire.door;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import org.jspecify.annotations.NullMarked;
 
@@ -12,11 +13,15 @@ final class ReadSwitch {
     static final int MAX_BYTES_IN_TRANSIT = 128 << 10;
 
     private final ChannelConfig socket;
+    private final InputBudget budget;
+    private final ReadSizes readSizes;
     private boolean wanted = true;
     private int bytesInTransit;
 
-    ReadSwitch(ChannelConfig socket) {
-        this.socket = socket;
+    ReadSwitch(Channel channel, InputBudget budget) {
+        this.socket = channel.config();
+        this.budget = budget;
+        this.readSizes = ReadSizes.of(channel, budget);
     }
 
     /** The I/O thread has read this many bytes for the main thread. */
@@ -36,11 +41,12 @@ final class ReadSwitch {
 
     private synchronized void addInTransit(int bytes) {
         bytesInTransit += bytes;
+        budget.add(bytes);
         update();
     }
 
     private void update() {
-        boolean reads = wanted && bytesInTransit < MAX_BYTES_IN_TRANSIT;
+        boolean reads = wanted && bytesInTransit < Math.min(MAX_BYTES_IN_TRANSIT, readSizes.allowedBytes());
         if (reads != socket.isAutoRead()) {
             socket.setAutoRead(reads);
         }

@@ -8,6 +8,9 @@ public interface Reception {
     /** Where the door counts whom it refuses; always the same. May be asked on any thread. */
     Refusals refusals();
 
+    /** The memory for the input of all connections; always the same. */
+    InputBudget inputBudget();
+
     /** A connection was accepted; false to close it at once without a byte (limits). */
     boolean onAccept(ClientConnection connection);
 
@@ -43,6 +46,9 @@ public interface Reception {
 
     /** The connection can be written again after its buffers had been full, or not any more. */
     void onWritabilityChanged(ClientConnection connection);
+
+    /** A connection no longer waits for memory. The reception must end its {@link ClientConnection.Pause#MEMORY} pause. */
+    void onMemoryReserved(ClientConnection connection);
 
     /** The connection is gone. Called once for every accepted connection. */
     void onClosed(ClientConnection connection);

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class ClientDoorTest {
     private static final int FRAME_MAX = 1000;
     private static final int SLOW = 96;
     private static final int SPLICED = 95;
-    private static final int UNFINISHED_MAX = 2000;
+    private static final int BUDGET_BYTES = 256 << 10;
     private static final int PATIENCE_MILLIS = 180_000;
 
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
@@ -59,6 +60,17 @@ class ClientDoorTest {
     private final class Echo implements Reception {
         private final JuteWriter out = new JuteWriter();
         private final Refusals refusals = new Refusals();
+        private final InputBudget budget = new InputBudget(loop, BUDGET_BYTES);
+
+        @Override
+        public InputBudget inputBudget() {
+            return budget;
+        }
+
+        @Override
+        public void onMemoryReserved(ClientConnection connection) {
+            connection.resumeReading(ClientConnection.Pause.MEMORY);
+        }
 
         @Override
         public Refusals refusals() {
@@ -143,7 +155,7 @@ class ClientDoorTest {
         if (door != null) {
             door.close();
         }
-        door = ClientDoor.open(loop, options, echo, UNFINISHED_MAX);
+        door = ClientDoor.open(loop, options, echo);
         address = door.address();
         if (usesIoThread()) {
             address = door.listen(options.bindAddress(), ioLoops);
@@ -439,23 +451,68 @@ class ClientDoorTest {
         }
     }
 
+    private Echo listenForLargeFrames() throws IOException {
+        Echo echo = new Echo();
+        listen(new DoorOptions(options(0).bindAddress(), -1, 1 << 20, false), echo);
+        return echo;
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        for (int waited = 0; !condition.getAsBoolean(); waited++) {
+            assertTrue(waited < PATIENCE_MILLIS, "timed out");
+            Thread.sleep(1);
+        }
+    }
+
+    /** Sends on another thread, because the server may not be reading. */
+    private static void sendLater(Client client, byte[] bytes, int length) {
+        new Thread(() -> {
+            try {
+                client.out.write(bytes, 0, length);
+            } catch (IOException closed) {
+                // the test notices when it reads
+            }
+        }).start();
+    }
+
     @Test
-    void ofUnfinishedRequestsTheOldestGoWhenTheyAreTooMuch() throws Exception {
-        byte[] whole = request(1, 1, new byte[FRAME_MAX - 8]);
-        int part = 900;
-        Client[] clients = new Client[3];
-        for (int i = 0; i < clients.length; i++) {
-            clients[i] = new Client().shakeHands(); // when this is answered, the part before has come
-            clients[i].out.write(whole, 0, part);
+    void framesThatEachExceedTheBudgetAllGetTheirTurn() throws Exception {
+        Echo echo = listenForLargeFrames();
+        byte[] body = new byte[2 * BUDGET_BYTES];
+        new Random(1).nextBytes(body);
+        byte[] frame = request(1, 1, body);
+        List<Client> clients = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            clients.add(new Client().shakeHands());
         }
-        clients[0].assertClosed();
-        for (int i = 1; i < clients.length; i++) {
-            clients[i].out.write(whole, part, whole.length - part);
-            clients[i].readReply(1);
-        }
+        clients.forEach(client -> sendLater(client, frame, frame.length));
         for (Client client : clients) {
+            assertArrayEquals(body, client.readReply(1));
             client.close();
         }
+        await(() -> echo.budget.usedBytes() == 0);
+    }
+
+    @Test
+    void aStalledFrameDelaysOnlyLargeOnesAndIsClosedWhenTheyWait() throws Exception {
+        Echo echo = listenForLargeFrames();
+        byte[] frame = request(1, 1, new byte[2 * BUDGET_BYTES]);
+        try (Client stalled = new Client().shakeHands(); Client large = new Client().shakeHands();
+                Client small = new Client().shakeHands()) {
+            stalled.out.write(frame, 0, BUDGET_BYTES);
+            await(() -> echo.budget.usedBytes() == BUDGET_BYTES);
+            sendLater(large, frame, frame.length);
+            await(() -> echo.budget.waitingCount() == 1);
+            assertTrue(echo.budget.usedBytes() <= BUDGET_BYTES + 4 * InputBudget.SMALL_BYTES, "the waiting frame is not read");
+
+            for (int bytes : new int[] {0, 1000, 30_000}) {
+                small.out.write(request(2, 1, new byte[bytes]));
+                assertEquals(bytes, small.readReply(2).length);
+            }
+            large.readReply(1);
+            stalled.assertClosed();
+        }
+        await(() -> echo.budget.usedBytes() == 0);
     }
 
     private static byte[] requests(int opcode, int count) {

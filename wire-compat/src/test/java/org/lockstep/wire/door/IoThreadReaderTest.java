@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class IoThreadReaderTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ReadSwitch readSwitch = new ReadSwitch(channel.config());
+    private final ReadSwitch readSwitch = new ReadSwitch(channel, new InputBudget(channel.eventLoop(), 1 << 30));
     private final IoThreadReader reader = new IoThreadReader(new FrameSplitter(1 << 20, channel.alloc()), readSwitch);
 
     @BeforeEach

@@ -1,0 +1,145 @@
+package org.lockstep.wire.door;
+
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Reserves memory for whole frames, in the order in which connections ask. It counts the reserved frames and the
+ * unanswered requests of its size class. The last reservation may exceed the limit, so a frame of any size gets its turn.
+ *
+ * <p>Clients that stop sending or reading keep their memory until they hold half of the lane while others wait. Then
+ * they are closed. Runs on the main event loop.
+ */
+@NullMarked
+final class FrameLane {
+    private static final ClientLog LOG = ClientLog.of(FrameLane.class);
+
+    private static final int CHECK_MILLIS = 250;
+
+    /** Counting checks instead of time keeps a pause of this server from being blamed on its clients. */
+    private static final int STALLED_CHECKS = 4;
+
+    /** A client that moves less than this fraction of its bytes during those checks has stalled. */
+    private static final int PROGRESS_PARTS = 16;
+
+    private static final class Holding {
+        long bytes;
+        long progressMark;
+        int idleChecks;
+    }
+
+    private final EventLoop loop;
+    private final long bytesMax;
+    private final Map<InputAccount, Holding> holders = new LinkedHashMap<>();
+    private final Set<InputAccount> waiting = new LinkedHashSet<>();
+    private volatile int waitingCount;
+    private long bytes;
+    private boolean admitScheduled;
+    private boolean checkScheduled;
+
+    FrameLane(EventLoop loop, long bytesMax) {
+        this.loop = loop;
+        this.bytesMax = bytesMax;
+    }
+
+    int waitingCount() {
+        return waitingCount;
+    }
+
+    /** Whether the account may reserve its frame now. If not, {@link InputAccount#admit} is called when it may. */
+    boolean tryEnter(InputAccount account) {
+        if (waiting.isEmpty() && bytes < bytesMax) {
+            return true;
+        }
+        waiting.add(account);
+        waitingCount = waiting.size();
+        scheduleCheck();
+        return false;
+    }
+
+    void stopWaiting(InputAccount account) {
+        waiting.remove(account);
+        waitingCount = waiting.size();
+    }
+
+    /** Changes what an account holds. */
+    void add(InputAccount account, int change) {
+        Holding holding = holders.get(account);
+        if (holding == null) {
+            holding = new Holding();
+            holding.progressMark = account.progress();
+            holders.put(account, holding);
+        }
+        holding.bytes += change;
+        bytes += change;
+        if (holding.bytes == 0) {
+            holders.remove(account);
+        }
+        if (bytes < bytesMax && !waiting.isEmpty() && !admitScheduled) {
+            admitScheduled = true;
+            loop.schedule(this::admitWaiting, 0, TimeUnit.NANOSECONDS); // the caller may be applying a slot
+        }
+    }
+
+    private void admitWaiting() {
+        while (bytes < bytesMax && !waiting.isEmpty()) {
+            InputAccount first = waiting.iterator().next();
+            stopWaiting(first);
+            first.admit();
+        }
+        admitScheduled = false;
+    }
+
+    private void scheduleCheck() {
+        if (!checkScheduled) {
+            checkScheduled = true;
+            loop.schedule(this::closeStalled, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void closeStalled() {
+        checkScheduled = false;
+        if (waiting.isEmpty()) {
+            return;
+        }
+        scheduleCheck();
+        List<ClientConnection> stalled = new ArrayList<>();
+        long stalledBytes = 0;
+        for (Map.Entry<InputAccount, Holding> entry : holders.entrySet()) {
+            if (hasStalled(entry.getKey(), entry.getValue())) {
+                stalled.add(entry.getKey().connection());
+                stalledBytes += entry.getValue().bytes;
+            }
+        }
+        if (stalledBytes >= bytesMax / 2) {
+            stalled.forEach(FrameLane::close);
+        }
+    }
+
+    private static boolean hasStalled(InputAccount account, Holding holding) {
+        if (!account.waitsForClient() || account.progress() - holding.progressMark > holding.bytes / PROGRESS_PARTS) {
+            holding.progressMark = account.progress();
+            holding.idleChecks = 0;
+            return false;
+        }
+        return ++holding.idleChecks >= STALLED_CHECKS;
+    }
+
+    private static void close(ClientConnection connection) {
+        if (connection.isOpen()) {
+            LOG.warn(
+                    connection.refused(Refusal.UNFINISHED_INPUT),
+                    "Closing {}: it has stalled during a large request, and other clients are waiting for that memory;"
+                            + " check the client and its network, or raise the heap",
+                    connection.remoteAddress());
+            connection.close();
+        }
+    }
+}
