@@ -117,6 +117,7 @@ final class FrontendRig implements AutoCloseable {
         private boolean holding;
         private boolean lagging;
         private boolean full;
+        private boolean shortOfMemory;
         private int incarnation;
         private int cursor;
 
@@ -318,6 +319,18 @@ final class FrontendRig implements AutoCloseable {
         @Override
         public boolean isFull() {
             return full;
+        }
+
+        void shortOfMemory(boolean value) {
+            run(() -> {
+                shortOfMemory = value;
+                roomMade.run();
+            });
+        }
+
+        @Override
+        public boolean isShortOfMemory() {
+            return shortOfMemory;
         }
 
         @Override

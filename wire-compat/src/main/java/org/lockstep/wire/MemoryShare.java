@@ -12,9 +12,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum MemoryShare {
     /** Requests that are being received, and large ones until they are answered. */
-    INPUT(6, 6),
+    INPUT(5, 5),
     /** Requests that wait for their reply behind others of their connection. */
-    QUEUED_REQUESTS(5, 0),
+    QUEUED_REQUESTS(4, 0),
     /** Writes that this server has submitted and not yet applied. */
     SUBMITTED_WRITES(3, 0),
     /** Applied changes that wait for a checkpoint. */
@@ -32,11 +32,11 @@ public enum MemoryShare {
     /** The one reply that is being built. */
     CURRENT_REPLY(6, 0),
     /** What streamed replies keep alive. */
-    STREAMED_REPLIES(10, 0),
+    STREAMED_REPLIES(8, 0),
     /** Replies and watch events that the clients' sockets have not taken yet. */
     OUTPUT(0, 25),
     /** Entries that wait for the audit log's file. */
-    AUDIT(2, 0),
+    AUDIT(1, 0),
     /** The answer to a four-letter word or admin command that is being built. */
     ADMIN_ANSWER(3, 0),
     /** Unsent output of the admin server. */

@@ -50,7 +50,8 @@ class CostlyRequestsTest {
 
     /** It goes through gigabytes of names: the optimising compiler pays. */
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension(options -> options.jvmFlag("-XX:TieredStopAtLevel=4"));
+    static final ServerExtension SERVER = new ServerExtension(options -> options.jvmFlag("-XX:TieredStopAtLevel=4")
+            .set("watchBytes", "64m").set("ephemeralBytes", "85m"));
 
     private final List<RawClient> clients = new ArrayList<>();
     private Bystander bystander;

@@ -36,12 +36,12 @@ import org.lockstep.compat.wire.FrameSocket;
  */
 @Tag("slow")
 class MemoryBudgetTest {
-    private static final int CLIENTS = Integer.getInteger("memory.clients", 200);
+    private static final int CLIENTS = Integer.getInteger("memory.clients", 150);
     private static final int HEAP_MEGABYTES = Integer.getInteger("memory.heap", 96);
     private static final int SERVERS = Integer.getInteger("memory.servers", 1);
     private static final int IO_THREADS = Integer.getInteger("memory.ioThreads", 2);
-    private static final int DATA_BYTES = Integer.getInteger("memory.bytes", 1_000_000);
-    private static final int STALLED_CLIENTS = 8;
+    private static final int DATA_BYTES = 1_000_000;
+    private static final int STALLED_CLIENTS = 6;
     private static final int PATIENCE_MILLIS = 120_000;
     private static final byte[] DATA = new byte[DATA_BYTES];
 
@@ -83,6 +83,9 @@ class MemoryBudgetTest {
 
         runOnAll(clients, bystander, (client, path) -> set(client, path, DATA_BYTES));
         runOnAll(clients, bystander, (client, path) -> assertTrue(get(client, path) > DATA_BYTES));
+        runOnAll(clients, bystander, MemoryBudgetTest::setPipelined);
+        runOnAll(clients, bystander, MemoryBudgetTest::sendAndHangUp);
+        runOnAll(List.of(connect(0)), bystander, (client, path) -> set(client, path, DATA_BYTES));
 
         for (ServerProcess server : servers) {
             assertTrue(server.isAlive() && !server.log().contains("OutOf"), server.logTail());
@@ -180,11 +183,31 @@ class MemoryBudgetTest {
         client.write(head.array(), 0, head.length());
     }
 
-    private static void set(FrameSocket client, String path, int bytes) throws IOException {
+    private static void sendSet(FrameSocket client, String path, int bytes) throws IOException {
         beginSet(client, path, bytes);
         client.write(DATA, 0, bytes);
         client.write(new byte[] {-1, -1, -1, -1}, 0, Integer.BYTES);
+    }
+
+    private static void set(FrameSocket client, String path, int bytes) throws IOException {
+        sendSet(client, path, bytes);
         readReply(client);
+    }
+
+    private static void setPipelined(FrameSocket client, String path) throws IOException {
+        int[] sizes = {15_000, 1_500, 1_500, 40_000, 1_500, 15_000, 15_000, 100, 15_000};
+        for (int bytes : sizes) {
+            sendSet(client, path, bytes);
+        }
+        for (int i = 0; i < sizes.length; i++) {
+            readReply(client);
+        }
+    }
+
+    /** A server reads all that is left in a closed socket, even a paused one. */
+    private static void sendAndHangUp(FrameSocket client, String path) throws IOException {
+        sendSet(client, path, 100_000);
+        client.close();
     }
 
     private static int get(FrameSocket client, String path) throws IOException {

@@ -19,7 +19,7 @@ public final class LargeReplyQueue {
     private static final int POLL_MILLIS = 2;
 
     /** After this many polls without room, the clients that hold the most are taken to have stopped reading. */
-    private static final int STALLED_POLLS = 500;
+    private static final int STALLED_POLLS = 1000;
 
     private static final int READS_PER_POLL = 4;
 

@@ -1,6 +1,7 @@
 package org.lockstep.log.znodes;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.wire.MemoryShare;
 
 /**
  * When checkpoints write {@link Deltas}, and how these are merged.
@@ -13,11 +14,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record DeltaLimits(long minLeafPages, int minUpdates, int minTableEntries, int maxTableEntries, int slicePages) {
-    /** A table may have one entry for this many bytes of heap. Its index takes about 20 bytes per entry. */
-    private static final int HEAP_BYTES_PER_ENTRY = 512;
+    /** About what the index takes for each entry of a table. */
+    private static final int INDEX_BYTES_PER_ENTRY = 20;
 
     static DeltaLimits forHeap(long heapBytes) {
-        int maxEntries = (int) Math.min(1 << 20, heapBytes / HEAP_BYTES_PER_ENTRY);
+        int maxEntries = (int) Math.min(1 << 20, MemoryShare.DELTA_INDEX.ofHeap(heapBytes) / INDEX_BYTES_PER_ENTRY);
         return new DeltaLimits(4096, 64, Math.min(200_000, maxEntries), maxEntries, 512);
     }
 }

@@ -87,6 +87,18 @@ class ServerConfigTest {
     }
 
     @Test
+    void limitsThatOvercommitTheHeapApplyWithAWarning() throws Exception {
+        long half = Runtime.getRuntime().maxMemory() / 2;
+        Properties settings = new Properties();
+        settings.setProperty("dataDir", "data");
+        settings.setProperty("clientPort", "2181");
+        settings.setProperty("watchBytes", Long.toString(half));
+        ServerConfig config = ServerConfig.of(settings);
+        assertEquals(half, config.watchBytes());
+        assertTrue(config.warnings().toString().contains("clients can exhaust it"), config.warnings().toString());
+    }
+
+    @Test
     void readsWhatTheFileSays() throws ConfigException {
         ServerConfig config = read("dataLogDir=/log", "clientPortAddress=127.0.0.1", "tickTime=2000", "minSessionTimeout=500",
             "maxSessionTimeout=9000", "maxClientCnxns=0", "maxCnxns=7", "clientPortListenBacklog=5", "globalOutstandingLimit=9",

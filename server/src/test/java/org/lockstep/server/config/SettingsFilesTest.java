@@ -46,21 +46,44 @@ class SettingsFilesTest {
 
     private static final String LIMITS_AND_FORMATS = """
 
+        ## Memory budget
+
+        Each kind of data has a fixed share of the memory, and all shares can be full at once. They add up to 90% of the heap and 36% of
+        direct memory (`-XX:MaxDirectMemorySize`, counted up to the size of the heap). The server warns if `cacheBytes`, `watchBytes` and
+        `ephemeralBytes` raise the total above the heap. The `memory_*` [metrics](metrics.md) show input, queued requests and output.
+
+        | data | heap | direct | when the share is full |
+        |---|---|---|---|
+        | Requests being received, and large ones until they are answered | 5% | 5% | From half full, requests above 2 KiB wait in their sockets |
+        | Queued requests | 4% | | Connections with a queued request are not read |
+        | Writes being replicated | 3% | | Writers are not read, and writes of 2 KiB or more wait |
+        | Changes not yet checkpointed | 20% | | The same |
+        | Index of [deltas](internals/storage.md#deltas) | 4% | | They are merged |
+        | `cacheBytes`, and large child lists | 8% + 4% | | Entries are evicted |
+        | `watchBytes` | 12% | | BADARGUMENTS |
+        | `ephemeralBytes` | 12% | | BADARGUMENTS |
+        | A response that is not streamed (at most 64 MiB) | 6% | | MARSHALLINGERROR, logged |
+        | Streamed responses | 8% | | The client that holds the most is disconnected and logged |
+        | Unsent output | | 25% | From half full, responses of 16 KiB or more wait. When full, the client with the most is disconnected and logged |
+        | Audit log queue | 1% | | Entries are dropped and counted |
+        | Admin responses | 3% | 6% | Long lists are cut short; the longest idle connection is closed |
+
+        Waiting requests are served in order of arrival. Other clients' pings and small requests pass them, and their sessions do not
+        expire. A client may still give up and reconnect if its request waits for most of its session timeout. Clients that stall for two
+        seconds in a large request or response are disconnected, but only if others are waiting for their memory.
+
+        Connections are outside the budget. Each takes a few KiB, and up to 12 KiB more for its input; with TLS, several times as much.
+        Set `maxCnxns` if a server with a small heap could get tens of thousands of them.
+
         ## Built-in limits
 
         | resource | limit | when exceeded |
         |---|---|---|
-        | Partly received requests | 1/8 of direct memory | The client with the oldest one is disconnected |
         | Queued requests of one client | 4 MiB | Its socket is not read |
-        | Reads queued behind writes, all clients | 1/16 of the heap | Sockets are not read |
         | Unsent output of one client (only watch events get this far) | 64 MiB | It is disconnected and logged |
-        | Unsent output of all clients | 1/4 of the heap or of `-XX:MaxDirectMemorySize` | The client with the most is disconnected and logged |
-        | A listing or a znode's data in one piece | 1/32 of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
+        | A listing or a znode's data in one piece | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
         | Streamed responses | 64 at a time | Further ones wait |
-        | Memory held by streamed responses | 1/4 of the heap | The client that holds the most is disconnected and logged |
-        | Any other read response | 1/16 of the heap, at most 64 MiB | MARSHALLINGERROR, logged |
-        | Admin and `/metrics` connections | 200; unsent output 1/16 of the heap | The longest idle one is closed, so health checks get through |
-        | Changes not yet on disk | 1/5 of the heap | Sockets are not read |
+        | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |
         | In-flight writes of 16 KiB or more, per server | 2 MiB; multis count four times | They queue, one per connection; other clients' smaller writes pass |
         | In-flight multis, per server | 256 KiB | They queue, because applying one blocks other writes |
         | In-flight quota changes, per server | 1 | They queue; after a large one, other writes get nine times as long first |

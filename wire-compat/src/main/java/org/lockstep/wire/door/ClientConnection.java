@@ -96,6 +96,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private IoThreadReader ioReader;
     private Phase phase = Phase.FIRST_BYTES;
     private final FrameQueue input = new FrameQueue();
+    private ReadSizes readSizes;
     private InputAccount account;
     private ByteBuf output;
     private int pauses;
@@ -508,7 +509,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        account = new InputAccount(this, budget, input, ReadSizes.of(ctx.channel(), budget));
+        readSizes = ReadSizes.of(ctx.channel(), budget);
+        account = new InputAccount(this, budget, input, readSizes);
         if (ioReader == null) {
             splitter = new FrameSplitter(options.frameBytesMax(), ctx.alloc());
         }
@@ -533,6 +535,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             }
             endBurst();
         } else {
+            if (readSizes.isOverrun()) {
+                splitter.close();
+            }
             splitter.split((ByteBuf) message, input);
             onInput();
         }

@@ -24,15 +24,18 @@ final class FrameLane {
     private static final int CHECK_MILLIS = 250;
 
     /** Counting checks instead of time keeps a pause of this server from being blamed on its clients. */
-    private static final int STALLED_CHECKS = 4;
+    private static final int STALLED_CHECKS = 8;
 
     /** A client that moves less than this fraction of its bytes during those checks has stalled. */
-    private static final int PROGRESS_PARTS = 16;
+    private static final int PROGRESS_PARTS = 32;
 
     private static final class Holding {
         long bytes;
         long progressMark;
         int idleChecks;
+
+        /** Whether the socket's thread has had time to read since the last check. */
+        volatile boolean polled = true;
     }
 
     private final EventLoop loop;
@@ -129,7 +132,13 @@ final class FrameLane {
             holding.idleChecks = 0;
             return false;
         }
-        return ++holding.idleChecks >= STALLED_CHECKS;
+        if (holding.polled) {
+            holding.polled = false;
+            holding.idleChecks++;
+            EventLoop socketLoop = account.connection().channel().eventLoop();
+            socketLoop.schedule(() -> holding.polled = true, 0, TimeUnit.NANOSECONDS);
+        }
+        return holding.idleChecks >= STALLED_CHECKS;
     }
 
     private static void close(ClientConnection connection) {

@@ -45,7 +45,7 @@ final class IoThreadReader extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf input = (ByteBuf) message;
-        if (discarding) {
+        if (discarding || readSwitch.isOverrun()) {
             splitter.close();
         }
         if (pending == null) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +20,9 @@ final class ReadSizes extends AdaptiveRecvByteBufAllocator {
 
     /** The bytes of the reserved frame that have not been read yet. */
     private final AtomicInteger credit = new AtomicInteger();
+
+    /** Whether the client has hung up. Belongs to the socket's thread. */
+    private boolean hungUp;
 
     private ReadSizes(InputBudget budget) {
         this.budget = budget;
@@ -45,6 +49,14 @@ final class ReadSizes extends AdaptiveRecvByteBufAllocator {
         return budget.isTight() ? Math.max(InputBudget.SMALL_BYTES, credit.get()) : Integer.MAX_VALUE;
     }
 
+    /**
+     * Whether the current read must be discarded, with all that follows it. When a client hangs up, Netty's epoll
+     * transport empties its socket even if that is paused. To be called on the socket's thread.
+     */
+    boolean isOverrun() {
+        return hungUp && budget.isTight();
+    }
+
     @Override
     @SuppressWarnings("deprecation") // Netty's own signature names the deprecated type
     public Handle newHandle() {
@@ -54,13 +66,24 @@ final class ReadSizes extends AdaptiveRecvByteBufAllocator {
     private final class LimitedHandle extends DelegatingHandle implements ExtendedHandle {
         private final ExtendedHandle adaptive;
 
+        /** Netty does not report a hang-up until it has read everything, but it stops asking whether to continue. */
+        private boolean readExpected;
+
         LimitedHandle(ExtendedHandle adaptive) {
             super(adaptive);
             this.adaptive = adaptive;
         }
 
         @Override
+        public void reset(ChannelConfig config) {
+            super.reset(config);
+            readExpected = true;
+        }
+
+        @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
+            hungUp |= !readExpected;
+            readExpected = false;
             return allocator.ioBuffer(Math.min(guess(), allowedBytes()));
         }
 
@@ -74,7 +97,14 @@ final class ReadSizes extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public boolean continueReading(UncheckedBooleanSupplier maybeMoreData) {
+            readExpected = true;
             return adaptive.continueReading(maybeMoreData);
+        }
+
+        @Override
+        public boolean continueReading() {
+            readExpected = true;
+            return super.continueReading();
         }
     }
 }

@@ -34,6 +34,11 @@ final class ReadSwitch {
         addInTransit(-bytes);
     }
 
+    /** As {@link ReadSizes#isOverrun}. */
+    boolean isOverrun() {
+        return readSizes.isOverrun();
+    }
+
     synchronized void setWanted(boolean value) {
         wanted = value;
         update();
