@@ -4,7 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import org.jspecify.annotations.NullMarked;
 
-/** Publishes how much of the memory budget clients use. Other threads read the values, so they may be slightly stale. */
+/** Publishes how much of the memory budget clients use. Other threads read the values, which may be slightly stale. */
 @NullMarked
 final class MemoryGauges {
     private final MetricRegistry metrics;

@@ -59,7 +59,13 @@ final class ReadStage implements Stage {
     private final LargeReplies large = new LargeReplies(INLINE_BYTES_MAX, MemoryShare.STREAMED_REPLIES.ofHeap());
     private @Nullable ProviderAuth providers;
 
-    ReadStage(RequestOrder order, Replies replies, ReplyStreams streams, LargeReplyQueue largeReplyQueue, BackgroundTasks tasks, FrontendClock clock) {
+    ReadStage(
+            RequestOrder order,
+            Replies replies,
+            ReplyStreams streams,
+            LargeReplyQueue largeReplyQueue,
+            BackgroundTasks tasks,
+            FrontendClock clock) {
         this.order = order;
         this.state = order.state();
         this.fresh = order.freshReads();

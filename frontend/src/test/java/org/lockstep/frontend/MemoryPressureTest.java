@@ -98,7 +98,8 @@ class MemoryPressureTest {
                 idle.ask(OpCode.GET_DATA, RawClient.getBody("/", false));
             }
             FrontendRig.await(() -> rig.server(1).queued(idle) > 0
-                    || rig.on(() -> !rig.server(1).frontend.connectionOf(idle.sessionId).reading()));
+                    || rig.on(() ->
+                            !rig.server(1).frontend.connectionOf(idle.sessionId).reading()));
         }
         assertTrue(gauge("output.bytes") < FrontendRig.UNREAD_BYTES_MAX / 2 + 2 * LARGE_BYTES);
         assertEquals(ErrorCode.OK, reader.exists("/"));

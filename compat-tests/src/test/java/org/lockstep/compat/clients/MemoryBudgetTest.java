@@ -20,15 +20,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.JuteWriter;
-import org.lockstep.wire.OpCode;
-import org.lockstep.wire.Perms;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.compat.wire.FrameSocket;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
+import org.lockstep.wire.Perms;
 
 /**
  * Clients together send and request more data than the server has memory. All of them are answered, and so is a

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Reserves memory for whole frames, in the order in which connections ask. It counts the reserved frames and the
- * unanswered requests of its size class. The last reservation may exceed the limit, so a frame of any size gets its turn.
+ * unanswered requests of its size class. The last reservation may exceed the limit, so any frame gets its turn.
  *
  * <p>Clients that stop sending or reading keep their memory until they hold half of the lane while others wait. Then
  * they are closed. Runs on the main event loop.

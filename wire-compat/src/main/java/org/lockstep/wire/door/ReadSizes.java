@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Chooses how much is read from one socket at a time. While memory is {@linkplain InputBudget#isTight tight}, that is
- * the rest of a reserved frame or else very little. One full-sized read from each of thousands of sockets would not fit.
+ * the rest of a reserved frame or else very little. One full read from each of thousands of sockets would not fit.
  */
 @NullMarked
 final class ReadSizes extends AdaptiveRecvByteBufAllocator {
