@@ -78,7 +78,7 @@ class EnsembleUpgradeTest {
 
     @Test
     void aRollingUpgradeAndTheWayBackLoseNothingAndActivationShutsTheOldReleaseOut() throws Exception {
-        start(Release.latest());
+        start(Release.lastOfLevel1());
         String servers = ensemble.connectString();
         ZooKeeper owner = TwoEnsembles.connect(servers);
         EveryKind.make(owner, "/app", true);
@@ -102,21 +102,36 @@ class EnsembleUpgradeTest {
             awaitFeatureLevel2();
             assertWorking(writers, locks);
 
-            writers.stop();
-            locks.stop();
-            assertEqualTreesWithoutRepair();
-            assertEquals(0, writers.expired());
-            assertEquals(0, writers.backwards());
-            TwoEnsembles.until("the reader is connected", () -> owner.getState().isConnected());
-            assertEquals(Set.of(), writers.missing(owner));
-            TreeText.assertSame(app, TreeText.of(owner, "/app"));
-            System.out.printf(
-                    "%s writes and %s lock acquisitions; longest pause %s ms%n",
-                    writers.count(), locks.acquisitions(), writers.takeLongestGapMillis());
+            assertNothingLost(owner, app, writers, locks);
         } finally {
             owner.close();
         }
         assertOldReleaseIsShutOut();
+    }
+
+    @Test
+    void aRollingUpgradeAtLevel2AndTheWayBackLoseNothing() throws Exception {
+        start(Release.latest());
+        awaitFeatureLevel2();
+        String servers = ensemble.connectString();
+        ZooKeeper owner = TwoEnsembles.connect(servers);
+        try (LiveClients writers = new LiveClients(servers, 3);
+                LockHolders locks = new LockHolders(servers, 2)) {
+            EveryKind.make(owner, "/app", true);
+            Map<String, String> app = TreeText.of(owner, "/app");
+            replace(0, Stop.WIPE, Build.NEW, writers, locks);
+            for (int index = 0; index < SERVERS; index++) {
+                write(ensemble.server(index), 10, 900_000);
+            }
+            replace(1, Stop.KILL, Build.NEW, writers, locks);
+            replace(2, Stop.CLEAN, Build.NEW, writers, locks);
+            write(ensemble.server(0), 10, 900_000);
+            replace(0, Stop.KILL, Build.OLD, writers, locks);
+
+            assertNothingLost(owner, app, writers, locks);
+        } finally {
+            owner.close();
+        }
     }
 
     /** The releases feed a session's end into the rolling digest in different orders, and server 1 applies it late. */
@@ -143,6 +158,21 @@ class EnsembleUpgradeTest {
 
         ensemble.server(0).stop();
         old.assertRefusesDirectory(ensemble.server(0), options.get(0));
+    }
+
+    private void assertNothingLost(ZooKeeper owner, Map<String, String> app, LiveClients writers, LockHolders locks)
+            throws Exception {
+        writers.stop();
+        locks.stop();
+        assertEqualTreesWithoutRepair();
+        assertEquals(0, writers.expired());
+        assertEquals(0, writers.backwards());
+        TwoEnsembles.until("the reader is connected", () -> owner.getState().isConnected());
+        assertEquals(Set.of(), writers.missing(owner));
+        TreeText.assertSame(app, TreeText.of(owner, "/app"));
+        System.out.printf(
+                "%s writes and %s lock acquisitions; longest pause %s ms%n",
+                writers.count(), locks.acquisitions(), writers.takeLongestGapMillis());
     }
 
     private void replace(int index, Stop how, Build build, LiveClients writers, LockHolders locks) throws Exception {

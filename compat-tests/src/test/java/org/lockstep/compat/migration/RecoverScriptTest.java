@@ -176,7 +176,7 @@ class RecoverScriptTest {
     }
 
     static List<Release> releases() throws Exception {
-        return Release.all();
+        return List.of(Release.first(), Release.lastOfLevel1());
     }
 
     @ParameterizedTest
@@ -190,8 +190,8 @@ class RecoverScriptTest {
                 temp.resolve("standalone/zoo.cfg"),
                 List.of("dataDir=" + ensemble.server(0).dataDir(), "clientPort=0"));
 
-        // The latest release starts only at feature level 1.
-        try (ServerProcess server = new LockstepProcess(Release.latest().install(alone))) {
+        // This release starts only at feature level 1.
+        try (ServerProcess server = new LockstepProcess(Release.lastOfLevel1().install(alone))) {
             String report = succeeded(recover(server, "--yes"));
             assertTrue(report.contains("Feature level        1"), report);
             ZooKeeper client = connect(server.start());

@@ -42,6 +42,11 @@ record Release(String commit, Path home) {
         return all().get(0);
     }
 
+    /** The last release that knows only feature level 1. */
+    static Release lastOfLevel1() throws IOException, InterruptedException {
+        return all().get(1);
+    }
+
     static Release latest() throws IOException, InterruptedException {
         return all().get(all().size() - 1);
     }

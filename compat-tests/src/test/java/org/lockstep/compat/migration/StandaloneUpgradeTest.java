@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
@@ -117,7 +120,7 @@ class StandaloneUpgradeTest {
 
     @Test
     void aServerCanGoBackUntilTheNewFeatureLevelIsActive() throws Exception {
-        Release old = Release.latest();
+        Release old = Release.lastOfLevel1();
         start(old.install(options("server")));
         EveryKind.make(client, "/old", true);
         Release.installThisBuild(options);
@@ -140,6 +143,49 @@ class StandaloneUpgradeTest {
         old.assertRefusesDirectory(server, options);
     }
 
+    @Test
+    void segmentsAndLargeValuesSurviveKillsInBothDirections() throws Exception {
+        Release old = Release.latest();
+        start(old.install(options("server")).set("checkpointMillis", "3600000"));
+        createLargeValues("/checkpointed");
+        assertSurvivesRestart(false);
+
+        createLargeValues("/old");
+        Release.installThisBuild(options);
+        assertSurvivesRestart(true);
+
+        createLargeValues("/new");
+        old.install(options);
+        assertSurvivesRestart(true);
+    }
+
+    /** Writes until the log keeps values in segments, which it does only with 2 GiB of free disk space. */
+    private void createLargeValues(String parent) throws Exception {
+        client.create(parent, null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        Random random = new Random(parent.hashCode());
+        TwoEnsembles.until("a segment holds a value", () -> {
+            byte[] value = {};
+            for (int bytes : new int[] {100, 5_000, 70_000, 900_000}) {
+                value = new byte[bytes];
+                random.nextBytes(value);
+                client.create(parent + "/", value, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
+            }
+            return isInSegment(new String(value, 0, 32, StandardCharsets.ISO_8859_1));
+        });
+    }
+
+    private boolean isInSegment(String bytes) throws IOException {
+        try (DirectoryStream<Path> segments =
+                Files.newDirectoryStream(server.dataDir().resolve("lockstep-3"), "tail.segment.*")) {
+            for (Path segment : segments) {
+                if (Files.readString(segment, StandardCharsets.ISO_8859_1).contains(bytes)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** The tree includes the client's ephemerals, and is read with the same session. */
     private void assertSurvivesRestart(boolean kill) throws Exception {
         Map<String, String> before = TreeText.of(client);
@@ -159,9 +205,13 @@ class StandaloneUpgradeTest {
         TreeText.assertSame(before, TreeText.of(client));
     }
 
-    @Test
-    void backupsOfTheLatestReleaseAreRestored() throws Exception {
-        Release old = Release.latest();
+    static Stream<Release> releasesWithBackups() throws Exception {
+        return Release.all().stream().skip(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithBackups")
+    void backupsAreRestored(Release old) throws Exception {
         String adminPort = Integer.toString(FreePorts.next());
         start(old.install(options("server"))
                 .set("admin.enableServer", "true")
@@ -180,6 +230,7 @@ class StandaloneUpgradeTest {
                 return find(followed, "order.") != null;
             });
             EveryKind.make(client, "/after", true);
+            client.create("/large", new byte[900_000], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             String zxid =
                     "0x" + Long.toHexString(client.setData("/after", null, -1).getMzxid());
             String state = find(followed, "state.").toString();
