@@ -88,6 +88,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has rejected connections because of maxClientCnxns, maxCnxns or connection_throttle_tokens"
+      - alert: NoFilesForClients
+        expr: increase(lockstep_refused_open_files_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has refused clients because of its limit of open files (ulimit -n)"
       - alert: FewFilesLeft
         expr: open_file_descriptor_count / max_file_descriptor_count > 0.85 and on (job, instance) lockstep_serving
         for: 5m

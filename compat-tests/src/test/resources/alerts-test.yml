@@ -290,6 +290,20 @@ tests:
             exp_annotations:
               summary: "a has rejected connections because of maxClientCnxns, maxCnxns or connection_throttle_tokens"
       - {eval_time: 20m, alertname: ConnectionsRejected, exp_alerts: []}
+  - name: clients are refused to keep file descriptors for storage
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_refused_open_files_total{job="zk", instance="a"}', values: 3x9 4x19}
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x60}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: NoFilesForClients, exp_alerts: []}
+      - eval_time: 10m
+        alertname: NoFilesForClients
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a has refused clients because of its limit of open files (ulimit -n)"
+      - {eval_time: 20m, alertname: NoFilesForClients, exp_alerts: []}
   - name: file descriptors run out
     interval: 1m
     input_series:

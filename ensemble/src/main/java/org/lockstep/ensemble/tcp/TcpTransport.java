@@ -5,11 +5,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,7 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class TcpTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
     private static final long TICK_MILLIS = 250;
-    private static final int ARRIVALS_MAX = 256;
 
     private final EventLoop loop;
     private final Door door;
@@ -48,7 +45,7 @@ public final class TcpTransport implements Transport {
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private Peer[] peerList;
     private final Map<Integer, AddressHint> unusedHints = new LinkedHashMap<>();
-    private final Set<Channel> arrivals = new HashSet<>();
+    private final Arrivals arrivals = new Arrivals();
     private UUID ensembleId;
     private int featureLevel = SharedSettings.LEVEL_MIN;
     private PeerConnection heardLast;
@@ -333,12 +330,16 @@ public final class TcpTransport implements Transport {
 
     /** A connection has come through the door. */
     void arrived(Channel channel) {
-        if (closed || arrivals.size() >= ARRIVALS_MAX) {
+        if (closed) {
             channel.close();
             return;
         }
-        arrivals.add(channel);
-        channel.closeFuture().addListener(gone -> arrivals.remove(channel));
+        Channel displaced = arrivals.add(channel);
+        if (displaced != null) {
+            rareLog.warn("displaced", "Closed the connection from " + Sockets.remote(displaced) + " to the peer port: more than "
+                    + Arrivals.MAX + " have not completed the handshake. Allow only the other servers to reach this port");
+            displaced.close();
+        }
         if (options.security() != null) {
             options.security().guardArrival(channel);
         }
@@ -521,7 +522,7 @@ public final class TcpTransport implements Transport {
         }
         closed = true;
         ticker.cancel(false);
-        Set.copyOf(arrivals).forEach(Channel::close);
+        arrivals.closeAll();
         peers.values().forEach(peer -> peer.close(lives));
         frames.forget();
     }

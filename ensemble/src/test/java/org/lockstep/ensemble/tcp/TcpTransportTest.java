@@ -10,6 +10,8 @@ import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -326,6 +328,34 @@ class TcpTransportTest {
         TestNode.awaitConnected(one, two);
         one.send(2, new Message.JoinRequest(1));
         TestNode.await("a message", () -> two.messages().contains(new Message.JoinRequest(1)));
+    }
+
+    @Test
+    void idleConnectionsKeepNoPeerOutAndDisplaceOnlyThoseOfTheirOwnAddress() throws IOException {
+        InetAddress host = InetAddress.getByName("127.0.0.1");
+        PeerAddress first = new PeerAddress(1, "127.0.0.1", Ports.free());
+        PeerAddress second = new PeerAddress(2, "127.0.0.1", Ports.free());
+        // Server 1 has a wrong port for server 2, so only server 2 can make the connection.
+        TestNode one = new TestNode(1, TestNode.patient(first, List.of(new PeerAddress(2, "127.0.0.1", Ports.free())))).open();
+        opened.add(one);
+        List<Socket> idle = new ArrayList<>();
+        try (Socket slowPeer = new Socket(host, first.port(), InetAddress.getByName("127.0.0.2"), 0)) {
+            for (int i = 0; i < 300; i++) {
+                idle.add(new Socket(host, first.port()));
+            }
+            idle.get(0).setSoTimeout(20_000);
+            assertEquals(-1, idle.get(0).getInputStream().read());
+
+            TestNode two = new TestNode(2, TestNode.patient(second, List.of(first))).open();
+            opened.add(two);
+            TestNode.awaitConnected(one, two);
+            slowPeer.setSoTimeout(1);
+            assertThrows(SocketTimeoutException.class, () -> slowPeer.getInputStream().read());
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import org.lockstep.wire.door.FileReserve;
 
 /** Memory, open files and the clock. The limits of a container count as the machine's. */
 final class MachineCheck {
@@ -30,10 +31,11 @@ final class MachineCheck {
     }
 
     static void files(long max, Report report) {
+        String line = "the limit is " + max + ", of which " + FileReserve.size(max) + " are reserved for storage and peers";
         if (max < FILES_MIN) {
-            report.warn("open files", "the limit is " + max + ", and each client needs one; raise ulimit -n");
+            report.warn("open files", line + ", and each client needs one; raise ulimit -n");
         } else {
-            report.ok("open files", "the limit is " + max);
+            report.ok("open files", line);
         }
     }
 

@@ -5,7 +5,10 @@ import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
+import org.lockstep.wire.door.FileReserve;
 
 /**
  * Bounds how many connections there are, and what waits to be read by all of them together. Above that the one is closed that has
@@ -14,10 +17,14 @@ import java.util.Map;
  */
 @Sharable
 final class OpenConnections extends ChannelInboundHandlerAdapter {
+    private static final int MAX_IN_FILE_RESERVE = 16;
+
     private final int max;
     private final long unreadBytesMax;
     /** What each has still to read, those first that have asked for nothing for longest. */
     private final Map<Channel, Long> unread = new LinkedHashMap<>();
+    /** Those that use a reserved file descriptor, in the same order. */
+    private final Set<Channel> inFileReserve = new LinkedHashSet<>();
     private long unreadBytes;
 
     OpenConnections(int max, long unreadBytesMax) {
@@ -28,6 +35,12 @@ final class OpenConnections extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) throws Exception {
         unread.put(context.channel(), 0L);
+        if (FileReserve.contains(context.channel())) {
+            inFileReserve.add(context.channel());
+        }
+        if (inFileReserve.size() > MAX_IN_FILE_RESERVE) {
+            close(inFileReserve.iterator().next());
+        }
         if (unread.size() > max) {
             close(unread.keySet().iterator().next());
         }
@@ -41,6 +54,7 @@ final class OpenConnections extends ChannelInboundHandlerAdapter {
     }
 
     private void forget(Channel channel) {
+        inFileReserve.remove(channel);
         Long bytes = unread.remove(channel);
         unreadBytes -= bytes == null ? 0 : bytes;
     }
@@ -50,6 +64,9 @@ final class OpenConnections extends ChannelInboundHandlerAdapter {
         Long bytes = unread.remove(channel);
         if (bytes != null) {
             unread.put(channel, bytes);
+        }
+        if (inFileReserve.remove(channel)) {
+            inFileReserve.add(channel);
         }
     }
 
