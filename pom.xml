@@ -178,6 +178,26 @@
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version></plugin>
+        <plugin>
+          <!-- Sets lockstep.commit, unless -Dlockstep.commit is given, and stores it as a resource. Only for modules that name this plugin. -->
+          <artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version>
+          <executions>
+            <execution>
+              <id>commit</id>
+              <phase>initialize</phase>
+              <goals><goal>run</goal></goals>
+              <configuration>
+                <exportAntProperties>true</exportAntProperties>
+                <target>
+                  <exec executable="sh" outputproperty="lockstep.commit" failonerror="true">
+                    <arg file="${project.basedir}/../.mvn/commit.sh" />
+                  </exec>
+                  <echo file="${project.build.outputDirectory}/lockstep-commit.properties" message="lockstep.commit=${lockstep.commit}" />
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.14</version></plugin>

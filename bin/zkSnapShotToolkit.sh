@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Stands in for ZooKeeper's tool of this name, and says what to use instead.
+[[ ${1:-} != --version ]] || exec "$(dirname "$(readlink -f "$0")")/zkServer.sh" version
 message="zkSnapShotToolkit.sh: there are no snapshots in Lockstep. To list the znodes of a running server, use bin/zkCli.sh ls -R /. For a stopped server, bin/zkExport.sh writes a snapshot that ZooKeeper's own tool can read."
 if [[ ${1:-} == -h || ${1:-} == --help ]]; then
     echo "$message"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Stands in for ZooKeeper's tool of this name, and says what to use instead.
+[[ ${1:-} != --version ]] || exec "$(dirname "$(readlink -f "$0")")/zkServer.sh" version
 message="zkSnapshotComparer.sh: there are no snapshots in Lockstep. bin/zkExport.sh writes a stopped server's znodes as a snapshot that ZooKeeper's own tool can compare."
 if [[ ${1:-} == -h || ${1:-} == --help ]]; then
     echo "$message"

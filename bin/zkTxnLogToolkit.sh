@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Stands in for ZooKeeper's tool of this name, and says what to use instead.
+[[ ${1:-} != --version ]] || exec "$(dirname "$(readlink -f "$0")")/zkServer.sh" version
 message="zkTxnLogToolkit.sh: there are no ZooKeeper transaction logs in Lockstep. The server checks its own log at every start and reports any damage. bin/zkServer.sh doctor checks the disk."
 if [[ ${1:-} == -h || ${1:-} == --help ]]; then
     echo "$message"

@@ -58,6 +58,24 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>version-files</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <echo file="${project.build.directory}/VERSION">Lockstep ${project.version} (commit ${lockstep.commit})${line.separator}</echo>
+                <copy file="${basedir}/src/helm/lockstep/Chart.yaml" todir="${project.build.directory}">
+                  <filterchain><replacestring from="commit: unknown" to="commit: &quot;${lockstep.commit}&quot;" /></filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- The jars come from Maven's resolution, not from the modules' target/lib, where old versions pile up. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
@@ -142,6 +160,7 @@
         <configuration>
           <systemPropertyVariables>
             <lockstep.version>${project.version}</lockstep.version>
+            <lockstep.commit>${lockstep.commit}</lockstep.commit>
             <lockstep.localRepository>${settings.localRepository}</lockstep.localRepository>
           </systemPropertyVariables>
         </configuration>

@@ -45,6 +45,7 @@
       <resource><directory>src/main/resources</directory><excludes><exclude>*.properties</exclude></excludes></resource>
     </resources>
     <plugins>
+      <plugin><artifactId>maven-antrun-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>

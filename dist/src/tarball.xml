@@ -11,7 +11,8 @@
       <excludes><exclude>simulate.sh</exclude><exclude>zkBench.sh</exclude></excludes>
     </fileSet>
     <fileSet><directory>${basedir}/../conf</directory><outputDirectory>conf</outputDirectory><excludes><exclude>zoo.cfg</exclude></excludes></fileSet>
-    <fileSet><directory>${basedir}/src/helm</directory><outputDirectory>helm</outputDirectory></fileSet>
+    <fileSet><directory>${basedir}/src/helm</directory><outputDirectory>helm</outputDirectory><excludes><exclude>*/Chart.yaml</exclude></excludes></fileSet>
+    <fileSet><directory>${project.build.directory}</directory><outputDirectory>helm/lockstep</outputDirectory><includes><include>Chart.yaml</include></includes></fileSet>
     <fileSet><directory>${basedir}/../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
     <fileSet><directory>${basedir}/..</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>CHANGELOG.md</include></includes></fileSet>
     <fileSet><directory>${basedir}/src/deb</directory><outputDirectory>systemd</outputDirectory><includes><include>rdma.conf</include></includes></fileSet>
@@ -25,7 +26,7 @@
     </fileSet>
     <fileSet>
       <directory>${project.build.directory}</directory><outputDirectory>.</outputDirectory>
-      <includes><include>lib/**</include><include>THIRD-PARTY-NOTICES.txt</include></includes>
+      <includes><include>lib/**</include><include>THIRD-PARTY-NOTICES.txt</include><include>VERSION</include></includes>
     </fileSet>
   </fileSets>
 </assembly>

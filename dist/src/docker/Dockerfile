@@ -1,4 +1,5 @@
-# After mvn package, from the root of the source tree: docker build -t lockstep -t lockstep:0.4.0 -f dist/src/docker/Dockerfile dist
+# After mvn package, from the root of the source tree:
+#   docker build -t lockstep -t lockstep:0.4.0 --build-arg COMMIT=$(.mvn/commit.sh) -f dist/src/docker/Dockerfile dist
 FROM eclipse-temurin:17-jre
 
 ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \
@@ -20,6 +21,9 @@ RUN mv /lockstep-* /lockstep \
     && install -d -o zookeeper -g root -m 775 /conf /data /datalog /logs \
     && cp /lockstep/conf/logback*.xml /conf/ \
     && zkServer.sh prepare
+
+ARG COMMIT=unknown
+LABEL org.opencontainers.image.title=Lockstep org.opencontainers.image.version=0.4.0 org.opencontainers.image.revision=$COMMIT
 
 VOLUME ["/data", "/datalog", "/logs"]
 # client port, the two server ports, admin server

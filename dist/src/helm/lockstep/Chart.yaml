@@ -4,4 +4,7 @@ description: A Lockstep ensemble, a drop-in replacement for Apache ZooKeeper
 type: application
 version: 0.4.0
 appVersion: 0.4.0
+annotations:
+  # The build fills this in for the packages.
+  commit: unknown
 kubeVersion: ">=1.25.0-0"

@@ -20,7 +20,7 @@ while read -r instruction rest; do
         'ADD target/lockstep-*.tar.gz /') tar -xzf /tmp/given/lockstep-*.tar.gz -C / ;;
         'RUN apt-get '*) ;; # There is no network here.
         'RUN '*) sh -c "$rest" </dev/null ;;
-        'FROM '* | 'VOLUME '* | 'EXPOSE '* | 'ENTRYPOINT '* | 'CMD '* | ' ') ;;
+        'FROM '* | 'ARG '* | 'LABEL '* | 'VOLUME '* | 'EXPOSE '* | 'ENTRYPOINT '* | 'CMD '* | ' ') ;;
         *)
             echo "build-image.sh does not know this instruction: $instruction $rest" >&2
             exit 1

@@ -33,7 +33,7 @@ final class Arguments {
             return false;
         }
         if (parser.isVersionHelpRequested()) {
-            out.println("zkBench, Lockstep " + Version.lockstep());
+            out.println("zkBench, Lockstep " + Version.withCommit());
             return false;
         }
         return true;

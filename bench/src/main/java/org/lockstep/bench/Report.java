@@ -169,7 +169,7 @@ final class Report {
                 "Run of %s: Lockstep %s and Apache ZooKeeper %s on JDK %s, with %s MB of heap per server."
                         .formatted(
                                 LocalDate.now(ZoneOffset.UTC),
-                                Version.lockstep(),
+                                Version.withCommit(),
                                 Version.zooKeeper(),
                                 System.getProperty("java.version"),
                                 topic == ReportTopic.GROWTH ? Growth.HEAP_MEGABYTES : options.heapMegabytes()),

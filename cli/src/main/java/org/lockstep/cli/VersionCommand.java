@@ -14,9 +14,7 @@ import picocli.CommandLine.IVersionProvider;
 final class VersionCommand extends Tool implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        return new String[] {
-            "Lockstep, version " + Version.lockstep() + ", serving clients of Apache ZooKeeper " + Version.zooKeeper()
-        };
+        return new String[] {Version.line()};
     }
 
     @Override

@@ -84,7 +84,7 @@ class LockstepTest {
         assertEquals(new Result(2, "", help.out()), run());
         Result version = run("--version");
         assertEquals(0, version.code());
-        assertTrue(version.out().startsWith("Lockstep, version " + Version.lockstep() + ","), version.out());
+        assertTrue(version.out().startsWith("Lockstep, version " + Version.withCommit() + ","), version.out());
     }
 
     @Test

@@ -26,14 +26,18 @@ record Archive(Map<String, byte[]> files, Map<String, String> links) {
     }
 
     static Archive ofDeb(Path file) throws IOException {
+        return ofDeb(file, "data.tar.gz");
+    }
+
+    static Archive ofDeb(Path file, String member) throws IOException {
         try (ArArchiveInputStream ar = new ArArchiveInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             for (var entry = ar.getNextEntry(); entry != null; entry = ar.getNextEntry()) {
-                if (entry.getName().equals("data.tar.gz")) {
+                if (entry.getName().equals(member)) {
                     return ofTarGz(ar);
                 }
             }
         }
-        throw new IOException(file + " has no data.tar.gz");
+        throw new IOException(file + " has no " + member);
     }
 
     static Archive ofJar(byte[] jar) throws IOException {

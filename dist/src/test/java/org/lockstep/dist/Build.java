@@ -5,6 +5,7 @@ import java.nio.file.Path;
 /** Where the build that runs these tests keeps its sources and results. */
 final class Build {
     static final String VERSION = System.getProperty("lockstep.version");
+    static final String COMMIT = System.getProperty("lockstep.commit");
     static final Path LOCAL_REPOSITORY = Path.of(System.getProperty("lockstep.localRepository"));
     static final Path DIST = Path.of(System.getProperty("basedir"));
     static final Path ROOT = DIST.getParent();

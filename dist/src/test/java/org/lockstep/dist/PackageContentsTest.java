@@ -63,6 +63,23 @@ class PackageContentsTest {
         }
     }
 
+    @Test
+    void thePackagesNameTheirVersionAndCommit() throws IOException {
+        for (Archive installation : installations()) {
+            assertEquals(
+                    "Lockstep " + Build.VERSION + " (commit " + Build.COMMIT + ")\n", installation.text("VERSION"));
+            Node chart = Node.parse(installation.text("helm/lockstep/Chart.yaml")).get(0);
+            assertEquals(Build.COMMIT, chart.text("annotations/commit"));
+            Archive server = Archive.ofJar(installation.jars().get("lockstep-server.jar"));
+            assertEquals("lockstep.commit=" + Build.COMMIT, server.text("lockstep-commit.properties"));
+        }
+        String control = Archive.ofDeb(Build.DEB, "control.tar.gz").text("control");
+        assertTrue(control.contains("\nVersion: " + Build.VERSION + "\n"), control);
+        assertTrue(control.contains("Built from commit " + Build.COMMIT + "."), control);
+        String dockerfile = Files.readString(Build.DIST.resolve("src/docker/Dockerfile"));
+        assertTrue(dockerfile.contains(" org.opencontainers.image.version=" + Build.VERSION + " "), dockerfile);
+    }
+
     /** The quick tier must pass without a compiler, so the bridge may be absent here. */
     @Test
     void thePackagesCarryTheRdmaBridgeIfItWasBuilt() throws IOException {

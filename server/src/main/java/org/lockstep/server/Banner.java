@@ -14,7 +14,7 @@ final class Banner {
     private Banner() {}
 
     static void print(ServerConfig config, LockstepServer server) {
-        LOG.info("Lockstep {} serves ZooKeeper clients on {} ({} ms after JVM start)", Version.lockstep(),
+        LOG.info("Lockstep {} serves ZooKeeper clients on {} ({} ms after JVM start)", Version.withCommit(),
                 server.clientAddress(), server.startMillis());
         String who = config.ensemble().standalone() ? "standalone server in view " + server.viewId()
                 : "server " + config.ensemble().myId() + " of an ensemble: it starts serving once it has joined a view";

@@ -22,6 +22,21 @@ public final class Version {
         return VERSIONS.getProperty("lockstep.version");
     }
 
+    /** The abbreviated commit of the sources, with "-dirty" if they were changed; "unknown" for a build without git. */
+    public static String commit() {
+        return VERSIONS.getProperty("lockstep.commit", "unknown");
+    }
+
+    /** For people: "0.4.0 (commit 1a2b3c4d)". */
+    public static String withCommit() {
+        return lockstep() + " (commit " + commit() + ")";
+    }
+
+    /** What {@code --version} prints. */
+    public static String line() {
+        return "Lockstep, version " + withCommit() + ", serving clients of Apache ZooKeeper " + zooKeeper();
+    }
+
     /** The ZooKeeper release whose behaviour clients find here. */
     public static String zooKeeper() {
         return VERSIONS.getProperty("zookeeper.version");
@@ -32,7 +47,7 @@ public final class Version {
      * as clients and monitors parse both. The date is that of the build's output, so that two builds of one source are equal.
      */
     public static String full() {
-        return zooKeeper() + "-lockstep-" + lockstep() + ", built on " + builtOn(VERSIONS.getProperty("built"));
+        return zooKeeper() + "-lockstep-" + lockstep() + "-" + commit() + ", built on " + builtOn(VERSIONS.getProperty("built"));
     }
 
     /** @param timestamp as Maven takes it for reproducible builds: ISO 8601, or seconds since the epoch */
@@ -44,16 +59,20 @@ public final class Version {
 
     /** What {@code zkServer.sh version} prints. */
     public static void main(String[] arguments) {
-        System.out.println("Lockstep, version " + lockstep() + ", serving clients of Apache ZooKeeper " + zooKeeper());
+        System.out.println(line());
     }
 
     private static Properties load() {
         Properties versions = new Properties();
-        try (InputStream in = Version.class.getResourceAsStream("/lockstep-version.properties")) {
+        try (InputStream in = Version.class.getResourceAsStream("/lockstep-version.properties");
+                InputStream commit = Version.class.getResourceAsStream("/lockstep-commit.properties")) {
             if (in == null) {
                 throw new IllegalStateException("lockstep-version.properties is not on the class path");
             }
             versions.load(in);
+            if (commit != null) { // an IDE's build does not write it
+                versions.load(commit);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
