@@ -68,7 +68,8 @@ class PackageContentsTest {
         for (Archive installation : installations()) {
             assertEquals(
                     "Lockstep " + Build.VERSION + " (commit " + Build.COMMIT + ")\n", installation.text("VERSION"));
-            Node chart = Node.parse(installation.text("helm/lockstep/Chart.yaml")).get(0);
+            Node chart =
+                    Node.parse(installation.text("helm/lockstep/Chart.yaml")).get(0);
             assertEquals(Build.COMMIT, chart.text("annotations/commit"));
             Archive server = Archive.ofJar(installation.jars().get("lockstep-server.jar"));
             assertEquals("lockstep.commit=" + Build.COMMIT, server.text("lockstep-commit.properties"));

@@ -78,9 +78,7 @@ class OpenFilesTest {
                 .set("admin.enableServer", "true")
                 .set("admin.serverAddress", HOST)
                 .set("admin.serverPort", Integer.toString(admin))
-                .set(
-                        "metricsProvider.className",
-                        "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
+                .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                 .set("metricsProvider.httpHost", HOST)
                 .set("metricsProvider.httpPort", Integer.toString(metrics)));
         servers.add(server);
@@ -98,10 +96,14 @@ class OpenFilesTest {
             awaitWrites(server);
         }
 
-        await("a plain probe is answered", () -> ask(new Socket(HOST, server.port()), "ruok").equals("imok"));
+        await(
+                "a plain probe is answered",
+                () -> ask(new Socket(HOST, server.port()), "ruok").equals("imok"));
         SSLContext tls = trusting(keys);
-        await("a TLS probe is answered", () -> ask(tls.getSocketFactory().createSocket(HOST, secure), "ruok")
-                .equals("imok"));
+        await(
+                "a TLS probe is answered",
+                () -> ask(tls.getSocketFactory().createSocket(HOST, secure), "ruok")
+                        .equals("imok"));
         assertTrue(get(metrics, "/metrics").contains("\nlockstep_serving 1"));
         String backup = get(admin, "/commands/snapshot");
         assertTrue(backup.startsWith("HTTP/1.1 200 "), backup);
@@ -141,9 +143,11 @@ class OpenFilesTest {
             awaitWrites(first);
             return restarted.start().log().contains("Copying the state of server");
         });
-        await("all servers are in the view", () -> "3"
-                .equals(FourLetterWord.monitor(HOST, first.port(), PATIENCE_MILLIS)
-                        .get("zk_lockstep_view_members")));
+        await(
+                "all servers are in the view",
+                () -> "3"
+                        .equals(FourLetterWord.monitor(HOST, first.port(), PATIENCE_MILLIS)
+                                .get("zk_lockstep_view_members")));
         awaitWrites(first);
         stopWriter();
         for (int index = 0; index < 3; index++) {
