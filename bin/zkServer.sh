@@ -219,6 +219,17 @@ prepare_later() {
     ) >/dev/null 2>&1 </dev/null &
 }
 
+# On a full disk the file stays empty until the server has released the space of lockstep.reserve.
+write_pid() {
+    local tenth
+    for ((tenth = 0; tenth < START_TENTHS; tenth++)); do
+        ! echo "$PID" 2>/dev/null >"$PID_FILE" || return 0
+        [[ -f $PID_FILE && -w $PID_FILE ]] && ! has_ended || break
+        sleep 0.1
+    done
+    echo "$PID" >"$PID_FILE"
+}
+
 start() {
     find_pid_file
     if is_running; then
@@ -241,7 +252,7 @@ start() {
     ! env --default-signal=HUP true 2>/dev/null || heed=(env --default-signal=HUP)
     setsid "${heed[@]}" "${CMD[@]}" >"$out" 2>&1 </dev/null &
     PID=$!
-    echo "$PID" >"$PID_FILE" || { kill "$PID"; die 1 "FAILED TO WRITE PID"; }
+    write_pid || { kill "$PID"; die 1 "FAILED TO WRITE PID"; }
     if await_start; then
         prepare_later
         echo STARTED

@@ -29,8 +29,15 @@ final class Medium {
     private static final int CHANGES_HEAP_PARTS = 5;
     /** Bulk data counts towards a checkpoint with one byte in this many. */
     private static final int BULK_DISCOUNT = 16;
+    /**
+     * Unwritten changes may need one in this many free bytes of the disk. The rest is for requests in flight, and for the
+     * previous checkpoint, whose pages cannot be reused yet.
+     */
+    private static final int DISK_PARTS = 8;
+    private static final long MIN_DISK_BUDGET_BYTES = 256 << 10;
 
     private final StateMachine state;
+    private final CheckpointStore store;
     private final LogSide log;
     private final ReplicaOptions options;
     private final boolean observer;
@@ -62,6 +69,7 @@ final class Medium {
     Medium(MainLoop loop, StateMachine state, CheckpointStore store, LogSide log, ReplicaOptions options, boolean observer,
             BooleanSupplier isAheadOfLog, BooleanSupplier mustWait, Runnable roomMade, FatalHandler fatal) {
         this.state = state;
+        this.store = store;
         this.log = log;
         this.options = options;
         this.observer = observer;
@@ -104,10 +112,20 @@ final class Medium {
         roomIsScarce = value;
     }
 
-    /** True when the medium cannot keep up, and the heap would fill with what waits for it. */
+    /** True when the medium cannot keep up, and the heap or the disk would fill with what waits for it. */
     boolean isBehind() {
         return flushes.unflushedBytes() >= unflushedBytesMax || checkpointer.unwrittenBytes() >= unwrittenBytesMax
-                || state.changedBytes() + checkpointer.compactionBytes() >= changedBytesMax;
+                || state.changedBytes() + checkpointer.compactionBytes() >= changedBytesMax
+                || diskNeedBytes() >= diskBudgetBytes();
+    }
+
+    /** How much of the disk the unwritten changes may need. Checkpoints get smaller as the disk fills, so they always fit. */
+    long diskBudgetBytes() {
+        return Math.max(MIN_DISK_BUDGET_BYTES, store.usableBytes() / DISK_PARTS);
+    }
+
+    private long diskNeedBytes() {
+        return checkpointer.unwrittenBytes() + state.changedBytes() + store.copiedBytes(state.changedNodes());
     }
 
     /** A slot of so many bytes is applied. */
@@ -166,7 +184,8 @@ final class Medium {
         if (flushes.isDue()) {
             incarnation.requestFlush(applied);
         }
-        if (hasEnoughForCheckpoint() || checkpointer.isIdle() && state.changedBytes() > changedBytesMax / 2) {
+        if (hasEnoughForCheckpoint() || checkpointer.isIdle()
+                && (state.changedBytes() > changedBytesMax / 2 || diskNeedBytes() > diskBudgetBytes() / 2)) {
             checkpoint(applied);
         } else if (checkpointer.isDueEarly()) {
             retention.checkpointComesEarly();
@@ -213,6 +232,7 @@ final class Medium {
      * observer has only a copy, that nobody asks for.
      */
     private void letGo(Position checkpointed) {
+        retention.limitTo(roomIsScarce.getAsBoolean() ? 2 * diskBudgetBytes() : Long.MAX_VALUE);
         if (view != null) {
             int members = view.members().size();
             retention.checkpointed(checkpointed);

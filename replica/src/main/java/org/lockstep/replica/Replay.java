@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
 final class Replay {
     private static final Logger LOG = LoggerFactory.getLogger(Replay.class);
     private static final int PART_BYTES = 1 << 20;
+    /** A delete takes about 32 bytes of the log, and can make a checkpoint copy 8 KiB. */
+    private static final int DISK_BYTES_PER_LOG_BYTE = 256;
 
     /** The clients that a standby keeps while it joins the view. */
     interface Clients {
@@ -107,12 +109,13 @@ final class Replay {
         long viewId = base.viewId();
         int ranks = base.members().size();
         boolean isAlone = base.voters().size() == 1;
+        int partBytes = (int) Math.min(PART_BYTES, medium.diskBudgetBytes() / DISK_BYTES_PER_LOG_BYTE);
         log.execute(opened -> {
             boolean reaches = opened.reachesBackTo(after);
             if (!reaches && isAlone) {
                 throw new LogDamagedException("the state is at " + after + ", which is not a position in the log");
             }
-            LogRange part = reaches ? opened.read(after, viewId, Trim.nothing(ranks), PART_BYTES) : null;
+            LogRange part = reaches ? opened.read(after, viewId, Trim.nothing(ranks), partBytes) : null;
             loop.execute(() -> onRead(part));
         });
     }

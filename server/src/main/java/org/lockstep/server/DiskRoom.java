@@ -6,8 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.log.files.DiskSpace;
 import org.lockstep.replica.disk.FlushWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +26,10 @@ final class DiskRoom implements AutoCloseable {
     /** While writers could fill the disk within a pause. */
     private static final int SHORT_PAUSE_MILLIS = 50;
     private static final int FAR_FROM_FULL = 32;
+    /** However small the reserve is, checkpoints need a recent figure once the disk has less than this. */
+    private static final long NEAR_FULL_BYTES = 1L << 30;
     /** Of the reserve: so much must be free on the disk itself, for the log, whatever is free within the files. */
-    private static final int FLOOR_PARTS = 8;
+    private static final int FLOOR_PARTS = 4;
     /** In reserves. The log goes on growing for some checkpoints, and its file never gives room back. */
     private static final int SCARCE_RESERVES = 3;
     private static final int MEBIBYTE = 1 << 20;
@@ -34,7 +39,9 @@ final class DiskRoom implements AutoCloseable {
     private final LongSupplier reserveBytes;
     private final LongSupplier freeWithin;
     private final Thread thread = new Thread(this::watch, "lockstep-disk-room");
-    private volatile long freeBytes;
+    private final ReserveKeeper reserveKeeper;
+    private volatile DiskSpace space = new DiskSpace(0, 0);
+    private volatile Consumer<DiskSpace> listener = ignored -> { };
     private volatile boolean low;
     private volatile DirectorySizes sizes;
     private volatile FlushWatch flushes;
@@ -49,16 +56,23 @@ final class DiskRoom implements AutoCloseable {
      */
     DiskRoom(DataDirectory data, LongSupplier reserveBytes, LongSupplier freeWithin, MetricRegistry metrics) {
         this.data = data;
-        this.directories = List.of(data.path(), data.logFile().getParent());
+        this.directories = Stream.of(data.path(), data.logPath()).distinct().toList();
         this.reserveBytes = reserveBytes;
         this.freeWithin = freeWithin;
         look();
         count();
         metrics.gauge("storage.set.aside", () -> () -> sizes.setAsideCount());
-        metrics.gauge("disk.free.bytes", () -> () -> freeBytes);
+        metrics.gauge("disk.free.bytes", () -> () -> space.leastBytes());
         metrics.gauge("disk.low", () -> () -> low ? 1 : 0);
         thread.setDaemon(true);
         thread.start();
+        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes);
+    }
+
+    /** Passes the free space to {@code next} now, and whenever it has been measured again. */
+    void reportTo(Consumer<DiskSpace> next) {
+        next.accept(space);
+        listener = next;
     }
 
     /** As of about a second ago, while the disk answers. */
@@ -76,13 +90,14 @@ final class DiskRoom implements AutoCloseable {
 
     /** Whether the reserve is so near that nothing should be kept which can be done without. */
     boolean isScarce() {
-        return freeBytes / SCARCE_RESERVES < reserveBytes.getAsLong();
+        return space.leastBytes() / SCARCE_RESERVES < reserveBytes.getAsLong();
     }
 
     private void watch() {
         try {
             while (true) {
-                Thread.sleep(freeBytes / FAR_FROM_FULL > reserveBytes.getAsLong() ? PAUSE_MILLIS : SHORT_PAUSE_MILLIS);
+                long nearFullBytes = Math.max(NEAR_FULL_BYTES, FAR_FROM_FULL * reserveBytes.getAsLong());
+                Thread.sleep(space.leastBytes() > nearFullBytes ? PAUSE_MILLIS : SHORT_PAUSE_MILLIS);
                 if (flushes != null) {
                     flushes.look(System.nanoTime());
                 }
@@ -103,12 +118,11 @@ final class DiskRoom implements AutoCloseable {
 
     private void look() {
         try {
-            long free = Long.MAX_VALUE;
-            for (Path directory : directories) {
-                free = Math.min(free, Files.getFileStore(directory).getUsableSpace());
-            }
-            freeBytes = free;
-            decide(free, reserveBytes.getAsLong());
+            DiskSpace now = new DiskSpace(Files.getFileStore(data.path()).getUsableSpace(),
+                    Files.getFileStore(data.logPath()).getUsableSpace());
+            space = now;
+            listener.accept(now);
+            decide(now.leastBytes(), reserveBytes.getAsLong());
         } catch (IOException e) {
             LOG.debug("Cannot determine the free disk space", e);
         }
@@ -132,5 +146,6 @@ final class DiskRoom implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
+        reserveKeeper.close();
     }
 }

@@ -21,6 +21,7 @@ import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.ExpectedEnsemble;
 import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.ReserveFile;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.znodes.LmdbState;
@@ -82,6 +83,8 @@ final class ServerResources implements ReplicaResources {
 
     /** Opens the data directory; what a member of an ensemble finds damaged there is set aside. */
     static DataDirectory openDirectory(ServerConfig config, EnsembleConfig configured) {
+        new ReserveFile(config.dataDir()).releaseIfNeeded();
+        new ReserveFile(config.dataLogDir()).releaseIfNeeded();
         return !ServerMembership.hasPeers(config, configured)
                 ? DataDirectory.open(config.dataDir(), config.dataLogDir(), StorageOptions.DEFAULT)
                 : DataDirectory.openMember(config.dataDir(), config.dataLogDir(), StorageOptions.DEFAULT);
@@ -237,12 +240,12 @@ final class ServerResources implements ReplicaResources {
     void setState(LmdbState opened, DiskRoom itsRoom) {
         store = opened;
         room = itsRoom;
+        room.reportTo(store::setDiskSpace);
     }
 
     @Override
     public OutgoingState exportState(int chunkBytes, long growthBytesMax) {
-        // Another server's copy is not worth this one's disk.
-        return store.export(chunkBytes, Math.min(growthBytesMax, room.sizes().usableBytes() / 2));
+        return store.export(chunkBytes, growthBytesMax);
     }
 
     /** By how much the state's file may grow while it is checked: no client is to be refused for that. */

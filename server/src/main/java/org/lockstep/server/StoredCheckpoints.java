@@ -22,6 +22,16 @@ record StoredCheckpoints(LmdbState state) implements CheckpointStore {
     }
 
     @Override
+    public long usableBytes() {
+        return state.diskSpace().leastBytes();
+    }
+
+    @Override
+    public long copiedBytes(int changedNodes) {
+        return state.copiedBytes(changedNodes);
+    }
+
+    @Override
     public boolean isPinned() {
         return state.isPinned();
     }

@@ -23,6 +23,9 @@ public final class NativeDirectory {
     /** The file name of LMDB in a prepared package. */
     public static final String LMDB = "liblockstep-lmdb.so";
 
+    /** More than the libraries take together. */
+    private static final long NEEDED_BYTES = 8 << 20;
+
     private NativeDirectory() {}
 
     /** The file of this name on {@code java.library.path}. */
@@ -48,7 +51,12 @@ public final class NativeDirectory {
             Path probe = Files.createTempFile(parent, "lockstep-native-", "");
             try {
                 boolean runs = probe.toFile().setExecutable(true) && Files.isExecutable(probe);
-                return runs ? Optional.empty() : Optional.of(parent + " is mounted noexec");
+                if (!runs) {
+                    return Optional.of(parent + " is mounted noexec");
+                }
+                File disk = parent.toFile();
+                boolean isFull = disk.getTotalSpace() > 0 && disk.getUsableSpace() < NEEDED_BYTES;
+                return isFull ? Optional.of(parent + " is full") : Optional.empty();
             } finally {
                 Files.delete(probe);
             }

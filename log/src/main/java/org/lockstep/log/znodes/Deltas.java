@@ -40,6 +40,14 @@ final class Deltas {
     private static final long OVERFULL_FACTOR = 2;
     /** The index takes this many keys at a time, because readers wait meanwhile. */
     private static final int KEYS_PER_LOCK = 512;
+    /** Deltas need this much free disk space, besides what their merge may need. */
+    private static final long MIN_DISK_BYTES = 256L << 20;
+    /** A merge may add every delta to the main table, in half-empty pages, while new ones arrive. */
+    private static final int MERGE_GROWTH_FACTOR = 3;
+    /** About this many of the largest deltas fill a page, which bounds what one commit of a merge adds to the tree. */
+    private static final int LARGEST_PER_PAGE = 4;
+    /** A merge leaves this much free space to deletes. */
+    private static final long MIN_MERGE_BYTES = 32L << 20;
 
     private final LmdbEnv env;
     private final Dbi<ByteBuffer> nodes;
@@ -55,6 +63,8 @@ final class Deltas {
     private double mergePace = MERGE_PACE;
     private long treeEntries;
     private long treeLeafPages;
+    private boolean diskIsShort;
+    private boolean mergeIsPaused;
 
     /** Reads and verifies the stored tables. */
     Deltas(LmdbEnv env, Dbi<ByteBuffer> nodes, EntryTable system, Object readLock, DeltaLimits limits) {
@@ -111,9 +121,26 @@ final class Deltas {
         treeLeafPages = tree.leafPages;
     }
 
+    /**
+     * Deltas are second copies of znodes, so a disk that is short of space gets no new ones, and its tables are merged
+     * at once. Call this between commits.
+     *
+     * @param usableBytes the free space on the disk
+     * @param freeBytes the free space within the file
+     */
+    void adaptToDisk(long usableBytes, long freeBytes) {
+        try (Txn<ByteBuffer> txn = env.read()) {
+            diskIsShort = usableBytes < MIN_DISK_BYTES + MERGE_GROWTH_FACTOR * pages(txn) * env.pageBytes();
+        }
+        mergeIsPaused = diskIsShort && usableBytes + freeBytes < MIN_MERGE_BYTES;
+        if (diskIsShort && older == null && size() > 0) {
+            beginTable();
+        }
+    }
+
     /** Whether a checkpoint with this many updates should append them. */
     boolean paysFor(int updates) {
-        return updates >= limits.minUpdates() && treeLeafPages >= limits.minLeafPages();
+        return !diskIsShort && updates >= limits.minUpdates() && treeLeafPages >= limits.minLeafPages();
     }
 
     /**
@@ -141,13 +168,18 @@ final class Deltas {
     }
 
     private DeltaTable tableToAppendTo() {
-        int fullSize = fullSize();
         DeltaTable current = newer;
         if (current != null
                 && (older != null
-                        || (current.size() < fullSize && current.runStarts().size() < MAX_RUNS))) {
+                        || (current.size() < fullSize() && current.runStarts().size() < MAX_RUNS))) {
             return current;
         }
+        return beginTable();
+    }
+
+    private DeltaTable beginTable() {
+        int fullSize = fullSize();
+        DeltaTable current = newer;
         if (dbis.isEmpty()) {
             TABLE_NAMES.forEach(name -> dbis.add(env.createTable(name)));
         }
@@ -167,21 +199,22 @@ final class Deltas {
     }
 
     /**
-     * How many new entries the merge has yet to keep pace with; 0 if that takes less than a step. If the newer table is
+     * How many new entries the merge has yet to keep pace with; 0 if no step is due. If the newer table is
      * overfull, the result is so large that writes wait for the end of the merge.
      */
     long mergeBacklog() {
         DeltaTable source = older;
-        if (source == null) {
+        if (source == null || mergeIsPaused) {
             return 0;
         }
         if (size() - source.size() >= OVERFULL_FACTOR * fullSize()) {
             return Integer.MAX_VALUE;
         }
         int remaining = merge == null ? source.size() : merge.remaining();
-        return mergeDebt < Math.min(sliceSize(source), remaining)
-                ? 0
-                : (long) Math.ceil(Math.min(mergeDebt, remaining) / mergePace);
+        if (mergeDebt < Math.min(sliceSize(source), remaining)) {
+            return diskIsShort ? 1 : 0;
+        }
+        return (long) Math.ceil(Math.min(mergeDebt, remaining) / mergePace);
     }
 
     /**
@@ -189,7 +222,8 @@ final class Deltas {
      * short, and the log's fsyncs may have to wait for it.
      */
     private int sliceSize(DeltaTable source) {
-        return (int) (limits.slicePages() * Math.max(1, source.size() / Math.max(1, treeLeafPages)));
+        long entriesPerPage = Math.max(1, source.size() / Math.max(1, treeLeafPages));
+        return (int) (limits.slicePages() * (diskIsShort ? Math.min(entriesPerPage, LARGEST_PER_PAGE) : entriesPerPage));
     }
 
     /**

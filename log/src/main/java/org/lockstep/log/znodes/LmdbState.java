@@ -24,6 +24,7 @@ import org.lmdbjava.Txn;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DataFiles;
+import org.lockstep.log.files.DiskSpace;
 import org.lockstep.log.files.FreePages;
 import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.files.LogMetrics;
@@ -67,6 +68,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private final Histogram checkpointNodes;
     private volatile long usedBytes;
     private volatile long freeBytes;
+    private volatile DiskSpace diskSpace = DiskSpace.UNLIMITED;
     private volatile long deltaCount;
     private volatile long mergeBacklog;
     private boolean failed;
@@ -115,6 +117,20 @@ public final class LmdbState implements StateBase, AutoCloseable {
     /** Bytes within the file that znodes have left free: it never gets shorter, and new ones go there first. As of the last checkpoint. */
     public long freeBytes() {
         return freeBytes;
+    }
+
+    /** Deltas and snapshots adapt to the free space that was last reported here. Any thread. */
+    public void setDiskSpace(DiskSpace space) {
+        diskSpace = space;
+    }
+
+    public DiskSpace diskSpace() {
+        return diskSpace;
+    }
+
+    /** An upper estimate of what LMDB copies to change this many znodes: for each, its leaf and a neighbour or branch. Any thread. */
+    public long copiedBytes(int changedNodes) {
+        return Math.min(2L * changedNodes * env.pageBytes(), liveBytes());
     }
 
     long liveBytes() {
@@ -429,6 +445,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         Timer.Context timer = checkpointTime.time();
         modify(() -> {
             synchronized (commitLock) { // preparing may create tables, which is a commit too
+                deltas.adaptToDisk(diskSpace.stateBytes(), freeBytes);
                 LmdbEnv.Change changes = writer.prepare(checkpoint, directory.isMarked(), this::commit);
                 commit(txn -> {
                     changes.run(txn);
@@ -465,10 +482,11 @@ public final class LmdbState implements StateBase, AutoCloseable {
             failed = true;
             throw env.failed("write a checkpoint to", e);
         }
-        deltaCount = deltas.size();
-        mergeBacklog = deltas.mergeBacklog();
         usedBytes = env.usedBytes();
         freeBytes = countFreeBytes();
+        deltas.adaptToDisk(diskSpace.stateBytes(), freeBytes);
+        deltaCount = deltas.size();
+        mergeBacklog = deltas.mergeBacklog();
         synchronized (readLock) {
             List.copyOf(exports).forEach(export -> export.endIfOutgrown(usedBytes));
             snapshots.stream().filter(each -> usedBytes > each.usedBytesMax).toList().forEach(Snapshot::close);
@@ -529,8 +547,9 @@ public final class LmdbState implements StateBase, AutoCloseable {
         }
     }
 
+    /** No reader is worth more than half of the free disk space. */
     private long usedBytesMax(long growthBytesMax) {
-        return usedBytes + Math.min(growthBytesMax, Long.MAX_VALUE - usedBytes);
+        return usedBytes + Math.min(growthBytesMax, diskSpace.stateBytes() / 2);
     }
 
     /**

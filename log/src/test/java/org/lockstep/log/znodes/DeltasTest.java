@@ -29,6 +29,7 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
 import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DiskSpace;
 import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.state.Node;
@@ -110,6 +111,61 @@ class DeltasTest {
         reopen();
         state.check();
         assertEquals(sample.data, contents(state));
+    }
+
+    @Test
+    void aDiskThatIsShortOfSpaceGetsNoDeltasAndLosesThoseItHas() {
+        start(SharedSettings.LEVEL_REPLICATED);
+        changeAtRandom(100);
+        assertTrue(deltaCount() > 0);
+
+        state.setDiskSpace(new DiskSpace(100 << 20, Long.MAX_VALUE));
+        for (int round = 0; round < 5; round++) {
+            changeAtRandom(100);
+            assertEquals(0, deltaCount());
+            assertEquals(sample.data, contents(state));
+        }
+
+        state.setDiskSpace(DiskSpace.UNLIMITED);
+        changeAtRandom(100);
+        assertTrue(deltaCount() > 0);
+        reopen();
+        state.check();
+        assertEquals(sample.data, contents(state));
+    }
+
+    @Test
+    void aMergeWaitsWhileTheDiskIsAlmostFull() {
+        start(SharedSettings.LEVEL_REPLICATED);
+        changeAtRandom(100);
+        long before = deltaCount();
+
+        state.setDiskSpace(new DiskSpace(1 << 20, Long.MAX_VALUE));
+        for (int round = 0; round < 20; round++) {
+            changeAtRandom(100);
+        }
+
+        assertTrue(deltaCount() >= before && deltaCount() <= 2 * before, "at most one marker for each delta");
+        assertEquals(sample.data, contents(state));
+    }
+
+    @Test
+    void theSpaceOnTheDiskMayChangeAtAnyStepOfAMerge() {
+        start(SharedSettings.LEVEL_REPLICATED);
+        long[] spaces = {1 << 20, 100 << 20, Long.MAX_VALUE, Long.MAX_VALUE};
+        for (int round = 0; round < 60; round++) {
+            state.setDiskSpace(new DiskSpace(spaces[random.nextInt(spaces.length)], Long.MAX_VALUE));
+            change(100);
+            sample.checkpoint(state::writeWithoutMerging);
+            for (int steps = random.nextInt(30); steps > 0 && state.mergeBacklog() > 0; steps--) {
+                state.mergeStep();
+            }
+            if (random.nextInt(6) == 0) {
+                reopen();
+                state.check();
+            }
+            assertEquals(sample.data, contents(state), "round " + round);
+        }
     }
 
     @Test

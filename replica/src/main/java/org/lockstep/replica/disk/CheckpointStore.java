@@ -16,6 +16,16 @@ public interface CheckpointStore {
     default void compact() {
     }
 
+    /** The free space on the disk of the state or that of the log, whichever has less. On the main event loop. */
+    default long usableBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /** How much older data a checkpoint may have to copy in order to change this many znodes. On the main event loop. */
+    default long copiedBytes(int changedNodes) {
+        return 0;
+    }
+
     /** Whether somebody reads an earlier checkpoint, so that each further one makes the file grow. On the main event loop. */
     default boolean isPinned() {
         return false;

@@ -21,7 +21,8 @@ public final class LogRetention {
     /** So many checkpoints span the usual time from one to the next, if they come early; one of them may be the timer's. */
     private static final int EARLY_SPAN = EarlyCheckpoints.TIME_PARTS + 1;
 
-    private final long keptBytesMax;
+    private final long configuredBytes;
+    private long keptBytesMax;
     /** Checkpoints, oldest first, some way apart: the first is where the log begins for those who are away. */
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
     /** The last checkpoints, oldest first: the first is where the log begins for those who are in the view. */
@@ -33,7 +34,13 @@ public final class LogRetention {
     private record Step(Position at, long appliedBytes) {}
 
     public LogRetention(long keptBytesMax) {
+        this.configuredBytes = keptBytesMax;
         this.keptBytesMax = keptBytesMax;
+    }
+
+    /** From the next checkpoint on, keeps at most {@code bytes} for absent and slow servers, even if more is configured. */
+    public void limitTo(long bytes) {
+        keptBytesMax = Math.min(configuredBytes, bytes);
     }
 
     /** A slot is applied. */

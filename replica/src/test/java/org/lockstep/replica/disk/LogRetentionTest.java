@@ -53,6 +53,20 @@ class LogRetentionTest {
     }
 
     @Test
+    void aLowDiskKeepsLessForASlowFollower() {
+        applyUpTo(1, 100);
+        assertEquals(at(20), retention.floor(true, false, at(20), List.of()));
+
+        retention.limitTo(30_000);
+        applyUpTo(101, 110);
+        assertEquals(at(80), retention.floor(true, false, at(20), List.of()));
+
+        retention.limitTo(Long.MAX_VALUE);
+        applyUpTo(111, 500);
+        assertEquals(at(400), retention.floor(true, false, at(20), List.of()));
+    }
+
+    @Test
     void forWhoIsAwayTheLogIsKeptAndNotForEver() {
         applyUpTo(1, 100);
         assertEquals(at(10), retention.floor(false, false, null, List.of()));

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.LmdbLibrary;
 import org.lockstep.log.files.NativeDirectory;
+import org.lockstep.log.files.ReserveFile;
 import org.lockstep.rdma.verbs.Bridge;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.TransportConfig;
@@ -50,6 +51,7 @@ public final class NativeLibraries {
         if (!needsDirectory()) {
             return Optional.empty();
         }
+        new ReserveFile(config.dataDir()).releaseIfNeeded();
         List<Path> parents = Stream.of(config.dataDir(), config.dataLogDir())
                 .map(NativeLibraries::existingAncestor)
                 .distinct()

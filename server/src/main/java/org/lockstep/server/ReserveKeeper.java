@@ -1,0 +1,59 @@
+package org.lockstep.server;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.log.files.ReserveFile;
+
+/** Writes a {@link ReserveFile} into each directory in the background, and restores it after a start has used it. */
+@NullMarked
+final class ReserveKeeper implements AutoCloseable {
+    private static final int PAUSE_MILLIS = 1000;
+    /** Spreads the writes, because the log's fsyncs may have to wait for them. */
+    private static final int STEP_PAUSE_MILLIS = 10;
+    /** With this much free space the file can wait, so short-lived servers, such as those of tests, never write it. */
+    private static final long AMPLE_BYTES = 2L << 30;
+
+    private static final long AMPLE_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final List<Path> directories;
+    private final LongSupplier diskReserveBytes;
+    private final Thread thread = new Thread(this::run, "lockstep-disk-reserve");
+
+    ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes) {
+        this.directories = directories;
+        this.diskReserveBytes = diskReserveBytes;
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run() {
+        long startNanos = System.nanoTime();
+        try {
+            while (true) {
+                boolean changed = false;
+                for (Path directory : directories) {
+                    if (System.nanoTime() - startNanos > AMPLE_DELAY_NANOS
+                            || directory.toFile().getUsableSpace() < AMPLE_BYTES) {
+                        changed |= new ReserveFile(directory).adjust(diskReserveBytes.getAsLong());
+                    }
+                }
+                Thread.sleep(changed ? STEP_PAUSE_MILLIS : PAUSE_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
