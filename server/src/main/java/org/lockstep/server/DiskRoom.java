@@ -29,7 +29,7 @@ final class DiskRoom implements AutoCloseable {
     /** However small the reserve is, checkpoints need a recent figure once the disk has less than this. */
     private static final long NEAR_FULL_BYTES = 1L << 30;
     /** Of the reserve: so much must be free on the disk itself, for the log, whatever is free within the files. */
-    private static final int FLOOR_PARTS = 4;
+    private static final int FLOOR_PARTS = 8;
     /** In reserves. The log goes on growing for some checkpoints, and its file never gives room back. */
     private static final int SCARCE_RESERVES = 3;
     private static final int MEBIBYTE = 1 << 20;

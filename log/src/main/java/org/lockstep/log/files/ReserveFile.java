@@ -33,7 +33,7 @@ public final class ReserveFile {
         this.file = directory.resolve(NAME).toFile();
     }
 
-    /** Gives up most of the file if the disk has less free space than that. Call this before a start writes anything. */
+    /** Gives up most of the file if the disk has less free space than that. Call this before a start writes. */
     public void releaseIfNeeded() {
         long length = file.length();
         long released = length - length / KEPT_PARTS;

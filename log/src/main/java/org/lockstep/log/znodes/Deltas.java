@@ -223,7 +223,8 @@ final class Deltas {
      */
     private int sliceSize(DeltaTable source) {
         long entriesPerPage = Math.max(1, source.size() / Math.max(1, treeLeafPages));
-        return (int) (limits.slicePages() * (diskIsShort ? Math.min(entriesPerPage, LARGEST_PER_PAGE) : entriesPerPage));
+        return (int)
+                (limits.slicePages() * (diskIsShort ? Math.min(entriesPerPage, LARGEST_PER_PAGE) : entriesPerPage));
     }
 
     /**

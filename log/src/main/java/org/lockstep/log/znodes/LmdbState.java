@@ -68,6 +68,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     private final Histogram checkpointNodes;
     private volatile long usedBytes;
     private volatile long freeBytes;
+    private final FreeSpace freeSpace;
     private volatile DiskSpace diskSpace = DiskSpace.UNLIMITED;
     private volatile long deltaCount;
     private volatile long mergeBacklog;
@@ -108,15 +109,16 @@ public final class LmdbState implements StateBase, AutoCloseable {
         this.checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
         this.usedBytes = env.usedBytes();
         this.freeBytes = countFreeBytes();
+        this.freeSpace = new FreeSpace(usedBytes, freeBytes);
         LogMetrics.gauge(registry, "state.used.bytes", () -> usedBytes);
         LogMetrics.gauge(registry, "state.deltas", () -> deltaCount);
         LogMetrics.gauge(registry, "state.checked", () -> isChecked() ? 1L : 0L);
         this.freeList = new FreePages.Reader(env.file(), env.pageBytes());
     }
 
-    /** Bytes within the file that znodes have left free: it never gets shorter, and new ones go there first. As of the last checkpoint. */
+    /** The free bytes within the file that new znodes can use, as of the last checkpoint. The file never gets shorter. */
     public long freeBytes() {
-        return freeBytes;
+        return freeSpace.reusableBytes();
     }
 
     /** Deltas and snapshots adapt to the free space that was last reported here. Any thread. */
@@ -484,6 +486,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
         }
         usedBytes = env.usedBytes();
         freeBytes = countFreeBytes();
+        freeSpace.update(usedBytes, freeBytes);
         deltas.adaptToDisk(diskSpace.stateBytes(), freeBytes);
         deltaCount = deltas.size();
         mergeBacklog = deltas.mergeBacklog();
