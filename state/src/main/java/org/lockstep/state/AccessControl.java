@@ -50,7 +50,7 @@ final class AccessControl {
 
     /** Whether everybody has one of {@code perms}: then nobody's identities need to be known. */
     boolean isOpen(AclList acl, int perms) {
-        return skipAcl || (acl.worldPerms() & perms) != 0 || acl.entries().isEmpty();
+        return skipAcl || (acl.worldPerms() & perms) != 0 || acl.size() == 0;
     }
 
     /**
@@ -68,7 +68,7 @@ final class AccessControl {
     }
 
     private int granted(AclList acl, Identities identities) {
-        if (acl.entries().size() <= SHORT_LIST) {
+        if (acl.size() <= SHORT_LIST) {
             return evaluate(acl, identities);
         }
         if (identities != rememberedFor || rememberedBytes > REMEMBERED_BYTES_MAX) {

@@ -17,6 +17,10 @@ public final class AclList {
     private final byte[] encoded;
     private final int worldPerms;
     private final long hash;
+    private final int size;
+    private final int costBytes;
+    /** Null unless the list is unloaded; {@link #entries} and {@link #encoded} are null then. */
+    private final StoredZnode stored;
 
     /** The list with these entries; {@link #OPEN} itself when they are its own, as that is what others look for. */
     public static AclList of(List<Acl> entries) {
@@ -33,6 +37,36 @@ public final class AclList {
         }
         this.worldPerms = perms;
         this.hash = Digest.hash(encoded);
+        this.size = entries.size();
+        this.costBytes = size * ENTRY_COST_BYTES + 3 * encoded.length;
+        this.stored = null;
+    }
+
+    private AclList(AclList list, StoredZnode stored) {
+        this.entries = null;
+        this.encoded = null;
+        this.worldPerms = list.worldPerms;
+        this.hash = list.hash;
+        this.size = list.size;
+        this.costBytes = list.costBytes;
+        this.stored = stored;
+    }
+
+    /** The same list, which reads its entries from {@code znode} whenever they are needed. */
+    AclList unloaded(StoredZnode znode) {
+        return new AclList(this, znode);
+    }
+
+    AclList loaded() {
+        return stored == null ? this : stored.readAcl();
+    }
+
+    StoredZnode stored() {
+        return stored;
+    }
+
+    int size() {
+        return size;
     }
 
     /** The permissions that everybody has. */
@@ -41,7 +75,7 @@ public final class AclList {
     }
 
     public List<Acl> entries() {
-        return entries;
+        return loaded().entries;
     }
 
     /** The digest of {@link #encoded}. */
@@ -49,13 +83,18 @@ public final class AclList {
         return hash;
     }
 
-    /** A guess of the heap this takes; nothing for what all nodes share. */
+    /** A guess of the heap this takes when loaded; nothing for what all nodes share. */
     int costBytes() {
-        return this == OPEN ? 0 : entries.size() * ENTRY_COST_BYTES + 3 * encoded.length;
+        return this == OPEN ? 0 : costBytes;
+    }
+
+    /** As {@link #costBytes}, but nothing while it is unloaded. */
+    int heapBytes() {
+        return stored == null ? costBytes() : 0;
     }
 
     /** The list as a jute vector; not to be changed. */
     public byte[] encoded() {
-        return encoded;
+        return loaded().encoded;
     }
 }

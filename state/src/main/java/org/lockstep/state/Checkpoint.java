@@ -23,10 +23,13 @@ public interface Checkpoint {
 
     /** What a checkpoint is written into. */
     interface Sink {
-        /** Stores {@code node} at {@code path}, or removes what is there when {@code node} is null. */
+        /**
+         * Stores {@code node} at {@code path}, or removes what is there when {@code node} is null. The node's data and ACL may be
+         * {@linkplain Node#isDataUnloaded unloaded}. Together they can exceed the heap, so read them one node at a time.
+         */
         void node(String path, Node node);
 
-        /** As {@link #node}, for a node that exists both in the last checkpoint and in this one, and had no large data in the last. */
+        /** As {@link #node}, for a loaded node that the last checkpoint also has, and that had no large data there. */
         default void update(String path, Node node) {
             node(path, node);
         }

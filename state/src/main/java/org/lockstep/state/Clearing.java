@@ -30,8 +30,7 @@ final class Clearing {
             below(child);
             if (left > 0 && !SystemNodes.isOne(child.path)) {
                 left--;
-                AclList acl = child.node().acl;
-                store.replace(child, null, parent);
+                AclList acl = store.replace(child, null, parent).acl;
                 tree.events.deleted(child, acl, parent);
             }
         }

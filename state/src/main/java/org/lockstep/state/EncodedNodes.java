@@ -138,7 +138,7 @@ final class EncodedNodes {
 
     private boolean encode(String path, Node node) {
         int room = Math.min(MAX_RECORD_BYTES, segmentBytes()) - HEADER_BYTES - path.length();
-        if (node.dataLength() + node.acl.encoded().length > room) {
+        if (node.isUnloaded() || node.dataLength() + node.acl.encoded().length > room) {
             return false;
         }
         for (int i = 0; i < path.length(); i++) {

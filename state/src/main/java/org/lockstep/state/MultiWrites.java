@@ -57,11 +57,13 @@ final class MultiWrites {
     int goOn(JuteReader in, JuteWriter out, Turn turn) {
         while (succeeded < count && (outcome == ErrorCode.OK || outcome == OrderedRequests.UNFINISHED)) {
             int start = in.position();
+            long readBefore = store.overlay.bytesRead();
             access.plugged().beginPart(succeeded);
             outcome = outcome == ErrorCode.OK ? executeNext(in, out, turn) : writes.execute(request, out, turn);
             succeeded += outcome == ErrorCode.OK ? 1 : 0;
+            long bytes = in.position() - start + store.overlay.bytesRead() - readBefore;
             if (outcome == OrderedRequests.UNFINISHED
-                    || outcome == ErrorCode.OK && turn.isOver(1 + (in.position() - start) / Turn.BYTES_PER_STEP)) {
+                    || outcome == ErrorCode.OK && turn.isOver(1 + (int) (bytes / Turn.BYTES_PER_STEP))) {
                 return OrderedRequests.UNFINISHED;
             }
         }

@@ -26,14 +26,23 @@ public final class Node {
     /** Stored owner: 0 persistent, a session id, {@link #CONTAINER_OWNER}, or a TTL in ZooKeeper's encoding. */
     public final long owner;
     public final AclList acl;
-    /** Null stays null; never changed after construction. */
+    /**
+     * Null stays null; never changed after construction. Also null while {@link #isDataUnloaded}, which only nodes of the overlay
+     * and its checkpoints can be: use {@link #readData} for those.
+     */
     public final byte[] data;
-    /** The digest of {@link #data}, once somebody has asked for it. On the state machine's thread. */
+    /** Null unless the data is unloaded. */
+    final StoredZnode storedData;
+    /** The digest of the data once somebody has asked for it, else 0. On the state machine's thread. */
     private long dataHash;
-    private boolean dataHashed;
 
     public Node(long czxid, long mzxid, long pzxid, long ctimeMillis, long mtimeMillis, int version, int cversion, int aversion,
             int childCount, long owner, AclList acl, byte[] data) {
+        this(czxid, mzxid, pzxid, ctimeMillis, mtimeMillis, version, cversion, aversion, childCount, owner, acl, data, null);
+    }
+
+    private Node(long czxid, long mzxid, long pzxid, long ctimeMillis, long mtimeMillis, int version, int cversion, int aversion,
+            int childCount, long owner, AclList acl, byte[] data, StoredZnode storedData) {
         this.czxid = czxid;
         this.mzxid = mzxid;
         this.pzxid = pzxid;
@@ -46,6 +55,7 @@ public final class Node {
         this.owner = owner;
         this.acl = acl;
         this.data = data;
+        this.storedData = storedData;
     }
 
     /** Whether a node with the stored {@code owner} goes with that session. */
@@ -66,13 +76,13 @@ public final class Node {
     /** The node after a child came ({@code created} 1, {@code childCount} 1) or went (0, -1). */
     Node withChild(int created, int childDelta, long zxid) {
         return new Node(czxid, mzxid, zxid, ctimeMillis, mtimeMillis, version, cversion + created, aversion,
-                childCount + childDelta, owner, acl, data).withHashOf(this);
+                childCount + childDelta, owner, acl, data, storedData).withHashOf(this);
     }
 
     /** The node after its children have changed, with what a transaction of ZooKeeper says of them. */
     Node withChildren(int newCversion, int childDelta, long newPzxid) {
         return new Node(czxid, mzxid, newPzxid, ctimeMillis, mtimeMillis, version, newCversion, aversion, childCount + childDelta, owner,
-                acl, data).withHashOf(this);
+                acl, data, storedData).withHashOf(this);
     }
 
     Node withData(byte[] newData, int newVersion, long zxid, long timeMillis) {
@@ -88,30 +98,55 @@ public final class Node {
 
     Node withAcl(AclList newAcl, int newAversion) {
         return new Node(czxid, mzxid, pzxid, ctimeMillis, mtimeMillis, version, cversion, newAversion, childCount, owner,
-                newAcl, data).withHashOf(this);
+                newAcl, data, storedData).withHashOf(this);
+    }
+
+    /** The same node with the same values, each either loaded or not. */
+    Node withValues(AclList sameAcl, byte[] sameData, StoredZnode sameStoredData) {
+        return new Node(czxid, mzxid, pzxid, ctimeMillis, mtimeMillis, version, cversion, aversion, childCount, owner,
+                sameAcl, sameData, sameStoredData).withHashOf(this);
+    }
+
+    /** The same node with its data and ACL on the heap. */
+    Node loaded() {
+        return withValues(acl.loaded(), readData(), null);
+    }
+
+    /** Whether the data or the ACL is only in the base. */
+    boolean isUnloaded() {
+        return storedData != null || acl.stored() != null;
+    }
+
+    /** Whether the data is only in the base. It is then the same as in the last checkpoint. */
+    public boolean isDataUnloaded() {
+        return storedData != null;
+    }
+
+    /** The data. If it is unloaded, each call reads it from the base. */
+    public byte[] readData() {
+        return storedData == null ? data : storedData.readData();
     }
 
     /** This node has the data of {@code before}: a megabyte is not read again for each child that comes or goes. */
     private Node withHashOf(Node before) {
         dataHash = before.dataHash;
-        dataHashed = before.dataHashed;
         return this;
     }
 
     /** The digest of the data; -1 for none. */
     long dataHash() {
-        if (!dataHashed) {
-            dataHash = data == null ? -1 : Digest.hash(data);
-            dataHashed = true;
+        if (dataHash == 0) {
+            dataHash = data != null ? Digest.hash(data) : storedData != null ? storedData.dataHash : -1;
         }
         return dataHash;
     }
 
+    /** Whether {@link #data} is loaded and large. */
     public boolean hasLargeData() {
-        return dataLength() >= LARGE_DATA_BYTES;
+        return data != null && data.length >= LARGE_DATA_BYTES;
     }
 
-    int dataLength() {
-        return data == null ? 0 : data.length;
+    public int dataLength() {
+        return data != null ? data.length : storedData != null ? storedData.dataLength : 0;
     }
 }

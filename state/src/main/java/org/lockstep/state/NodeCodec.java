@@ -22,21 +22,24 @@ public final class NodeCodec {
     /** Appends the encoding of {@code node} to {@code out}. */
     public void encode(Node node, JuteWriter out) {
         encodeHead(node, out);
-        if (node.data != null) {
-            out.writeRaw(node.data, 0, node.data.length);
+        byte[] data = node.readData();
+        if (data != null) {
+            out.writeRaw(data, 0, data.length);
         }
     }
 
     /** Appends all of the encoding but the node's data, which comes last. */
     public void encodeHead(Node node, JuteWriter out) {
-        int flags = (node.acl == AclList.OPEN ? FLAG_OPEN_ACL : 0) | (node.data == null ? FLAG_NULL_DATA : 0);
+        boolean hasData = node.data != null || node.isDataUnloaded();
+        int flags = (node.acl == AclList.OPEN ? FLAG_OPEN_ACL : 0) | (hasData ? 0 : FLAG_NULL_DATA);
         out.writeByte(FORMAT).writeByte(flags);
         out.writeLong(node.czxid).writeLong(node.mzxid).writeLong(node.pzxid);
         out.writeLong(node.ctimeMillis).writeLong(node.mtimeMillis);
         out.writeInt(node.version).writeInt(node.cversion).writeInt(node.aversion).writeInt(node.childCount);
         out.writeLong(node.owner);
         if (node.acl != AclList.OPEN) {
-            out.writeRaw(node.acl.encoded(), 0, node.acl.encoded().length);
+            byte[] acl = node.acl.encoded();
+            out.writeRaw(acl, 0, acl.length);
         }
     }
 

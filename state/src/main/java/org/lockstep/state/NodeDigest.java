@@ -18,8 +18,9 @@ public final class NodeDigest {
         }
         crc.reset();
         crc.update(path.getBytes(StandardCharsets.UTF_8));
-        if (node.data != null) {
-            crc.update(node.data);
+        byte[] data = node.readData();
+        if (data != null) {
+            crc.update(data);
         }
         stat.clear().putLong(node.czxid).putLong(node.mzxid).putLong(node.pzxid).putLong(node.ctimeMillis).putLong(node.mtimeMillis)
                 .putInt(node.version).putInt(node.cversion).putInt(node.aversion).putLong(node.owner);

@@ -60,15 +60,17 @@ final class NodeStore {
 
     /** Changes a node that stays: {@code next} has the same owner. */
     void replace(Entry entry, Node next) {
-        change(entry, entry.node(), next, null);
+        change(entry, next, null);
     }
 
-    /** Makes a node appear ({@code next} not null) or vanish below {@code parent}. */
-    void replace(Entry entry, Node next, Entry parent) {
-        change(entry, entry.node(), next, parent);
+    /** Makes a node appear ({@code next} not null) or vanish below {@code parent}. Returns the old node, in the form to keep. */
+    Node replace(Entry entry, Node next, Entry parent) {
+        return change(entry, next, parent);
     }
 
-    private void change(Entry entry, Node from, Node to, Entry parent) {
+    private Node change(Entry entry, Node next, Entry parent) {
+        Node to = overlay.carryOver(entry, next, recording);
+        Node from = entry.node();
         if (recording) {
             undo.add(entry, from, parent);
         }
@@ -77,6 +79,7 @@ final class NodeStore {
             sourceDigest.changed(entry.path, from, to);
         }
         apply(entry, from, to, parent);
+        return from;
     }
 
     private void apply(Entry entry, Node from, Node to, Entry parent) {

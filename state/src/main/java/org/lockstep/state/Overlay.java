@@ -15,6 +15,10 @@ import org.lockstep.wire.Paths;
  *
  * <p>Cache entries are expensive for the garbage collector, so they get only a part of the budget. The rest goes to
  * {@link EncodedNodes}, which is current for every path without an entry.
+ *
+ * <p>Nothing is evicted during a request, and changed entries stay until their checkpoint. Two limits therefore bound the data and
+ * ACLs that come from the base: one for cache entries ({@link #canOverdraw}), and one for changed entries ({@link #tryCarry}).
+ * Beyond them, nodes are {@linkplain StoredZnode unloaded}.
  */
 final class Overlay {
     static final int NODE_COST_BYTES = 320;
@@ -47,6 +51,9 @@ final class Overlay {
     private long dirtyBytes;
     private long frozenBytes;
     private long bulkBytes;
+    /** Data and ACLs from the base that the changes of this generation have kept on the heap. */
+    private long carriedBytes;
+    private long bytesRead;
 
     /** Entries of finished generations that have yet to join {@link #clean}. */
     private final ArrayDeque<Written> written = new ArrayDeque<>();
@@ -86,9 +93,67 @@ final class Overlay {
         Entry entry = entries.get(path);
         if (entry != null) {
             entry.referenced = true;
-            return entry.node() == null ? null : entry;
+            Node node = entry.node();
+            if (node != null && node.isUnloaded() && (!mustKeep || node.acl.stored() != null)) { // writes never need the data
+                reload(entry);
+            }
+            return node == null ? null : entry;
         }
         return load(path, mustKeep);
+    }
+
+    /** Brings the values of an unloaded node back if there is room, because it is in use. */
+    private void reload(Entry entry) {
+        int bytes = fullCostBytes(entry.path, entry.node()) - costBytes(entry.path, entry.node());
+        boolean isCached = entry.queued && isInBase(entry.dirtyGeneration);
+        if (isCached ? canOverdraw(bytes) : tryCarry(bytes)) {
+            entry.set(entry.node().loaded());
+            if (isCached) {
+                recharge(entry);
+                debt += STEPS_PER_ENTRY;
+            }
+        }
+    }
+
+    /** Cache entries may take twice their budget until they are evicted, so ordinary requests never unload anything. */
+    private boolean canOverdraw(int bytes) {
+        return cleanBytes + bytes <= 2 * cleanBytesMax;
+    }
+
+    private boolean tryCarry(int bytes) {
+        boolean fits = carriedBytes + bytes <= cleanBytesMax;
+        carriedBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    /**
+     * Must precede a change of {@code entry} to {@code next}. If the change would keep too many stored values on the heap, this
+     * unloads the entry's node.
+     *
+     * @param keepsOld whether the caller will keep the entry's present node
+     * @return what to set in place of {@code next}
+     */
+    Node carryOver(Entry entry, Node next, boolean keepsOld) {
+        Node old = entry.node();
+        if (old == null || !isInBase(entry.dirtyGeneration)) {
+            return next;
+        }
+        boolean keepsData = next != null && next.data == old.data && next.storedData == old.storedData && next.mzxid == old.mzxid;
+        boolean keepsAcl = next != null && next.acl == old.acl;
+        int bytes = keepsOld || keepsData ? StoredZnode.dataBytes(old) : 0;
+        bytes += keepsOld || keepsAcl || next == null ? StoredZnode.aclBytes(old) : 0; // a deletion's event keeps the ACL
+        if (bytes == 0 || tryCarry(bytes)) {
+            return next;
+        }
+        Node unloaded = StoredZnode.unload(base, entry.path, old);
+        entry.set(unloaded);
+        Node withData = keepsData ? unloaded : next;
+        return next == null ? null : next.withValues(keepsAcl ? unloaded.acl : next.acl, withData.data, withData.storedData);
+    }
+
+    /** The total of the data that was read from the base to find nodes. */
+    long bytesRead() {
+        return bytesRead;
     }
 
     /** Whether more znodes have been in use than the entries hold. */
@@ -114,6 +179,13 @@ final class Overlay {
         }
         boolean admitted = hasRoom || ++misses % ADMISSION_INTERVAL == 0;
         if (admitted || mustKeep) {
+            int unloadableBytes = StoredZnode.dataBytes(node) + StoredZnode.aclBytes(node);
+            if (unloadableBytes > 0 && !canOverdraw(unloadableBytes)) {
+                if (!mustKeep) {
+                    return entry;
+                }
+                entry.set(StoredZnode.unload(base, path, node));
+            }
             entries.add(entry);
             recharge(entry);
             entry.queued = true;
@@ -138,7 +210,9 @@ final class Overlay {
 
     private Node findInBase(String path) {
         // The base keys a node by its parent and its name, and may take a path such as "//a" for another one.
-        return Paths.isValid(path) ? base.find(path) : null;
+        Node node = Paths.isValid(path) ? base.find(path) : null;
+        bytesRead += node == null ? 0 : node.dataLength();
+        return node;
     }
 
     /** As {@link #inconsistency}, for a node that must exist and does not. */
@@ -173,13 +247,13 @@ final class Overlay {
         content.nodeChanged(entry.path, entry.node(), node);
         if (node == null) {
             dropNames(entry);
-        } else if (entry.node() == null || entry.node().hasLargeData()) {
+        } else if (entry.node() == null || entry.node().dataLength() >= Node.LARGE_DATA_BYTES) {
             entry.replacedGeneration = generation;
         }
         countBulk(entry, node);
-        dirtyBytes += costBytes(entry.path, node);
+        dirtyBytes += fullCostBytes(entry.path, node);
         if (entry.dirtyGeneration == generation) {
-            dirtyBytes -= costBytes(entry.path, entry.node());
+            dirtyBytes -= fullCostBytes(entry.path, entry.node());
             entry.set(node);
             return;
         }
@@ -198,7 +272,7 @@ final class Overlay {
 
     private void countBulk(Entry entry, Node next) {
         Node old = entry.node();
-        if (next != null && next.dataLength() >= MIN_BULK_BYTES && (old == null || old.data != next.data)) {
+        if (next != null && next.data != null && next.data.length >= MIN_BULK_BYTES && (old == null || old.data != next.data)) {
             boolean overwritesChange = entry.dirtyGeneration == generation && old != null && old.dataLength() >= MIN_BULK_BYTES;
             bulkBytes += next.hasLargeData() || overwritesChange ? next.dataLength() : 0;
         }
@@ -307,7 +381,10 @@ final class Overlay {
         return !dirty.isEmpty();
     }
 
-    /** A guess of the heap that the changed nodes take which the base does not have yet. */
+    /**
+     * A guess of the memory that the changed nodes take which the base does not have yet. Unloaded values count, because the
+     * checkpoint may have to write them again.
+     */
     long changedBytes() {
         return dirtyBytes + frozenBytes;
     }
@@ -321,6 +398,7 @@ final class Overlay {
         dirty = new ArrayList<>();
         frozenBytes = dirtyBytes;
         dirtyBytes = 0;
+        carriedBytes = 0;
         return generation++;
     }
 
@@ -442,6 +520,11 @@ final class Overlay {
     }
 
     private static int costBytes(String path, Node node) {
+        return NODE_COST_BYTES + path.length() + (node == null ? 0 : (node.data == null ? 0 : node.data.length) + node.acl.heapBytes());
+    }
+
+    /** As {@link #costBytes}, if the node were loaded. */
+    private static int fullCostBytes(String path, Node node) {
         return NODE_COST_BYTES + path.length() + (node == null ? 0 : node.dataLength() + node.acl.costBytes());
     }
 

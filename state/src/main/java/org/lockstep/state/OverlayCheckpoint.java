@@ -39,9 +39,9 @@ final class OverlayCheckpoint implements Checkpoint {
     public void writeTo(Sink sink) {
         for (Entry entry : entries) {
             Node node = entry.valueAt(generation);
-            if (node != null && entry.replacedGeneration < generation) {
+            if (node != null && !node.isUnloaded() && entry.replacedGeneration < generation) {
                 sink.update(entry.path, node);
-            } else {
+            } else if (node == null || !StoredZnode.isUnchanged(node)) {
                 sink.node(entry.path, node);
             }
         }

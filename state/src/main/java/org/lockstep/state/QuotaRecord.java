@@ -10,7 +10,7 @@ import java.util.TreeMap;
  */
 final class QuotaRecord {
     /** ZooKeeper's own are below 150. A client can write any text there, and each write below that quota reads it. */
-    private static final int TEXT_BYTES_MAX = 256;
+    static final int TEXT_BYTES_MAX = 256;
 
     private final TreeMap<String, Long> others = new TreeMap<>();
     private long count = -1;

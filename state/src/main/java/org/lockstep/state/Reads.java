@@ -135,9 +135,9 @@ final class Reads {
         }
         Node node = shown(entry);
         if (large != null) {
-            large.writeData(out, node.data);
+            large.writeData(out, node.readData());
         } else {
-            out.writeBuffer(node.data);
+            out.writeBuffer(node.readData());
         }
         Stats.write(out, node);
         return ErrorCode.OK;
@@ -235,7 +235,7 @@ final class Reads {
         if (!may(entry, Perms.READ | Perms.ADMIN, identities)) {
             return ErrorCode.NO_AUTH;
         }
-        AclList acl = entry.node().acl;
+        AclList acl = entry.node().acl.loaded();
         access.plugged().beginPart(1); // a provider may have said yes to reading only
         if (may(entry, Perms.ADMIN, identities)) {
             out.writeRaw(acl.encoded(), 0, acl.encoded().length);

@@ -97,6 +97,7 @@ final class SessionEnd {
             store.overlay.set(parent, interruptedParent);
             interruptedParent = null;
         }
+        store.overlay.carryOver(parent, null, true); // the events keep its ACL, and an interruption keeps all of it
         Entry next = entry;
         boolean over;
         boolean siblingFollows;

@@ -184,10 +184,9 @@ final class SourceTree implements TransactionTarget {
                 remove(entry, store.require(entry.path + '/' + name));
             }
         }
-        Node node = entry.node();
         Node above = parent.node();
         store.replace(parent, above.withChildren(above.cversion, -1, above.pzxid));
-        store.replace(entry, null, parent);
+        Node node = store.replace(entry, null, parent);
         tree.quotas.account(entry.path, -1, -node.dataLength());
         tree.events.deleted(entry, node.acl, parent);
     }

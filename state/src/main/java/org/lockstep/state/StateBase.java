@@ -8,8 +8,8 @@ import java.util.function.Predicate;
  * The durable state below the overlay, as of the last completed checkpoint. The state machine owns this interface; {@code log/}
  * implements it over LMDB, tests over a map.
  *
- * <p>Calls come from the one thread that runs the state machine. An answer reflects every checkpoint whose
- * {@link StateMachine#checkpointDone} has been called, and may reflect one that is about to be.
+ * <p>Calls come from the one thread that runs the state machine, but writing a checkpoint may also call {@link #find}. An answer
+ * reflects every checkpoint whose {@link StateMachine#checkpointDone} has been called, and may reflect one that is about to be.
  */
 public interface StateBase {
     /** The node at {@code path}, or null. The caller owns the result. */

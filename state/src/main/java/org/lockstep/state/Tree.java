@@ -39,8 +39,7 @@ final class Tree {
     /** What a deletion is but for the parent's own node. */
     void vanish(Entry parent, Entry entry) {
         barrierPaths.onWrite(entry.path); // also for ephemerals and containers, which no request names
-        Node node = entry.node();
-        store.replace(entry, null, parent);
+        Node node = store.replace(entry, null, parent);
         quotas.account(entry.path, -1, -node.dataLength());
         events.deleted(entry, node.acl, parent);
     }
@@ -51,7 +50,7 @@ final class Tree {
         Node after = before.withData(data, version, zxid, timeMillis);
         store.replace(entry, after);
         quotas.account(entry.path, 0, after.dataLength() - before.dataLength());
-        events.dataChanged(entry, before.acl);
+        events.dataChanged(entry, entry.node().acl);
         return after;
     }
 

@@ -313,9 +313,10 @@ final class Watches {
     }
 
     private void deliver(String path, int type, AclList acl, long zxid) {
+        AclList checked = targets.isEmpty() || access.isOpen(acl, Perms.READ) ? acl : acl.loaded(); // once for all watchers
         // Watchers may close, and so change the tables, while they are told: nothing is being iterated over by now but the list.
         for (int i = 0; i < targets.size(); i++) {
-            sendIfReadable(targets.get(i).watcher, type, path, acl, zxid);
+            sendIfReadable(targets.get(i).watcher, type, path, checked, zxid);
         }
         steps += targets.size() * (1L + path.length() / Turn.BYTES_PER_STEP);
         targets.clear();

@@ -19,6 +19,7 @@ final class RandomCommands {
             Rig.OPEN,
             Rig.OPEN,
             List.of(new Acl(Perms.READ, new Id("world", "anyone")), new Acl(Perms.ALL, new Id("digest", ALICE))),
+            List.of(new Acl(Perms.ALL, new Id("digest", BOB)), new Acl(Perms.READ, new Id("digest", "x".repeat(700) + ":long"))),
             List.of(new Acl(Perms.ALL, new Id("auth", ""))),
             List.of());
     private static final List<Identities> CALLERS = List.of(
@@ -116,7 +117,13 @@ final class RandomCommands {
     }
 
     private byte[] data() {
-        return random.nextInt(10) == 0 ? null : new byte[random.nextInt(30)];
+        if (random.nextInt(10) == 0) {
+            return null;
+        }
+        int length = random.nextInt(30);
+        byte[] data = new byte[length < 20 ? length : 15 * length]; // the longer ones can be unloaded
+        java.util.Arrays.fill(data, (byte) ('a' + timeMillis % 26));
+        return data;
     }
 
     private int version() {

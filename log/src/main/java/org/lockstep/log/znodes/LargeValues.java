@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
@@ -38,7 +39,7 @@ final class LargeValues {
     private volatile @Nullable Dbi<ByteBuffer> table;
     private long nextId;
 
-    private record Pending(LargeValue reference, byte[] data) {}
+    private record Pending(LargeValue reference, Supplier<byte[]> data) {}
 
     LargeValues(LmdbEnv env, EntryTable system) {
         this.env = env;
@@ -70,7 +71,12 @@ final class LargeValues {
 
     /** Gives {@code data} an id. {@link #writeAhead} must follow. */
     LargeValue add(byte[] data) {
-        LargeValue reference = LargeValue.of(nextId++, data);
+        return add(() -> data);
+    }
+
+    /** As the other, for data that is read again when it is written, and so takes no heap until then. */
+    LargeValue add(Supplier<byte[]> data) {
+        LargeValue reference = LargeValue.of(nextId++, data.get());
         pending.add(new Pending(reference, data));
         return reference;
     }
@@ -90,7 +96,7 @@ final class LargeValues {
         if (target == null) {
             return txn -> {};
         }
-        long totalBytes = pending.stream().mapToLong(value -> value.data.length).sum();
+        long totalBytes = pending.stream().mapToLong(value -> value.reference.length()).sum();
         long commitBytes = Math.max(MIN_COMMIT_BYTES, totalBytes / MAX_COMMITS);
         List<Pending> step = new ArrayList<>();
         long bytes = 0;
@@ -101,7 +107,7 @@ final class LargeValues {
                 bytes = 0;
             }
             step.add(value);
-            bytes += value.data.length;
+            bytes += value.reference.length();
         }
         pending.clear();
         return txn -> {
@@ -117,9 +123,9 @@ final class LargeValues {
 
     private void put(Txn<ByteBuffer> txn, Dbi<ByteBuffer> target, List<Pending> values) {
         for (Pending value : values) {
-            target.reserve(txn, key.putLong(0, value.reference.id()), Integer.BYTES + value.data.length)
+            target.reserve(txn, key.putLong(0, value.reference.id()), Integer.BYTES + value.reference.length())
                     .putInt(value.reference.checksum())
-                    .put(value.data);
+                    .put(value.data.get());
         }
     }
 

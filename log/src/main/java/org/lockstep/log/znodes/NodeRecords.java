@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.lmdbjava.Dbi;
@@ -59,7 +60,7 @@ final class NodeRecords {
             apart.writeTo(out);
         }
         codec.encodeHead(node, out);
-        byte[] data = node.data == null || apart != null ? NO_DATA : node.data;
+        byte[] data = apart != null ? NO_DATA : Objects.requireNonNullElse(node.readData(), NO_DATA);
         out.setInt(0, checksum(keys, out.array(), out.length(), data));
         return data;
     }

@@ -23,6 +23,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Txn;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -33,10 +35,14 @@ import org.lockstep.log.files.LmdbEnv;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateBase;
+import org.lockstep.state.StateOptions;
 
 class LargeValuesTest {
     /** Small updates become deltas at once. */
     private static final DeltaLimits LIMITS = new DeltaLimits(1, 8, 100, 400, 8);
+
+    /** Every change unloads the data that it keeps. */
+    private static final StateOptions NO_CACHE = new StateOptions(false, false, false, 0);
 
     private static final String PATH = SampleState.childPath(7, 50);
 
@@ -71,6 +77,28 @@ class LargeValuesTest {
                 state.check();
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, SharedSettings.LEVEL_REPLICATED})
+    void unloadedDataSurvivesCheckpointsWhereverItIsStored(int featureLevel) {
+        start(featureLevel);
+        sample.reopen(state, NO_CACHE);
+        Random random = new Random(1);
+        int[] sizes = {10, 500, 900, 5000, Node.LARGE_DATA_BYTES};
+        for (int round = 0; round < 20; round++) {
+            for (int i = 0; i < 40; i++) {
+                String parent = SampleState.childPath(0, random.nextInt(60));
+                if (random.nextBoolean()) {
+                    sample.set(parent, ++version + ".".repeat(sizes[random.nextInt(sizes.length)]));
+                } else {
+                    change(parent + "/child", random);
+                }
+            }
+            sample.checkpoint();
+            assertHoldsTheSample(state);
+        }
+        state.check();
     }
 
     private void change(String path, Random random) {

@@ -62,8 +62,12 @@ final class SampleState {
 
     /** Goes on from the last checkpoint of {@code opened}. */
     void reopen(LmdbState opened) {
+        reopen(opened, StateOptions.DEFAULTS);
+    }
+
+    void reopen(LmdbState opened, StateOptions options) {
         store = opened;
-        machine = new StateMachine(store, StateOptions.DEFAULTS);
+        machine = new StateMachine(store, options);
     }
 
     static String parentPath(int parent) {
