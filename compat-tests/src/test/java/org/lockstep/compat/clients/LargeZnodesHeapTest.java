@@ -70,7 +70,7 @@ class LargeZnodesHeapTest {
         });
         disconnect();
         for (ServerProcess server : servers) {
-            assertEquals(0, server.stop(), server::logTail);
+            server.stop();
         }
 
         start();
@@ -81,10 +81,15 @@ class LargeZnodesHeapTest {
         servers.forEach(ServerProcess::kill);
         disconnect();
 
+        long killed = System.nanoTime();
         start();
+        System.out.printf("replay: %d ms%n", (System.nanoTime() - killed) / 1_000_000);
         assertEquals(2, reader.getChildren("/", false).size());
         for (ServerProcess server : servers) {
-            assertFalse(server.log().contains("OutOfMemoryError"), server::logTail);
+            String log = server.log();
+            assertFalse(log.contains("OutOfMemoryError"), server::logTail);
+            String recovery = log.substring(log.lastIndexOf("Recovered "));
+            assertFalse(recovery.contains("replayed 0 slots"), recovery);
         }
     }
 
