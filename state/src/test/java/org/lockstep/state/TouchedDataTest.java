@@ -35,13 +35,17 @@ class TouchedDataTest {
     enum Scenario {
         MULTI_DELETE(rig -> multi(rig, OpCode.DELETE, TouchedDataTest::anyVersion)),
         MULTI_CHECK(rig -> multi(rig, OpCode.CHECK, TouchedDataTest::anyVersion)),
-        MULTI_SET(rig -> multi(rig, OpCode.SET_DATA, (path, out) -> out.writeString(path)
-                .writeString("new")
-                .writeInt(-1))),
-        MULTI_CREATE_BELOW(rig -> multi(rig, OpCode.CREATE, (path, out) -> out.writeString(path + "/child")
-                .writeString("")
-                .writeAcls(Rig.OPEN)
-                .writeInt(0))),
+        MULTI_SET(rig -> multi(
+                rig,
+                OpCode.SET_DATA,
+                (path, out) -> out.writeString(path).writeString("new").writeInt(-1))),
+        MULTI_CREATE_BELOW(rig -> multi(
+                rig,
+                OpCode.CREATE,
+                (path, out) -> out.writeString(path + "/child")
+                        .writeString("")
+                        .writeAcls(Rig.OPEN)
+                        .writeInt(0))),
         ROLLBACK(TouchedDataTest::failingMulti),
         DELETE(rig -> each(path -> assertEquals(ErrorCode.OK, rig.delete(path, -1)))),
         SET_ACL(rig -> each(path -> assertEquals(ErrorCode.OK, rig.setAcl(path, Rig.OPEN, -1)))),
@@ -50,8 +54,8 @@ class TouchedDataTest {
             rig.made(path + "/child", 0);
         })),
         MULTI_READ_CHILDREN(rig -> {
-            byte[] body = parts(OpCode.GET_CHILDREN, (path, out) -> out.writeString(path)
-                    .writeBoolean(false));
+            byte[] body = parts(
+                    OpCode.GET_CHILDREN, (path, out) -> out.writeString(path).writeBoolean(false));
             assertEquals(ErrorCode.OK, rig.read(OpCode.MULTI_READ, body, null).err());
         }),
         CLOSE_WITH_LARGE_EPHEMERALS(EPHEMERAL, rig -> {}, TouchedDataTest::close),

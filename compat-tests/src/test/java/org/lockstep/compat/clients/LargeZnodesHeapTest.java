@@ -61,7 +61,8 @@ class LargeZnodesHeapTest {
 
         List<Op> failing = new ArrayList<>(each(path -> Op.delete(path, -1)));
         failing.add(Op.check("/missing", -1));
-        whileReading("rollback", () -> assertThrows(KeeperException.NoNodeException.class, () -> writer.multi(failing)));
+        whileReading(
+                "rollback", () -> assertThrows(KeeperException.NoNodeException.class, () -> writer.multi(failing)));
         List<Op> creates = each(path -> Op.create(path + "/c", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL));
         whileReading("create children", () -> writer.multi(creates));
         whileReading("close the session", () -> {
@@ -160,6 +161,8 @@ class LargeZnodesHeapTest {
     }
 
     private static byte[] data(int index) {
-        return ByteBuffer.allocate(DATA_BYTES).putInt(DATA_BYTES - Integer.BYTES, index).array();
+        return ByteBuffer.allocate(DATA_BYTES)
+                .putInt(DATA_BYTES - Integer.BYTES, index)
+                .array();
     }
 }

@@ -96,7 +96,8 @@ final class LargeValues {
         if (target == null) {
             return txn -> {};
         }
-        long totalBytes = pending.stream().mapToLong(value -> value.reference.length()).sum();
+        long totalBytes =
+                pending.stream().mapToLong(value -> value.reference.length()).sum();
         long commitBytes = Math.max(MIN_COMMIT_BYTES, totalBytes / MAX_COMMITS);
         List<Pending> step = new ArrayList<>();
         long bytes = 0;
