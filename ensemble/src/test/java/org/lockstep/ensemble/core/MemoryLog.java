@@ -16,6 +16,7 @@ public final class MemoryLog {
     private AcceptorRecord acceptor;
     private List<Slot> base = List.of();
     private Position copied = Position.START;
+    private Kept kept = Kept.ALL;
     private final TreeMap<Long, Slot> slots = new TreeMap<>();
     private final List<Message.Transfer> staged = new ArrayList<>();
 
@@ -32,8 +33,22 @@ public final class MemoryLog {
     }
 
     public Recovered recover() {
-        return new Recovered(installed, installedAs, installed == null ? null : last(), Kept.ALL, false, Order.NONE, acceptor,
+        return new Recovered(installed, installedAs, installed == null ? null : last(), kept, false, Order.NONE, acceptor,
                 staged.stream().map(Message.Transfer::value).toList(), copied);
+    }
+
+    /** A copy of the disk as it is now, which recovery reports as {@code keptOfView}. */
+    public MemoryLog copy(Kept keptOfView) {
+        MemoryLog copy = new MemoryLog(diskId);
+        copy.installed = installed;
+        copy.installedAs = installedAs;
+        copy.acceptor = acceptor;
+        copy.base = base;
+        copy.copied = copied;
+        copy.kept = keptOfView;
+        copy.slots.putAll(slots);
+        copy.staged.addAll(staged);
+        return copy;
     }
 
     /** A state as of this place is here, until a view is installed. */
@@ -121,6 +136,7 @@ public final class MemoryLog {
             case EMPTY -> List.of();
         };
         copied = Position.START;
+        kept = Kept.ALL;
         installed = install.view();
         installedAs = install.as();
         slots.clear();

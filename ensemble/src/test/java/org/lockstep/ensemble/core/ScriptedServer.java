@@ -1,5 +1,6 @@
 package org.lockstep.ensemble.core;
 
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.member.EnsembleMember;
@@ -48,6 +49,22 @@ public abstract class ScriptedServer {
     public void cloneDiskIdOf(ScriptedServer original) {
         log = new MemoryLog(original.log.diskId);
         applied.clear();
+    }
+
+    /** Copies the disk, with {@link MemoryLog#copy}. The result puts that copy back, once, for the next process. */
+    public Runnable backUp(Kept kept) {
+        MemoryLog oldLog = log.copy(kept);
+        AppliedOrder oldState = new AppliedOrder();
+        oldState.copy(applied);
+        return () -> {
+            log = oldLog;
+            applied.copy(oldState);
+        };
+    }
+
+    /** The base of the view that the disk has installed. */
+    public List<Slot> base() {
+        return log.base();
     }
 
     public void start() {

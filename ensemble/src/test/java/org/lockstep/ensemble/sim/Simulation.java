@@ -153,7 +153,7 @@ final class Simulation {
      * clients at one server before they were spread, what has queued there takes seconds. So when somebody has waited for long
      * all clients fall silent, and then every queue must come to its end.
      */
-    private void demandAnswers() {
+    void demandAnswers() {
         if (clients.forgotten() == null) {
             return;
         }

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.context;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.UUID;
@@ -85,6 +86,24 @@ class LeasesTest {
         }
         assertFalse(mayRead(0));
         assertTrue(millis <= 1700, "it took " + millis + " ms");
+    }
+
+    /** Each process counts lease times from its own start, so its predecessor's last grant would last as long as that one ran. */
+    @Test
+    void aLateGrantToThePreviousProcessAllowsNoReads() {
+        bench.run(20_000);
+        Message lateGrant = new Message.Lease(0, bench.nowNanos(), bench.members.get(0).self().incarnation(), 0);
+        bench.restart(0);
+        bench.lost = message -> message instanceof Message.Lease;
+        bench.run(10);
+        bench.members.get(0).message(bench.members.get(1).self(), lateGrant);
+        bench.run(8000);
+
+        assertNotNull(bench.members.get(0).view(), "it has not rejoined");
+        assertFalse(mayRead(0), "it reads although no voter has granted it a lease");
+        bench.lost = message -> false;
+        bench.run(200);
+        assertTrue(mayRead(0));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemoryLog;
 import org.lockstep.ensemble.core.Message;
@@ -131,8 +132,18 @@ public final class Bench {
         return effects.stream().filter(Effect.Note.class::isInstance).map(note -> ((Effect.Note) note).text()).toList();
     }
 
-    /** An observer's process ends, and another begins with its state. */
-    void restart(int index) {
+    /** See {@link ScriptedServer#backUp}. */
+    Runnable backUp(int index, Kept kept) {
+        return servers.get(index).backUp(kept);
+    }
+
+    /** The values in the base of the view that this server has installed. */
+    List<Integer> baseValues(int index) {
+        return servers.get(index).base().stream().map(slot -> (int) slot.payload()[0]).toList();
+    }
+
+    /** The process ends, and another begins with its disk and its state. */
+    public void restart(int index) {
         silent[index] = false;
         servers.get(index).start();
         effects.clear();

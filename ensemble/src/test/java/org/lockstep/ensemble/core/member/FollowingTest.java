@@ -78,6 +78,24 @@ class FollowingTest {
         assertEquals(upTo(100), bench.values(0));
     }
 
+    /** Its writes include the reports that keep its clients' sessions alive, so they cannot wait for another failure timeout. */
+    @Test
+    void anObserverThatItsFeederForgotDuringAPauseWritesAgainAtOnce() {
+        Bench bench = withObserver();
+        int feeder = feeder(bench);
+        bench.silence(OBSERVER);
+        bench.run(5000);
+        assertNull(bench.members.get(feeder).neededByFollowers(), "the feeder has not forgotten the observer");
+
+        bench.wake(OBSERVER);
+        bench.run(50);
+        bench.submit(OBSERVER, 1);
+        bench.run(50);
+
+        assertEquals(upTo(1), bench.values(0));
+        assertEquals(upTo(1), bench.own.get(OBSERVER));
+    }
+
     @Test
     void aFollowerFarBehindIsFedInLargeReadsAndSmallMessages() {
         Bench bench = withObserver();

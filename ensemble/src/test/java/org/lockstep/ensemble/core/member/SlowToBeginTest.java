@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
 
 /** A view has been decided, and one of its members has not begun it. The failure timeout is 1000 ms here, the slow one 5000. */
@@ -54,6 +55,18 @@ class SlowToBeginTest {
         bench.submit(2, 5);
         bench.settle();
         assertEquals(5, bench.values(0).get(0));
+    }
+
+    /** Its lease requests also show that it lives, and would hide a missing status message. */
+    @Test
+    void aJoinerSendsItsStatusWhileItInstalls() {
+        Bench bench = withJoinerThatInstalls();
+        ViewRecord view = bench.members.get(0).view();
+        bench.lostFrom = (from, message) -> from.serverId() == 3 && !(message instanceof Message.Status);
+
+        bench.run(4000);
+
+        assertEquals(view, bench.members.get(0).view());
     }
 
     @Test
