@@ -17,7 +17,7 @@ import org.lockstep.fsync.FsyncPolicy;
  */
 @Tag("slow")
 class BrokenLinkTest {
-    private static final int SEEDS = Integer.getInteger("sim.linkSeeds", 3);
+    private static final int SEEDS = Integer.getInteger("sim.linkSeeds", 4);
     private static final long TROUBLE_NANOS = 60 * SimConfig.SECOND;
     private static final long STEP_NANOS = 100 * SimConfig.MILLI;
     private static final double SHARE_MIN = 0.95;

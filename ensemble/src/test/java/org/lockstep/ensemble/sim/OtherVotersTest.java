@@ -10,7 +10,7 @@ import org.lockstep.ensemble.core.member.PlantedBug;
 
 /** Servers come, go and take each other's place while they fail and links break: {@code -Dvoters.seeds=N} seeds. */
 class OtherVotersTest {
-    private static final long SEEDS = Long.getLong("voters.seeds", 200);
+    private static final long SEEDS = Long.getLong("voters.seeds", 300);
     private static final long QUICK_SEEDS = 10;
     private static final int SERVERS = 5;
     private static final long RUN_NANOS = 30 * SimConfig.SECOND;

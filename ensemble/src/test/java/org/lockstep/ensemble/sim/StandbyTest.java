@@ -23,7 +23,7 @@ import org.lockstep.fsync.FsyncPolicy;
 /** One sick server among healthy ones, in simulated time. The simulator checks order and freshness throughout. */
 @Tag("slow")
 class StandbyTest {
-    private static final long SEEDS = Long.getLong("sim.standbySeeds", 24);
+    private static final long SEEDS = Long.getLong("sim.standbySeeds", 100);
 
     private Simulation simulation;
     private Sickness sickness;

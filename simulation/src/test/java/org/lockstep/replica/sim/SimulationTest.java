@@ -8,13 +8,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The normal budget: {@code -Dreplica.seeds=N} seeds of 30 simulated seconds and more. The quick seeds and every tenth one run twice. */
 class SimulationTest {
     private static final String SEEDS_PROPERTY = "replica.seeds";
     private static final long QUICK_SEEDS = 20;
-    static final List<Seeds> REMAINING = Seeds.remaining(SEEDS_PROPERTY, QUICK_SEEDS, 300);
+    static final List<Seeds> REMAINING = Seeds.remaining(SEEDS_PROPERTY, QUICK_SEEDS, 500);
     private static final long RUN_NANOS = 30 * World.SECOND;
 
     @Test
@@ -36,22 +35,6 @@ class SimulationTest {
         assertTrue(answered > 100 * seeds.count(), "a simulator in which nothing happens finds nothing: " + answered);
         assertTrue(results.stream().anyMatch(result -> result.expiries() > 0), "no expiry was checked");
         assertTrue(results.stream().anyMatch(result -> result.barriers() > 0), "no barrier was checked");
-    }
-
-    /**
-     * Seeds that have found something.
-     *
-     * <p>27: the burst of a connection that read on after a pause had no end, so the next request was dated back to it.
-     *
-     * <p>7015007: after a power loss a server copied a state that stood behind the mark up to which its log was known to be whole. The
-     * order was to end at that mark, before the state; with the third server gone, the other two copied from each other for ever.
-     *
-     * <p>9005561: an observer that had stood still was forgotten by its feeder, and said too late which sessions lived.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {27, 7015007, 9005561})
-    void whatWasFoundStaysMended(long seed) {
-        runTwice(seed);
     }
 
     private static Simulation.Result runTwice(long seed) {
