@@ -30,19 +30,18 @@ import org.lockstep.compat.servers.ServerOptions;
  * One link between two of three servers is broken, and the third hears them both: clients at each of the three go on writing, no
  * session is lost, and the view does not change again and again.
  *
- * <p>{@code -Dlink.seconds=N} (6) is for how long; from 60 on the test also demands that writes succeed in 95 of 100 tenths of a
- * second at two servers and in 85 at the one that is put out, whose clients rest for up to a second after each attempt to
- * connect.
- * The machine must have nothing else to do then. The figures are printed. {@code -Dcompat.server=apache} measures Apache
- * ZooKeeper, of which nothing is demanded.
+ * <p>{@code -Dlink.seconds=N} (6) sets how long the link is bad. At every server, writes must succeed in half of all 100 ms
+ * intervals: each break costs one failure timeout, and the rest is a margin for a busy machine. A run of 60 s or more needs an idle
+ * machine, and requires 95% at two servers and 85% at the one that leaves the view. The figures are printed.
+ * {@code -Dcompat.server=apache} measures Apache ZooKeeper, of which nothing is required.
  */
 @Tag("slow")
 class EnsembleBrokenLinkTest {
     private static final Kind KIND = Kind.fromSystemProperty();
     private static final int SECONDS = Integer.getInteger("link.seconds", 6);
-    private static final int SECONDS_TO_MEASURE = 60;
-    private static final double SHARE_MIN = 0.95;
-    private static final double SHARE_MIN_PUT_OUT = 0.85;
+    private static final boolean IS_LONG_RUN = SECONDS >= 60;
+    private static final double SHARE_MIN = IS_LONG_RUN ? 0.95 : 0.5;
+    private static final double SHARE_MIN_PUT_OUT = IS_LONG_RUN ? 0.85 : 0.5;
     private static final int VIEWS_MAX = 8;
     private static final int FLAP_SECONDS = 2;
     private static final int WORD_TIMEOUT_MILLIS = 5000;
@@ -77,11 +76,13 @@ class EnsembleBrokenLinkTest {
                 writers.add(new PinnedWriter(ensemble.server(i).connectString(), "/at-" + (i + 1)));
             }
             suffer(ensemble, trouble);
+            List<Double> shares = writers.stream().map(PinnedWriter::share).sorted().toList();
             long views = viewId(ensemble) - viewId;
             report(trouble, views);
             if (KIND == Kind.LOCKSTEP) {
                 assertTrue(views <= VIEWS_MAX, views + " views");
-                assertTrue(SECONDS < SECONDS_TO_MEASURE || isEnough(), "writes succeed too seldom");
+                assertTrue(shares.get(0) >= SHARE_MIN_PUT_OUT && shares.get(1) >= SHARE_MIN,
+                        "writes succeed in too few intervals: " + shares);
                 check(ensemble);
             }
         } finally {
@@ -118,11 +119,6 @@ class EnsembleBrokenLinkTest {
                     writer.longestPauseMillis(), writer.lostSessions()));
         }
         System.out.println(text);
-    }
-
-    private boolean isEnough() {
-        List<Double> shares = writers.stream().map(PinnedWriter::share).sorted().toList();
-        return shares.get(0) >= SHARE_MIN_PUT_OUT && shares.get(1) >= SHARE_MIN;
     }
 
     private void check(EnsembleProcesses ensemble) throws Exception {
