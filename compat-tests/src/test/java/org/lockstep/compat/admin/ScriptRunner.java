@@ -20,6 +20,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.lockstep.compat.servers.FastStart;
 import org.lockstep.wire.door.FreePorts;
 
 /** Runs a script of bin/ as an operator would, with the classes that the tests were built with as the server. */
@@ -33,6 +34,8 @@ public final class ScriptRunner {
     private final Path directory;
     private final Path script;
     private final Map<String, String> variables = new HashMap<>();
+    private final FastStart fastStart = FastStart.ofTestClasses();
+    private final List<String> jvmFlags = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
 
     /** What a script said and how it ended. */
     public record Run(int code, String out, String err) {
@@ -46,7 +49,13 @@ public final class ScriptRunner {
     public ScriptRunner(Path directory, String script) throws IOException {
         this.directory = directory;
         this.script = BIN.resolve(script);
-        serverIs(System.getProperty("java.class.path"));
+        // The scripts split JVMFLAGS at blanks, which the path of the archive may have.
+        fastStart.jvmFlags().stream().filter(flag -> !flag.contains(" ")).forEach(jvmFlags::add);
+        if (FastStart.isEnabled()) {
+            install(Files.createSymbolicLink(directory.resolve("server.jar.new"), Path.of(fastStart.classPath())));
+        } else {
+            serverIs(fastStart.classPath());
+        }
     }
 
     /** Runs the server from another class path from now on. */
@@ -55,10 +64,15 @@ public final class ScriptRunner {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, Arrays.stream(classPath.split(File.pathSeparator))
                 .map(entry -> Path.of(entry).toUri().toString()).collect(Collectors.joining(" ")));
-        Path next = directory.resolve("server.jar.new"); // a JVM may be starting from the one that is there
+        Path next = directory.resolve("server.jar.new");
         try (OutputStream jar = Files.newOutputStream(next)) {
             new JarOutputStream(jar, manifest).close();
         }
+        install(next);
+    }
+
+    /** Atomically, because a JVM may be starting from the jar that is there. */
+    private void install(Path next) throws IOException {
         Files.move(next, directory.resolve("server.jar"), StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -92,11 +106,13 @@ public final class ScriptRunner {
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(key -> key.startsWith("ZOO") || key.endsWith("JVMFLAGS") || key.equals("CLASSPATH"));
         environment.put("LOCKSTEP_SERVER_JAR", directory.resolve("server.jar").toString());
-        environment.put("LOCKSTEP_CLI_CLASSPATH", System.getProperty("java.class.path"));
+        // zkCli.sh may take JLine off its class path, so it needs the list of jars.
+        boolean isShell = script.endsWith("zkCli.sh") || line.contains("cli");
+        environment.put("LOCKSTEP_CLI_CLASSPATH", isShell ? System.getProperty("java.class.path") : fastStart.classPath());
         environment.put("ZOO_LOG_DIR", directory.resolve("logs").toString());
         environment.put("ZK_SERVER_HEAP", "128");
         environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put("JVMFLAGS", "-XX:TieredStopAtLevel=1");
+        environment.put("JVMFLAGS", String.join(" ", jvmFlags));
         environment.put("ZK_ENSEMBLE_PORTS_FROM", Integer.toString(PORTS_FROM));
         environment.put("ZK_ENSEMBLE_WAIT_TENTHS", "1200");
         environment.putAll(variables);
@@ -104,6 +120,12 @@ public final class ScriptRunner {
         Path out = directory.resolve(name + ".stdout");
         Path err = directory.resolve(name + ".stderr");
         return new Running(name, builder.redirectOutput(out.toFile()).redirectError(err.toFile()).start(), out, err);
+    }
+
+    /** Adds to the {@code JVMFLAGS} of what is started from now on. */
+    public ScriptRunner jvmFlags(String... flags) {
+        jvmFlags.addAll(List.of(flags));
+        return this;
     }
 
     /** Sets a variable in the environment of what is started from now on. */

@@ -16,7 +16,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.FastStart;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.ensemble.core.Effect;
@@ -274,11 +274,9 @@ class ServerErrorsTest {
     }
 
     private End run(String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-Xmx128m",
-                "--add-opens", "java.base/java.nio=ALL-UNNAMED", "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
-                "-cp", System.getProperty("java.class.path"), "org.lockstep.server.Main"));
-        command.addAll(Arrays.asList(arguments));
+        List<String> flags = List.of("-XX:TieredStopAtLevel=1", "-Xmx128m",
+                "--add-opens", "java.base/java.nio=ALL-UNNAMED", "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED");
+        List<String> command = FastStart.ofTestClasses().command(flags, "org.lockstep.server.Main", arguments);
         Path errors = directory.resolve("stderr.txt");
         Process process = new ProcessBuilder(command)
                 .redirectOutput(directory.resolve("stdout.txt").toFile()).redirectError(errors.toFile()).start();

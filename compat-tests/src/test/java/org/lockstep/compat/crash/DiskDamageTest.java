@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.lockstep.compat.servers.FastStart;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -83,12 +84,12 @@ class DiskDamageTest {
         Path own = Files.createDirectories(scratch.resolve("round"));
         ImageCheckers.deleteTree(own);
         Files.createDirectories(own);
-        List<String> command = List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m",
+        List<String> flags = List.of("-Xmx512m",
                 "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-CreateCoredumpOnCrash",
                 "-XX:ErrorFile=" + output.toAbsolutePath().resolveSibling("hs_err_%p.log"),
                 "--add-opens", "java.base/java.nio=ALL-UNNAMED", "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
-                "-Dlogback.configurationFile=" + ImageCheckers.logging(scratch, "INFO"),
-                "-cp", System.getProperty("java.class.path"), DamageRounds.class.getName(), killed.directory().toString(),
+                "-Dlogback.configurationFile=" + ImageCheckers.logging(scratch, "INFO"));
+        List<String> command = FastStart.ofTestClasses().command(flags, DamageRounds.class.getName(), killed.directory().toString(),
                 String.valueOf(killed.size()), killed.policy().key(), own.toString(),
                 String.valueOf(seed), String.valueOf(rounds), which);
         return new ProcessBuilder(command).redirectErrorStream(true)

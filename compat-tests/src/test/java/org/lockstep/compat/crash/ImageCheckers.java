@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.lockstep.compat.servers.FastStart;
 
 /** Runs {@link ImageChecker} in processes of their own, each with a share of the images. */
 final class ImageCheckers {
@@ -55,12 +56,12 @@ final class ImageCheckers {
 
     private static Process start(Recording recording, Path images, long seed, int count, int share, String mode, Path output)
             throws IOException {
-        List<String> command = List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g",
+        List<String> flags = List.of("-Xmx1g",
                 "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
                 "--add-opens", "java.base/java.nio=ALL-UNNAMED", "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
                 "-XX:ErrorFile=" + output.resolveSibling("hs_err_%p.log"), "-XX:-CreateCoredumpOnCrash",
-                "-Dlogback.configurationFile=" + logging(images, "WARN"),
-                "-cp", System.getProperty("java.class.path"), ImageChecker.class.getName(),
+                "-Dlogback.configurationFile=" + logging(images, "WARN"));
+        List<String> command = FastStart.ofTestClasses().command(flags, ImageChecker.class.getName(),
                 recording.policy().key(), recording.trace().toString(), recording.history().toString(), images.toString(),
                 String.valueOf(seed), String.valueOf(count), String.valueOf(share), String.valueOf(sharesOf(count)), mode);
         return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();

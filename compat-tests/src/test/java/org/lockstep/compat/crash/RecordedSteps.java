@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.lockstep.compat.servers.FastStart;
 
 /** Runs a program that writes to a data directory in steps, and rebuilds what a power loss may leave. */
 final class RecordedSteps {
@@ -43,14 +43,9 @@ final class RecordedSteps {
             throws IOException, InterruptedException {
         Path directory = Files.createDirectory(scratch.resolve("data")).toRealPath();
         Path trace = scratch.resolve("trace");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                program.getName(),
-                directory.toString()));
+        List<String> flags =
+                List.of("--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
+        List<String> command = FastStart.ofTestClasses().command(flags, program.getName(), directory.toString());
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);
         NativeShim.Options options =

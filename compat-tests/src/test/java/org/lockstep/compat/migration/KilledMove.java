@@ -50,7 +50,7 @@ final class KilledMove implements AutoCloseable {
         ensembles = new TwoEnsembles(directory, NODES);
         this.random = random;
         script = new ScriptRunner(Files.createDirectories(directory.resolve("scripts")), "zkMigrate.sh")
-                .environment("JVMFLAGS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m");
+                .jvmFlags("-XX:+UseSerialGC", "-Xmx256m");
     }
 
     void run() throws Exception {

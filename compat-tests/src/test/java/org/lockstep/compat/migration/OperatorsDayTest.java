@@ -87,7 +87,7 @@ class OperatorsDayTest {
     }
 
     private ScriptRunner script(String name) throws IOException {
-        return new ScriptRunner(scripts, name).environment("JVMFLAGS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
+        return new ScriptRunner(scripts, name).jvmFlags("-XX:+UseSerialGC")
                 .environment("ZK_ENSEMBLE_WAIT_TENTHS", "1800").environment("ZK_MIGRATE_PASSWORD_FILE", password.toString());
     }
 

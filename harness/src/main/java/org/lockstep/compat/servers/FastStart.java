@@ -3,6 +3,8 @@ package org.lockstep.compat.servers;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,22 +16,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
  * Lets servers start as {@code bin/zkServer.sh} starts them: from jars, with an archive of their classes that a trial start has
  * written. It spares each start a third of its processor time. Directories on the class path are packed into jars first, because the
- * JVM archives no class of a directory.
+ * JVM archives no class of a directory. One more jar names all the others in its manifest, because the scripts take only one.
  *
  * <p>It is done where {@code -Dservers.fastStart=DIRECTORY} says where the jars and archives lie. Processes that run side by side may
  * name the same directory: the first one prepares for all.
  */
 public final class FastStart {
     private static final String DIRECTORY = System.getProperty("servers.fastStart");
-    private static final int TRIAL_HEAP_MEGABYTES = 128;
-    static final FastStart NONE = new FastStart(null, List.of());
+    private static final int TRIAL_HEAP_MEGABYTES = 512;
+    /** For all servers that this JVM starts: {@code -Dservers.jvmFlags=FLAG,...}. Those of {@link ServerOptions} outweigh them. */
+    private static final List<String> JVM_FLAGS = Stream.of(System.getProperty("servers.jvmFlags", "").split(","))
+            .filter(flag -> !flag.isEmpty()).toList();
     /** By class path. */
     private static final Map<String, FastStart> PREPARED = new HashMap<>();
 
@@ -39,6 +45,16 @@ public final class FastStart {
     private FastStart(String jars, List<String> jvmFlags) {
         this.jars = jars;
         this.jvmFlags = jvmFlags;
+    }
+
+    /** Without an archive. */
+    static FastStart plain(String classPath) {
+        return new FastStart(classPath, List.of());
+    }
+
+    /** For any program that runs from the class path of this JVM, with the archive that Lockstep's servers use. */
+    public static FastStart ofTestClasses() throws IOException {
+        return of(System.getProperty("java.class.path"), TrialServer::new);
     }
 
     /** Whether servers already get a class archive, so that a caller must not add another. */
@@ -54,7 +70,7 @@ public final class FastStart {
      */
     static synchronized FastStart of(String classPath, Function<ServerOptions, ServerProcess> trial) throws IOException {
         if (!isEnabled()) {
-            return NONE;
+            return plain(classPath);
         }
         FastStart prepared = PREPARED.get(classPath);
         if (prepared == null) {
@@ -65,16 +81,17 @@ public final class FastStart {
     }
 
     private static FastStart prepare(String classPath, Function<ServerOptions, ServerProcess> trial) throws IOException {
-        Path directory = Files.createDirectories(Path.of(DIRECTORY, fingerprint(classPath))).toAbsolutePath();
+        Path directory = Files.createDirectories(Path.of(DIRECTORY, fingerprint(classPath))).toRealPath();
         try (FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock(); // until it is closed
-            String jars = packed(classPath, directory);
+            String jars = launcher(classPath, directory).toString();
             Path archive = directory.resolve("classes.jsa");
             if (!Files.exists(archive)) {
                 tryStart(jars, directory, archive, trial);
             }
+            // At a random address, each JVM would rewrite most pages of the archive.
             return new FastStart(jars, List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds=off",
-                    "-Xlog:class+path=off"));
+                    "-Xlog:class+path=off", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
         }
     }
 
@@ -91,13 +108,25 @@ public final class FastStart {
         }
     }
 
-    /** The class path to start with: jars only. {@code given} where nothing is prepared. */
-    String classPath(String given) {
-        return jars == null ? given : jars;
+    /** The class path to start with. It is a single jar if {@link #isEnabled}. */
+    public String classPath() {
+        return jars;
     }
 
-    List<String> jvmFlags() {
-        return jvmFlags;
+    /** The archive's flags and those of {@code -Dservers.jvmFlags}. A JVM with another class path ignores the archive. */
+    public List<String> jvmFlags() {
+        return Stream.concat(jvmFlags.stream(), JVM_FLAGS.stream()).toList();
+    }
+
+    /** The command line that runs {@code program}. {@code flags} override those of {@link #jvmFlags}. */
+    public List<String> command(List<String> flags, String program, String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(jvmFlags());
+        command.addAll(flags);
+        command.addAll(List.of("-cp", jars, program));
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     /** Another one whenever a file on the class path has changed. */
@@ -122,8 +151,34 @@ public final class FastStart {
         }
     }
 
-    private static String packed(String classPath, Path directory) throws IOException {
-        List<String> entries = new ArrayList<>();
+    private static Path launcher(String classPath, Path directory) throws IOException {
+        Path launcher = directory.resolve("launcher.jar");
+        if (!Files.exists(launcher)) {
+            List<String> entries = new ArrayList<>();
+            for (Path jar : packed(classPath, directory)) {
+                entries.add(relativeUrl(directory, jar));
+            }
+            Manifest manifest = new Manifest();
+            manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+            manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, String.join(" ", entries));
+            Path unfinished = directory.resolve("unfinished.jar");
+            new JarOutputStream(Files.newOutputStream(unfinished), manifest).close();
+            Files.move(unfinished, launcher);
+        }
+        return launcher;
+    }
+
+    /** The JVM archives the classes of a jar that a manifest names only if that name is relative. */
+    private static String relativeUrl(Path directory, Path jar) throws IOException {
+        try {
+            return new URI(null, null, directory.relativize(jar.toRealPath()).toString(), null).toASCIIString();
+        } catch (URISyntaxException e) {
+            throw new IOException("a manifest cannot name " + jar, e);
+        }
+    }
+
+    private static List<Path> packed(String classPath, Path directory) throws IOException {
+        List<Path> entries = new ArrayList<>();
         for (String entry : classPath.split(File.pathSeparator)) {
             Path path = Path.of(entry);
             if (Files.isDirectory(path)) {
@@ -131,12 +186,12 @@ public final class FastStart {
                 if (!Files.exists(jar)) {
                     pack(path, jar);
                 }
-                entries.add(jar.toString());
+                entries.add(jar);
             } else if (Files.exists(path)) {
-                entries.add(entry);
+                entries.add(path);
             }
         }
-        return String.join(File.pathSeparator, entries);
+        return entries.stream().distinct().toList();
     }
 
     private static void pack(Path classes, Path jar) throws IOException {

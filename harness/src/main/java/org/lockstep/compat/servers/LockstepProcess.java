@@ -48,7 +48,7 @@ public final class LockstepProcess extends ServerProcess {
 
     @Override
     protected ServerProcess another(ServerOptions others) {
-        return new LockstepProcess(others.lockstepJars(options.lockstepJars()));
+        return options.lockstepJars() == null ? new TrialServer(others) : new LockstepProcess(others.lockstepJars(options.lockstepJars()));
     }
 
     @Override

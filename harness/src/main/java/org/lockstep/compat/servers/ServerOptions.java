@@ -205,7 +205,7 @@ public final class ServerOptions {
     }
 
     /** What zoo.cfg will hold, the client port included. */
-    Properties config() {
+    public Properties config() {
         Properties all = new Properties();
         all.putAll(config);
         all.setProperty("clientPort", Integer.toString(port));

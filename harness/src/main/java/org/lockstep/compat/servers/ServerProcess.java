@@ -1,6 +1,5 @@
 package org.lockstep.compat.servers;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -30,10 +29,6 @@ public abstract class ServerProcess implements AutoCloseable {
     private static final int PROBE_TIMEOUT_MILLIS = 2000;
     private static final int PROBE_PAUSE_MILLIS = 20;
     private static final int LOG_TAIL_CHARS = 4000;
-
-    /** For all servers that this JVM starts: {@code -Dservers.jvmFlags=FLAG,...}. Those of {@link ServerOptions} outweigh them. */
-    private static final List<String> JVM_FLAGS = Stream.of(System.getProperty("servers.jvmFlags", "").split(","))
-            .filter(flag -> !flag.isEmpty()).toList();
 
     private final ServerOptions options;
     private final Thread cleanup = new Thread(this::destroy, "server-cleanup");
@@ -165,8 +160,12 @@ public abstract class ServerProcess implements AutoCloseable {
 
     /** True when the server answers {@code srvr} as one that serves clients. */
     public final boolean isServing() {
+        return isServing(host(), port());
+    }
+
+    static boolean isServing(String host, int port) {
         try {
-            return FourLetterWord.ask(host(), port(), "srvr", PROBE_TIMEOUT_MILLIS).contains("Mode: ");
+            return FourLetterWord.ask(host, port, "srvr", PROBE_TIMEOUT_MILLIS).contains("Mode: ");
         } catch (IOException notYet) {
             return false;
         }
@@ -267,20 +266,15 @@ public abstract class ServerProcess implements AutoCloseable {
 
     private List<String> commandLine(Path zooCfg, Path logback) throws IOException {
         String classPath = classPath(options.classPath());
-        FastStart start = options.isPlainStart() ? FastStart.NONE : FastStart.of(classPath, this::another);
+        FastStart start = options.isPlainStart() ? FastStart.plain(classPath) : FastStart.of(classPath, this::another);
+        List<String> flags = new ArrayList<>();
+        flags.add("-Xmx" + options.heapMegabytes() + "m");
+        flags.add("-Dlogback.configurationFile=" + logback);
+        flags.add("-Dlockstep.log.direct=true"); // tests read the output right after an event, or after kill -9
+        flags.addAll(requiredJvmFlags());
+        flags.addAll(options.jvmFlags());
         List<String> command = new ArrayList<>(options.commandPrefix());
-        command.add(System.getProperty("java.home") + File.separator + "bin" + File.separator + "java");
-        command.add("-Xmx" + options.heapMegabytes() + "m");
-        command.add("-Dlogback.configurationFile=" + logback);
-        command.add("-Dlockstep.log.direct=true"); // tests read the output right after an event, or after kill -9
-        command.addAll(requiredJvmFlags());
-        command.addAll(start.jvmFlags());
-        command.addAll(JVM_FLAGS);
-        command.addAll(options.jvmFlags());
-        command.add("-cp");
-        command.add(start.classPath(classPath));
-        command.add(mainClass());
-        command.add(zooCfg.toString());
+        command.addAll(start.command(flags, mainClass(), zooCfg.toString()));
         return command;
     }
 
