@@ -32,7 +32,7 @@ class CuratorCachesTest {
     private static final int CHANGES = 150;
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private String root;
     private CuratorFramework watching;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Curator's own surface: its builders, its transactions and its ways around lost answers. */
 class CuratorFrameworkTest {
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private String root;
     private CuratorFramework curator;

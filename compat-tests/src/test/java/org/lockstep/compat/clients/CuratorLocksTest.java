@@ -33,7 +33,7 @@ class CuratorLocksTest {
     private static final long WAIT_SECONDS = Await.LIMIT.toSeconds();
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private String root;
     private String path;

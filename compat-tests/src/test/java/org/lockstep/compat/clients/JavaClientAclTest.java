@@ -35,7 +35,7 @@ class JavaClientAclTest {
     private static final byte[] DATA = {1};
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension(options -> options
+    static final ServerExtension SERVER = ServerExtension.embedded(options -> options
             .set("DigestAuthenticationProvider.superDigest", "super:" + digest("super:all-powerful")));
 
     private String root;

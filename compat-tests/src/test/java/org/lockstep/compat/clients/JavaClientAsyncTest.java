@@ -33,7 +33,7 @@ class JavaClientAsyncTest {
     private static final int PIPELINED = 2_000;
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private ZooKeeper zk;
 

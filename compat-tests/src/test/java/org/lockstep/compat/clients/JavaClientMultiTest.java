@@ -27,7 +27,7 @@ class JavaClientMultiTest {
     private static final byte[] DATA = {1, 2, 3};
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private String root;
     private ZooKeeper zk;

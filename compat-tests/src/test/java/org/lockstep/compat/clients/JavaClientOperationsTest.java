@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Every synchronous operation of the Java client, with the results and failures that applications rely on. */
 class JavaClientOperationsTest {
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private ZooKeeper zk;
 

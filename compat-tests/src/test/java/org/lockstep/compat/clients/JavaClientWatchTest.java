@@ -32,7 +32,7 @@ class JavaClientWatchTest {
     private static final byte[] DATA = {1};
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private final Events events = new Events();
     private ZooKeeper watching;

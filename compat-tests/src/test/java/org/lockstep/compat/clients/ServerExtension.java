@@ -32,9 +32,9 @@ import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
- * One server process for a test class. Clients made here are closed after each test; after the last one a Lockstep server's log
- * must hold no error, no stack trace and no buffer leak (leak detection is on). Logs stay under {@code target/clients},
- * data does not.
+ * One server for a test class: a process, unless it is {@link #embedded}. Clients made here are closed after each test; after the
+ * last one a Lockstep server's log must hold no error, no stack trace and no buffer leak (leak detection is on). Logs stay under
+ * {@code target/clients}, data does not.
  */
 final class ServerExtension implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     static final int SESSION_TIMEOUT_MILLIS = 20_000;
@@ -44,7 +44,9 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
     private final Consumer<ServerOptions> settings;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private Path directory;
+    private boolean isEmbedded;
     private ServerProcess server;
+    private InProcessServer embedded;
 
     ServerExtension() {
         this(options -> {});
@@ -53,6 +55,18 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
     /** @param settings changes what the server starts with */
     ServerExtension(Consumer<ServerOptions> settings) {
         this.settings = settings;
+    }
+
+    /** For tests that only send requests. Lockstep then runs in this JVM, which saves about three seconds of processor time. */
+    static ServerExtension embedded() {
+        return embedded(options -> {});
+    }
+
+    /** @param settings changes zoo.cfg; what it says about the JVM has no effect */
+    static ServerExtension embedded(Consumer<ServerOptions> settings) {
+        ServerExtension extension = new ServerExtension(settings);
+        extension.isEmbedded = isLockstep();
+        return extension;
     }
 
     /** False when the tests run against Apache ZooKeeper. */
@@ -65,7 +79,7 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
     }
 
     @Override
-    public void beforeAll(ExtensionContext context) throws IOException {
+    public void beforeAll(ExtensionContext context) throws Exception {
         directory = Path.of("target", "clients", context.getRequiredTestClass().getSimpleName());
         deleteTree(directory);
         Files.createDirectories(directory);
@@ -75,7 +89,11 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
                 .set("extendedTypesEnabled", "true");
         settings.accept(options);
         server = isLockstep() ? new LockstepProcess(options) : new ApacheProcess(options);
-        server.start();
+        if (isEmbedded) {
+            embedded = new InProcessServer(options.config(), server.logFile());
+        } else {
+            server.start();
+        }
     }
 
     @Override
@@ -95,6 +113,9 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
+        if (embedded != null) {
+            embedded.close();
+        }
         server.close();
         if (isLockstep()) {
             assertEquals(List.of(), complaints(), "in " + server.logFile());
@@ -102,6 +123,7 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
         deleteTree(server.dataDir());
     }
 
+    /** For an embedded server, this has its address and its files, but no process. */
     ServerProcess server() {
         return server;
     }

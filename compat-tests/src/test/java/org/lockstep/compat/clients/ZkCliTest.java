@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** ZooKeeper's command line: every command, one at a time and in a session, with what it prints and its exit code. */
 class ZkCliTest {
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private String root;
     private String connectString;

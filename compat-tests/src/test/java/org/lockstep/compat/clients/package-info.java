@@ -1,5 +1,5 @@
 /**
- * Real ZooKeeper clients, unchanged, against a server in its own process: the Java client, zkCli, Curator and all its recipes;
+ * Real ZooKeeper clients, unchanged, against a real server: the Java client, zkCli, Curator and all its recipes;
  * hostile clients, which must not keep the server from serving the others; and the server's own word on what it cannot
  * start with.
  *
