@@ -78,13 +78,13 @@ final class TrialServer extends ServerProcess {
     public static void main(String[] arguments) {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            Path directory = Files.createTempDirectory(Path.of(arguments[0]).getParent(), "ensemble");
-            threads.submit(() -> runEnsemble(directory, threads)).get(TIMEOUT_MILLIS * 2L, TimeUnit.MILLISECONDS);
             ManagementFactory.getPlatformMBeanServer();
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
             engine.setUseClientMode(true);
             engine.beginHandshake();
             SslContextBuilder.forClient().build().newEngine(ByteBufAllocator.DEFAULT).beginHandshake();
+            Path directory = Files.createTempDirectory(Path.of(arguments[0]).getParent(), "ensemble");
+            threads.submit(() -> runEnsemble(directory, threads)).get(TIMEOUT_MILLIS * 2L, TimeUnit.MILLISECONDS);
         } catch (Exception e) {
             // The archive only saves time. Whatever is wrong with the server is for the tests to report.
             LoggerFactory.getLogger(TrialServer.class).warn("The archive will lack some classes", e);
