@@ -709,6 +709,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void handshake(JuteReader frame) {
+        if (SurplusSockets.refusesSession(channel())) {
+            close();
+            return;
+        }
         try {
             ConnectRequest request = ConnectRequest.decode(frame);
             knowsReadOnly = request.knowsReadOnly();

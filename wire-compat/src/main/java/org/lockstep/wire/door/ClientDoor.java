@@ -47,12 +47,14 @@ public final class ClientDoor implements AutoCloseable {
     private final InputBudget budget;
     private final Supplier<ClientConnection> connections;
     private final List<Channel> listeners = new ArrayList<>();
+    private final SurplusSockets surplus;
 
     private ClientDoor(EventLoop loop, DoorOptions options, Reception reception) {
         FrameScratch scratch = new FrameScratch();
         TimeSlices slices = new TimeSlices(loop);
         this.loop = loop;
         this.options = options;
+        this.surplus = new SurplusSockets(reception.refusals());
         this.refusals = reception.refusals();
         this.budget = reception.inputBudget();
         this.connections = () -> new ClientConnection(reception, options, scratch, slices, budget);
@@ -156,9 +158,15 @@ public final class ClientDoor implements AutoCloseable {
                         channel.pipeline().addLast(first.get());
                     }
                 });
-        if (spreader != null) {
-            bootstrap.handler(spreader);
-        }
+        bootstrap.handler(new ChannelInitializer<Channel>() {
+            @Override
+            protected void initChannel(Channel listener) {
+                listener.pipeline().addLast(surplus);
+                if (spreader != null) {
+                    listener.pipeline().addLast(spreader);
+                }
+            }
+        });
         if (options.backlog() > 0) {
             bootstrap.option(ChannelOption.SO_BACKLOG, options.backlog());
         }

@@ -4,6 +4,8 @@ package org.lockstep.wire.door;
 public enum Refusal {
     CONNECTION_LIMIT("connection_rejected", "connections",
             "Rejected by `maxClientCnxns`, `maxCnxns` or `connection_throttle_tokens`"),
+    OPEN_FILES("lockstep_refused_open_files_total", "connections",
+            "Refused: the process is near its [limit of open files](monitoring.md#open-files)"),
     DROPPED("connection_drop_count", "connections", "Closed by the client or the network; not logged"),
     NOT_SERVING("cnxn_closed_without_zk_server_running", "connections",
             "Session refused: the server is not serving, or is read-only"),
