@@ -15,6 +15,7 @@ import org.lockstep.replica.disk.Positions;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.StateMachine;
+import org.lockstep.wire.MemoryShare;
 
 /**
  * What of this server's log and state is on the medium: the backlog of the background flush, the checkpoints, and the slots that
@@ -25,8 +26,6 @@ final class Medium {
     private static final int BACKLOG_FACTOR_MAX = 4;
     /** And no backlog takes more than one in so many bytes of the heap: what was applied is there as slots, and in the state. */
     private static final int HEAP_PARTS = 8;
-    /** Of the heap: for changes of the state that are not on the medium, as large as they are there. */
-    private static final int CHANGES_HEAP_PARTS = 5;
     /** Bulk data counts towards a checkpoint with one byte in this many. */
     private static final int BULK_DISCOUNT = 16;
     /**
@@ -79,7 +78,7 @@ final class Medium {
         this.retention = new LogRetention(options.logKeptBytes());
         this.checkpointer = new Checkpointer("lockstep-checkpoint", loop, state, store, options.checkpointMillis(), this::letGo,
                 this::makeRoom, fatal);
-        this.changedBytesMax = options.heapBytes() / CHANGES_HEAP_PARTS;
+        this.changedBytesMax = MemoryShare.CHANGES.ofHeap(options.heapBytes());
         this.unflushedBytesMax = backlogMax(options.maxUnsyncedBytes(), options.heapBytes());
         usePolicy(options.policy());
         this.unwrittenBytesMax = backlogMax(options.checkpointBytes(), options.heapBytes());
