@@ -107,6 +107,10 @@ final class CheckpointWriter {
             changes.inPlace.replaceAll(change -> {
                 ByteBuffer record = hasAny ? nodes.get(txn, keys.set(change.path).buffer()) : null;
                 LargeValue old = record == null ? null : records.largeValueOf(keys.buffer(), record);
+                if (change.node != null && change.node.isDataUnloaded()) { // so it is the stored data
+                    boolean movesApart = old == null && change.node.dataLength() >= Node.LARGE_DATA_BYTES;
+                    return new NodeChange(change.path, change.node, movesApart ? largeValues.add(change.node::readData) : old);
+                }
                 boolean isLarge = change.node != null && change.node.hasLargeData();
                 if (old != null && isLarge && hasSameData(record, change.node)) {
                     return new NodeChange(change.path, change.node, old);

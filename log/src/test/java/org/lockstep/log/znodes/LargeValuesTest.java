@@ -125,6 +125,22 @@ class LargeValuesTest {
     }
 
     @Test
+    void unloadedDataMovesApartOnceAndThenKeepsItsEntry() {
+        start(1);
+        sample.set(PATH, large());
+        sample.checkpoint();
+        directory.markFeatureLevel(SharedSettings.LEVEL_REPLICATED);
+        for (int child = 0; child < 2; child++) {
+            sample.reopen(state, NO_CACHE);
+            create(PATH + "/" + child, "small");
+            sample.checkpoint();
+            assertEquals(List.of(0L), storedIds());
+        }
+        state.check();
+        assertHoldsTheSample(state);
+    }
+
+    @Test
     void aLargeCheckpointTakesSeveralCommitsEvenIfTheMapMustGrow() {
         options = new StorageOptions(64 << 20, 64 << 10, 2 << 20, 1 << 20);
         start(SharedSettings.LEVEL_REPLICATED);
