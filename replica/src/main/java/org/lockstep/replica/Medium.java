@@ -34,6 +34,8 @@ final class Medium {
      */
     private static final int DISK_PARTS = 8;
     private static final long MIN_DISK_BUDGET_BYTES = 256 << 10;
+    /** The size of a multi's operation on a short path. */
+    private static final int MIN_OPERATION_BYTES = 20;
 
     private final StateMachine state;
     private final CheckpointStore store;
@@ -56,6 +58,8 @@ final class Medium {
     private ViewRecord view;
     private long installedViewId;
     private long weighedBulkBytes;
+    /** At least the bytes of this server's multis that are not applied yet. */
+    private long multiBytes;
     private BooleanSupplier roomIsScarce = () -> false;
 
     /**
@@ -121,6 +125,17 @@ final class Medium {
     /** How much of the disk the unwritten changes may need. Checkpoints get smaller as the disk fills, so they always fit. */
     long diskBudgetBytes() {
         return Math.max(MIN_DISK_BUDGET_BYTES, store.usableBytes() / DISK_PARTS);
+    }
+
+    /** This server submits a request, after {@code outstandingBytes} of others that are not applied yet. */
+    void submitted(int bytesOfMulti, long outstandingBytes) {
+        multiBytes = Math.min(multiBytes, outstandingBytes) + bytesOfMulti;
+    }
+
+    /** Whether this server's outstanding requests may need the whole budget. They are applied even while {@link #isBehind}. */
+    boolean isOverDiskBudget(int outstandingCount, long outstandingBytes) {
+        int operations = outstandingCount + (int) (Math.min(multiBytes, outstandingBytes) / MIN_OPERATION_BYTES);
+        return outstandingBytes + store.copiedBytes(operations) >= diskBudgetBytes();
     }
 
     private long diskNeedBytes() {

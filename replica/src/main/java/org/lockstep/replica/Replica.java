@@ -323,7 +323,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     /** {@inheritDoc} Too many are under way, or the medium cannot keep up, whose backlog would fill the heap. */
     @Override
     public boolean isFull() {
-        return own.outstandingCount() >= options.outstandingMax() || isShortOfMemory();
+        return own.outstandingCount() >= options.outstandingMax() || isShortOfMemory()
+                || medium.isOverDiskBudget(own.outstandingCount(), own.outstandingBytes());
     }
 
     @Override
@@ -345,6 +346,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     public void submit(Pending pending, int opcode, long sessionId, int attach, int cxid, byte[] ids, byte[] body, int offset,
             int length) {
         try {
+            medium.submitted(opcode == OpCode.MULTI ? length : 0, own.outstandingBytes());
             own.add(pending, opcode, sessionId, attach, cxid, ids, body, offset, length);
         } catch (Throwable e) {
             fatal.onFatal("adding a request to its batch failed", e); // half of it must not get into the order

@@ -188,12 +188,17 @@ public final class RequestLimits {
     }
 
     private int multi() throws MalformedRecordException {
-        while (true) {
+        long maxOperations = store.overlay.base().maxChanges();
+        for (long operations = 1;; operations++) {
             int type = in.readInt();
             boolean done = in.readBoolean();
             in.readInt();
             if (done) {
                 return ErrorCode.OK;
+            }
+            if (operations > maxOperations) {
+                return refuse(ErrorCode.SYSTEM_ERROR, "the disk of this server has too little free space for a multi of more than "
+                        + maxOperations + " operations; send smaller ones, or free up disk space");
             }
             switch (type) {
                 case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {

@@ -49,6 +49,11 @@ public interface StateBase {
         return null;
     }
 
+    /** How many scattered znodes one request may change, so that its checkpoint fits on the disk. Not replicated. */
+    default long maxChanges() {
+        return Long.MAX_VALUE;
+    }
+
     /** The state machine has found a contradiction in what it read. A base that can be damaged should check itself. */
     default void suspect(RuntimeException symptom) {}
 

@@ -22,6 +22,7 @@ import java.util.function.IntConsumer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
@@ -90,6 +91,23 @@ class LowDiskTest {
 
         deleteAll();
 
+        awaitCreate();
+    }
+
+    @Test
+    void multisAreAdmittedOnlyAsFarAsTheyFit() throws Exception {
+        fillUntilRefused();
+        List<Op> deletes = paths.stream().map(path -> Op.delete(path, -1)).toList();
+
+        assertThrows(KeeperException.SystemErrorException.class, () -> client.multi(deletes.subList(0, 30_000)));
+        Code end = pipeline(
+                deletes.size() / 1000,
+                (i, done) -> client.multi(
+                        deletes.subList(i * 1000, (i + 1) * 1000),
+                        (code, path, context, results) -> done.accept(code),
+                        null));
+
+        assertEquals(Code.OK, end, server::logTail);
         awaitCreate();
     }
 

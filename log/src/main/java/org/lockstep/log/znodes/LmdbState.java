@@ -51,6 +51,8 @@ public final class LmdbState implements StateBase, AutoCloseable {
     static final String SYSTEM = "system";
     static final byte[] MARK = "mark".getBytes(StandardCharsets.UTF_8);
     static final byte[] CONTENT_DIGEST = "content".getBytes(StandardCharsets.UTF_8);
+    /** The default batch size of the shell's deleteall. */
+    private static final int ALWAYS_ALLOWED_CHANGES = 1000;
     private static final byte[] DISK = "disk".getBytes(StandardCharsets.UTF_8);
 
     private final LmdbEnv env;
@@ -133,6 +135,13 @@ public final class LmdbState implements StateBase, AutoCloseable {
     /** An upper estimate of what LMDB copies to change this many znodes: for each, its leaf and a neighbour or branch. Any thread. */
     public long copiedBytes(int changedNodes) {
         return Math.min(2L * changedNodes * env.pageBytes(), liveBytes());
+    }
+
+    /** A checkpoint may need half of the free space, because it cannot reuse the pages that the previous one has replaced. */
+    @Override
+    public long maxChanges() {
+        long bytes = diskSpace.stateBytes() / 2 + freeBytes / 2;
+        return liveBytes() <= bytes ? Long.MAX_VALUE : Math.max(ALWAYS_ALLOWED_CHANGES, bytes / (2L * env.pageBytes()));
     }
 
     long liveBytes() {
