@@ -82,6 +82,7 @@ class SettingsFilesTest {
         | Queued requests of one client | 4 MiB | Its socket is not read |
         | Unsent output of one client (only watch events get this far) | 64 MiB | It is disconnected and logged |
         | A listing or a znode's data in one piece | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
+        | Open files | `ulimit -n`, less [a reserve](monitoring.md#open-files) for storage and peers | New clients are refused and logged |
         | Streamed responses | 64 at a time | Further ones wait |
         | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |
         | In-flight writes of 16 KiB or more, per server | 2 MiB; multis count four times | They queue, one per connection; other clients' smaller writes pass |
