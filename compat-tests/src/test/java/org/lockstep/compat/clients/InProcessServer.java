@@ -16,8 +16,8 @@ import org.lockstep.server.config.ServerConfig;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Lockstep server in the tests' JVM. Its log file gets what a process would print: log lines, leaked buffers and uncaught
- * exceptions. Only one can run at a time, because the loggers are shared.
+ * A Lockstep server in the tests' JVM. Its log file gets what a process would print: log lines, leaked buffers and
+ * uncaught exceptions. Only one can run at a time, because the loggers are shared.
  */
 final class InProcessServer implements AutoCloseable {
     private final Logger lockstep = (Logger) LoggerFactory.getLogger("org.lockstep");

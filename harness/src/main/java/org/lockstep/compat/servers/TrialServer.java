@@ -29,8 +29,8 @@ import org.lockstep.wire.door.FreePorts;
 import org.slf4j.LoggerFactory;
 
 /**
- * The trial start for {@link FastStart}'s archive. Before it becomes a standalone server, the process runs an embedded ensemble
- * and a client, so that the archive also has the classes of members, requests, clients, JMX and TLS.
+ * The trial start for {@link FastStart}'s archive. Before it becomes a standalone server, the process runs an
+ * embedded ensemble and a client, so that the archive also covers members, requests, clients, JMX and TLS.
  */
 @NullMarked
 final class TrialServer extends ServerProcess {
@@ -82,7 +82,10 @@ final class TrialServer extends ServerProcess {
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
             engine.setUseClientMode(true);
             engine.beginHandshake();
-            SslContextBuilder.forClient().build().newEngine(ByteBufAllocator.DEFAULT).beginHandshake();
+            SslContextBuilder.forClient()
+                    .build()
+                    .newEngine(ByteBufAllocator.DEFAULT)
+                    .beginHandshake();
             Path directory = Files.createTempDirectory(Path.of(arguments[0]).getParent(), "ensemble");
             threads.submit(() -> runEnsemble(directory, threads)).get(TIMEOUT_MILLIS * 2L, TimeUnit.MILLISECONDS);
         } catch (Exception e) {
