@@ -262,11 +262,11 @@ public final class DeadlyRequests {
         return done.equals(UNKNOWN) ? Position.START : done.slot();
     }
 
-    /** As {@link #lastApplied()}, from a {@code file} that may be missing. It is not changed. */
-    static Position lastApplied(Path file, String bootId) throws IOException {
+    /** As {@link #lastApplied()}, from a {@code file} of any boot: a power loss can only make it older. The file may be missing. */
+    static Position lastApplied(Path file) throws IOException {
         byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
         ByteBuffer copy = ByteBuffer.wrap(Arrays.copyOf(content, FILE_BYTES));
-        return new DeadlyRequests(copy, bootId.hashCode(), List.of(), List.of(), List.of(), false).lastApplied();
+        return new DeadlyRequests(copy, copy.getLong(BOOT_AT), List.of(), List.of(), List.of(), false).lastApplied();
     }
 
     /** Whether more is left out than the record said. */

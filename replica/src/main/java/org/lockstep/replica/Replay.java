@@ -113,7 +113,8 @@ final class Replay {
         log.execute(opened -> {
             boolean reaches = opened.reachesBackTo(after);
             if (!reaches && isAlone) {
-                throw new LogDamagedException("the state is at " + after + ", which is not a position in the log");
+                throw new LogDamagedException("the state is at " + after + ", which is not a position in the log; restore a backup, "
+                        + "or run zkServer.sh recover to keep what is intact");
             }
             LogRange part = reaches ? opened.read(after, viewId, Trim.nothing(ranks), partBytes) : null;
             loop.execute(() -> onRead(part));

@@ -238,7 +238,7 @@ public final class LockstepServer implements AutoCloseable {
             openingState.stop();
             membership.restore(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
             Position applied = Positions.ofMark(state.mark());
-            resources.requireStart(log, applied);
+            resources.requireStart(log.recovered(), applied);
             ownership.claim(log.recovered());
             formerId = resources.formerServerId(log);
             resources.lookAtLastDeath(log);

@@ -188,11 +188,9 @@ final class ServerResources implements ReplicaResources {
      *
      * @param applied where the state stands
      */
-    void requireStart(MemberLog log, Position applied) throws StartException {
-        membership.requireStart(directory, newSelf(), log.recovered(), applied);
-        if (membership.isAlone()) {
-            LossGuard.check(directory, log, config.fsyncPolicy());
-        }
+    void requireStart(Recovered found, Position applied) throws StartException {
+        membership.requireStart(directory, newSelf(), found, applied);
+        LossGuard.check(directory, found, applied, config.fsyncPolicy());
     }
 
     @Override

@@ -31,6 +31,7 @@ import org.lockstep.compat.servers.ServerProcess;
 class BurstKillTest {
     private static final int KILLS = Integer.getInteger("burst.kills", 3);
     private static final int CLIENTS = 8;
+    private static final int CHECKPOINT_MILLIS = 100;
     private static final int SESSION_MILLIS = 30_000;
     private static final int[] SIZES = {10, 4_000, 65_500, 260_000, 500_000, 900_000, 900_000, 1_000_000};
 
@@ -42,7 +43,7 @@ class BurstKillTest {
 
     @Test
     void aStandaloneServerLosesNothing() throws Exception {
-        try (ServerProcess server = new LockstepProcess(new ServerOptions(temp))) {
+        try (ServerProcess server = new LockstepProcess(configure(new ServerOptions(temp)))) {
             createZnodes(server.start());
             for (int kill = 0; kill < KILLS; kill++) {
                 writeBursts(List.of(server), server::kill);
@@ -54,7 +55,7 @@ class BurstKillTest {
     @Test
     void threeServersLoseNothing() throws Exception {
         try (EnsembleProcesses ensemble = new EnsembleProcesses(
-                EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, temp, ServerOptions::patient)) {
+                EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, temp, BurstKillTest::configure)) {
             List<ServerProcess> servers =
                     IntStream.range(0, 3).mapToObj(ensemble::server).toList();
             createZnodes(ensemble.start().server(0));
@@ -66,6 +67,10 @@ class BurstKillTest {
                 }
             }
         }
+    }
+
+    private static ServerOptions configure(ServerOptions options) {
+        return options.patient().set("checkpointMillis", String.valueOf(CHECKPOINT_MILLIS));
     }
 
     private static RawClient connect(ServerProcess server) throws IOException {
@@ -90,7 +95,8 @@ class BurstKillTest {
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(connect(servers.get(random.nextInt(servers.size()))));
         }
-        for (int bursts = random.nextBoolean() ? 1 : 2 + random.nextInt(12); bursts > 0; bursts--) {
+        Thread.sleep(3 * CHECKPOINT_MILLIS); // an idle server empties its write-ahead files
+        for (int bursts = random.nextInt(3) > 0 ? 1 : 2 + random.nextInt(12); bursts > 0; bursts--) {
             burst(servers, clients.subList(0, 3 + random.nextInt(CLIENTS - 2)));
         }
         kill.run();

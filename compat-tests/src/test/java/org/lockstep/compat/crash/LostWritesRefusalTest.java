@@ -34,8 +34,8 @@ class LostWritesRefusalTest {
         ServerOptions options = options();
         try (ServerProcess server = new LockstepProcess(options)) {
             writeAndDamage(server);
-            assertRefused(server);
             options.jvmFlag("-Dlockstep.bootId=after-a-reboot");
+            assertRefused(server);
             assertRefused(server);
 
             ScriptRunner.Run recovery = new ScriptRunner(temp, "zkServer.sh")

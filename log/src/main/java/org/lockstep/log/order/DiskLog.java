@@ -20,6 +20,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.log.files.Damage;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DataDirectoryException.Kind;
 import org.lockstep.log.files.LmdbEnv;
@@ -144,7 +145,7 @@ public final class DiskLog implements AutoCloseable {
     /** The order cannot be used from here on. */
     void tolerate(LogDamagedException e) {
         LOG.error("This server's log is damaged and cannot be used to start a view; the server rejoins by state transfer: {}",
-                e.getMessage());
+                Damage.reason(e.getMessage()));
         damage = e;
     }
 

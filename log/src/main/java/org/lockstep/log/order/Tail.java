@@ -161,7 +161,7 @@ public final class Tail implements AutoCloseable {
                 }
                 return false;
             });
-            if (wholeness == TailFile.Wholeness.DAMAGED) {
+            if (wholeness == TailFile.Wholeness.DAMAGED && !newer[0]) {
                 throw Damage.ofLog(file.file(), "a record other than the last one is corrupt");
             }
             broken |= wholeness == TailFile.Wholeness.BROKEN;

@@ -38,6 +38,7 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.log.Fixtures;
 import org.lockstep.log.Views;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.StorageOptions;
@@ -278,6 +279,31 @@ class TailTest {
         }
         Files.copy(copy, dir.resolve("lockstep-3/log.mdb"), StandardCopyOption.REPLACE_EXISTING);
         try (DataDirectory directory = open(dir)) {
+            DataDirectoryException e = assertThrows(DataDirectoryException.class,
+                    () -> LmdbLog.openMember(directory, FsyncPolicy.DURABLE, SMALL, new MetricRegistry()));
+            assertTrue(e.getMessage().contains("it is an older copy"), e.getMessage());
+        }
+    }
+
+    /** Leftovers of the later view then look like records behind a damaged one, which would let the disk keep its vote. */
+    @ParameterizedTest
+    @ValueSource(ints = {40, 47, 53, 61})
+    void anOlderCopyOfTheMainLogIsFoundInFilesThatWereReused(int slots) throws IOException {
+        Path copy = scratch.resolve("log.mdb");
+        Random random = new Random(slots);
+        try (DataDirectory directory = open(scratch.resolve("older"))) {
+            try (LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+                Fixtures.installFirstView(log);
+                Files.copy(directory.logFile(), copy);
+                ViewRecord view = Views.view(2, 1, Trim.nothing(1));
+                log.install(view, view.members().get(0), Effect.Base.LOG, view.trim());
+                for (int i = 0; i < slots; i++) {
+                    log.secure(List.of(slot(at(2, i), random.nextInt(20_000))));
+                    log.sync();
+                    log.foldAll();
+                }
+            }
+            Files.copy(copy, directory.logFile(), StandardCopyOption.REPLACE_EXISTING);
             DataDirectoryException e = assertThrows(DataDirectoryException.class,
                     () -> LmdbLog.openMember(directory, FsyncPolicy.DURABLE, SMALL, new MetricRegistry()));
             assertTrue(e.getMessage().contains("it is an older copy"), e.getMessage());

@@ -144,9 +144,8 @@ public final class Survivor implements AutoCloseable {
                 damagedLog("the log or a write-ahead file in " + source.logPath() + " has a corrupt entry");
             }
             applied = replay.applied();
-            MissingWrites missing =
-                    MissingWrites.find(found, source.statePath(), work.bootId(), log.record(MissingWrites.RECORD));
-            if (missing != null && missing.applied().compareTo(applied) > 0 && !followed && !logDamaged) {
+            MissingWrites missing = MissingWrites.find(found, applied, source.statePath());
+            if (missing != null) {
                 damagedLog(missing.description());
             }
         }
