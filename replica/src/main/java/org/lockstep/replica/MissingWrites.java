@@ -25,7 +25,11 @@ public record MissingWrites(Position applied) {
      */
     public static @Nullable MissingWrites find(Recovered log, Position state, Path directory) throws IOException {
         ViewRecord view = log.installed();
-        if (view == null || view.voters().size() > 1 || view.members().size() > 1 || log.damaged() || log.kept() == Kept.STABLE) {
+        if (view == null
+                || view.voters().size() > 1
+                || view.members().size() > 1
+                || log.damaged()
+                || log.kept() == Kept.STABLE) {
             return null;
         }
         Position applied = DeadlyRequests.lastApplied(directory.resolve(DeadlyRequests.FILE));

@@ -9,14 +9,14 @@ import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.replica.MissingWrites;
 
-/** Stops an ensemble's only voter that has lost acknowledged {@code durable} writes, until its operator accepts that. */
+/** Stops a sole voter that has lost acknowledged {@code durable} writes, until its operator accepts that. */
 @NullMarked
 final class LossGuard {
     private LossGuard() {}
 
     /** Must come before the server installs a view, which would make the shorter log final. */
     static void check(DataDirectory directory, Recovered log, Position state, FsyncPolicy configured)
- throws StartException {
+            throws StartException {
         if (ViewRecord.policyOf(log.installed(), configured).isLazy()) {
             return;
         }

@@ -212,7 +212,7 @@ final class ServerMembership {
                     ExitCode.DATA_DAMAGED,
                     directory.logFile() + " is damaged: " + obstacle.text()
                             + "; nothing was changed: restore the data directory from a backup, or run"
- + " zkServer.sh recover to keep what is intact and accept the loss of the rest",
+                            + " zkServer.sh recover to keep what is intact and accept the loss of the rest",
                     null);
         }
         throw new StartException(

@@ -29,7 +29,7 @@ import org.lockstep.compat.servers.ServerProcess;
  */
 @Tag("slow")
 class BurstKillTest {
-    private static final int KILLS = Integer.getInteger("burst.kills", 3);
+    private static final int KILLS = Integer.getInteger("burst.kills", 4);
     private static final int CLIENTS = 8;
     private static final int CHECKPOINT_MILLIS = 100;
     private static final int SESSION_MILLIS = 30_000;
@@ -83,7 +83,9 @@ class BurstKillTest {
         try (RawClient client = connect(server)) {
             for (int i = 0; i < CLIENTS; i++) {
                 client.send(
-                        1, ZooDefs.OpCode.create, new CreateRequest("/" + i, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, 0));
+                        1,
+                        ZooDefs.OpCode.create,
+                        new CreateRequest("/" + i, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, 0));
                 assertEquals(0, client.readReply().getErr());
             }
         }

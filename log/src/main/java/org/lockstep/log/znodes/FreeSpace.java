@@ -33,7 +33,8 @@ final class FreeSpace {
         if (usedBytes - lastUsedBytes >= MIN_GROWTH_BYTES) {
             scatteredBytes = settledBytes;
         }
-        scatteredBytes = Math.min(scatteredBytes, Math.min(freeBytes, SCATTERED_PER_LIVE_PAGE * (usedBytes - freeBytes)));
+        scatteredBytes =
+                Math.min(scatteredBytes, Math.min(freeBytes, SCATTERED_PER_LIVE_PAGE * (usedBytes - freeBytes)));
         reusableBytes = freeBytes - scatteredBytes;
         settledBytes = Math.min(lastFreeBytes, freeBytes);
         lastUsedBytes = usedBytes;

@@ -28,7 +28,8 @@ public final class CrashRun implements LongUnaryOperator {
                 return run(new Random(seed * 0x9e3779b97f4a7c15L), scratch);
             } finally {
                 try (Stream<Path> all = Files.walk(scratch)) {
-                    all.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+                    all.sorted(Comparator.reverseOrder())
+                            .forEach(file -> file.toFile().delete());
                 }
             }
         } catch (IOException e) {

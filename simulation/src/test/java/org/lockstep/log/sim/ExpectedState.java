@@ -38,7 +38,9 @@ final class ExpectedState implements Checkpoint {
     ExpectedState apply(List<Slot> slots) {
         ExpectedState next = new ExpectedState(slots.get(slots.size() - 1).position(), nodes);
         for (Slot slot : slots) {
-            long zxid = slot.position().viewId() << 32 | slot.position().index() << 2 | slot.position().rank();
+            long zxid = slot.position().viewId() << 32
+                    | slot.position().index() << 2
+                    | slot.position().rank();
             String path = "/" + slot.position().index() % PATHS;
             if (zxid % 7 == 0) {
                 next.nodes.remove(path);

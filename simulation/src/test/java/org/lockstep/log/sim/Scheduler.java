@@ -100,7 +100,8 @@ final class Scheduler {
     }
 
     private SimulatedThread pick() {
-        int ticket = random.nextInt(threads.stream().mapToInt(thread -> thread.speed).sum());
+        int ticket =
+                random.nextInt(threads.stream().mapToInt(thread -> thread.speed).sum());
         for (SimulatedThread thread : threads) {
             ticket -= thread.speed;
             if (ticket < 0) {

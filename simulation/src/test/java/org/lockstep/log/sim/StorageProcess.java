@@ -179,7 +179,8 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     }
 
     private Position lastStable(Promise promise) {
-        return history.log.lastStable(history.view.viewId(), history.view.members().size(), promise);
+        return history.log.lastStable(
+                history.view.viewId(), history.view.members().size(), promise);
     }
 
     private void deleteCheckpointedSlots() {

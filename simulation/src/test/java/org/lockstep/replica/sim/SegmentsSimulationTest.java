@@ -23,7 +23,12 @@ class SegmentsSimulationTest {
 
     @Test
     void aSegmentThatIsNeverFsyncedIsDetected() throws Exception {
-        new FaultSearch(FaultSearch.Mode.SEGMENTS, PlantedFault.LOG, "order/OpenSegments", "segment.file.flushAppended();", "segment.file.extendTo(0);")
+        new FaultSearch(
+                        FaultSearch.Mode.SEGMENTS,
+                        PlantedFault.LOG,
+                        "order/OpenSegments",
+                        "segment.file.flushAppended();",
+                        "segment.file.extendTo(0);")
                 .assertDetected("the real log", 1);
     }
 

@@ -37,7 +37,8 @@ public record SourceEdit(Path file, String original, String replacement) {
                 .toList();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (JavaFileManager files = writingTo(classes, compiler.getStandardFileManager(null, null, null))) {
-            List<String> options = List.of("--release", "17", "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"));
+            List<String> options =
+                    List.of("--release", "17", "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"));
             if (!compiler.getTask(null, files, null, options, null, units).call()) {
                 throw new IllegalStateException(sources.keySet() + " do not compile with the fault planted");
             }

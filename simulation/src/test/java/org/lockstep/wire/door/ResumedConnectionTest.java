@@ -68,6 +68,9 @@ class ResumedConnectionTest {
         }
 
         @Override
+        public void onMemoryReserved(ClientConnection connection) {}
+
+        @Override
         public void onRequest(ClientConnection connection, int xid, int opcode, byte[] frame, int offset, int length) {
             calls.add("request " + xid);
         }
