@@ -68,6 +68,11 @@ class ResumedConnectionTest {
         }
 
         @Override
+        public InputBudget inputBudget() {
+            throw new UnsupportedOperationException("SimDoor has its own");
+        }
+
+        @Override
         public void onMemoryReserved(ClientConnection connection) {}
 
         @Override
