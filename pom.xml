@@ -192,7 +192,7 @@
                   <exec executable="sh" outputproperty="lockstep.commit" failonerror="true">
                     <arg file="${project.basedir}/../.mvn/commit.sh" />
                   </exec>
-                  <echo file="${project.build.outputDirectory}/lockstep-commit.properties" message="lockstep.commit=${lockstep.commit}" />
+                  <echo file="${project.build.outputDirectory}/org/lockstep/commit.properties" message="lockstep.commit=${lockstep.commit}" />
                 </target>
               </configuration>
             </execution>

@@ -72,7 +72,7 @@ class PackageContentsTest {
                     Node.parse(installation.text("helm/lockstep/Chart.yaml")).get(0);
             assertEquals(Build.COMMIT, chart.text("annotations/commit"));
             Archive server = Archive.ofJar(installation.jars().get("lockstep-server.jar"));
-            assertEquals("lockstep.commit=" + Build.COMMIT, server.text("lockstep-commit.properties"));
+            assertEquals("lockstep.commit=" + Build.COMMIT, server.text("org/lockstep/commit.properties"));
         }
         String control = Archive.ofDeb(Build.DEB, "control.tar.gz").text("control");
         assertTrue(control.contains("\nVersion: " + Build.VERSION + "\n"), control);

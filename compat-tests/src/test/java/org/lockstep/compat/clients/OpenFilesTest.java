@@ -216,7 +216,8 @@ class OpenFilesTest {
             accepted += openSession(server) ? 1 : 0;
         }
         System.out.printf("%s accepted %d of %d sessions%n", server.connectString(), accepted, CONNECTIONS);
-        assertTrue(accepted > LIMIT / 2 && accepted < LIMIT, accepted + " sessions; " + server.logTail());
+        // The server also holds up to 250 files of the test class path open.
+        assertTrue(accepted > LIMIT / 4 && accepted < LIMIT, accepted + " sessions; " + server.logTail());
         return accepted;
     }
 

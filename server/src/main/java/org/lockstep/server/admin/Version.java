@@ -65,7 +65,7 @@ public final class Version {
     private static Properties load() {
         Properties versions = new Properties();
         try (InputStream in = Version.class.getResourceAsStream("/lockstep-version.properties");
-                InputStream commit = Version.class.getResourceAsStream("/lockstep-commit.properties")) {
+                InputStream commit = Version.class.getResourceAsStream("/org/lockstep/commit.properties")) {
             if (in == null) {
                 throw new IllegalStateException("lockstep-version.properties is not on the class path");
             }
