@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -40,16 +41,19 @@ final class FrameLane {
 
     private final EventLoop loop;
     private final long bytesMax;
+    private final BooleanSupplier isTight;
     private final Map<InputAccount, Holding> holders = new LinkedHashMap<>();
     private final Set<InputAccount> waiting = new LinkedHashSet<>();
     private volatile int waitingCount;
     private long bytes;
+    private long reservedBytes;
     private boolean admitScheduled;
     private boolean checkScheduled;
 
-    FrameLane(EventLoop loop, long bytesMax) {
+    FrameLane(EventLoop loop, long bytesMax, BooleanSupplier isTight) {
         this.loop = loop;
         this.bytesMax = bytesMax;
+        this.isTight = isTight;
     }
 
     int waitingCount() {
@@ -58,7 +62,7 @@ final class FrameLane {
 
     /** Whether the account may reserve its frame now. If not, {@link InputAccount#admit} is called when it may. */
     boolean tryEnter(InputAccount account) {
-        if (waiting.isEmpty() && bytes < bytesMax) {
+        if (waiting.isEmpty() && hasRoom()) {
             return true;
         }
         waiting.add(account);
@@ -67,9 +71,23 @@ final class FrameLane {
         return false;
     }
 
+    /**
+     * Unless memory is tight, other clients' requests arrive without a reservation. They must not count then, or they
+     * could keep the lane full forever.
+     */
+    private boolean hasRoom() {
+        return bytes < bytesMax || reservedBytes < bytesMax && !isTight.getAsBoolean();
+    }
+
     void stopWaiting(InputAccount account) {
         waiting.remove(account);
         waitingCount = waiting.size();
+    }
+
+    /** As {@link #add}, for a reservation. */
+    void addReserved(InputAccount account, int change) {
+        reservedBytes += change;
+        add(account, change);
     }
 
     /** Changes what an account holds. */
@@ -85,14 +103,18 @@ final class FrameLane {
         if (holding.bytes == 0) {
             holders.remove(account);
         }
-        if (bytes < bytesMax && !waiting.isEmpty() && !admitScheduled) {
+        admitSoon();
+    }
+
+    private void admitSoon() {
+        if (!waiting.isEmpty() && !admitScheduled && hasRoom()) {
             admitScheduled = true;
             loop.schedule(this::admitWaiting, 0, TimeUnit.NANOSECONDS); // the caller may be applying a slot
         }
     }
 
     private void admitWaiting() {
-        while (bytes < bytesMax && !waiting.isEmpty()) {
+        while (!waiting.isEmpty() && hasRoom()) {
             InputAccount first = waiting.iterator().next();
             stopWaiting(first);
             first.admit();
@@ -113,6 +135,7 @@ final class FrameLane {
             return;
         }
         scheduleCheck();
+        admitSoon(); // the lane is not told when memory stops being tight
         List<ClientConnection> stalled = new ArrayList<>();
         long stalledBytes = 0;
         for (Map.Entry<InputAccount, Holding> entry : holders.entrySet()) {

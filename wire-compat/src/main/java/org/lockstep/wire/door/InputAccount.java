@@ -88,7 +88,7 @@ final class InputAccount {
     private void reserve() {
         reservedBytes = wantedBytes;
         wantedBytes = 0;
-        budget.laneFor(reservedBytes).add(this, reservedBytes);
+        budget.laneFor(reservedBytes).addReserved(this, reservedBytes);
         readSizes.setCredit(reservedBytes - input.bytes());
     }
 
@@ -109,7 +109,7 @@ final class InputAccount {
         }
         if (reservedBytes > 0) {
             readSizes.setCredit(0);
-            budget.laneFor(reservedBytes).add(this, -reservedBytes);
+            budget.laneFor(reservedBytes).addReserved(this, -reservedBytes);
             reservedBytes = 0;
         }
     }

@@ -31,8 +31,8 @@ public final class InputBudget {
 
     public InputBudget(EventLoop loop, long bytesMax) {
         this.bytesMax = bytesMax;
-        this.medium = new FrameLane(loop, bytesMax / 8);
-        this.large = new FrameLane(loop, bytesMax / 8 * 3);
+        this.medium = new FrameLane(loop, bytesMax / 8, this::isTight);
+        this.large = new FrameLane(loop, bytesMax / 8 * 3, this::isTight);
     }
 
     /** The limit that suits this JVM. */

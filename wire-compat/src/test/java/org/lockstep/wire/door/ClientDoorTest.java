@@ -515,6 +515,28 @@ class ClientDoorTest {
         await(() -> echo.budget.usedBytes() == 0);
     }
 
+    /** Other clients then need no reservation, so their requests could keep the lane full forever. */
+    @Test
+    void aWaitingFrameGetsItsTurnWhenMemoryIsNoLongerTight() throws Exception {
+        Echo echo = listenForLargeFrames();
+        int keptBytes = BUDGET_BYTES / 4;
+        try (Client waiting = new Client().shakeHands(); Client busy = new Client().shakeHands()) {
+            ClientConnection keeper = last;
+            loop.submit(() -> {
+                keeper.countKeptRequest(keptBytes);
+                keeper.countKeptRequest(keptBytes);
+            }).sync();
+            waiting.out.write(request(1, 1, new byte[30_000]));
+            await(() -> echo.budget.waitingCount() == 1);
+
+            loop.submit(() -> keeper.countKeptRequest(-keptBytes)).sync();
+            busy.out.write(request(2, 1, new byte[30_000]));
+            busy.readReply(2);
+            waiting.socket.setSoTimeout(10_000);
+            waiting.readReply(1);
+        }
+    }
+
     private static byte[] requests(int opcode, int count) {
         JuteWriter all = new JuteWriter();
         for (int i = 0; i < count; i++) {
