@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
+import io.netty.channel.ChannelOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,20 @@ class MemoryPressureTest {
     private RawClient connect() throws Exception {
         RawClient client = rig.server(1).connect();
         clients.add(client);
+        return client;
+    }
+
+    /** A client whose replies stay in the server, as on a slow network. On loopback the kernel takes megabytes. */
+    private RawClient connectSlowly() throws Exception {
+        RawClient client = connect();
+        rig.on(() -> rig.server(1)
+                .frontend
+                .sessions()
+                .connectionOf(client.sessionId)
+                .channel
+                .channel()
+                .config()
+                .setOption(ChannelOption.SO_SNDBUF, 32 << 10));
         return client;
     }
 
@@ -89,6 +105,65 @@ class MemoryPressureTest {
     }
 
     @Test
+    void clientsThatReadSlowlyStayConnectedWhileOthersWait() throws Exception {
+        RawClient waiting = connect();
+        assertEquals(ErrorCode.OK, waiting.call(OpCode.SET_DATA, set(LARGE_BYTES)));
+        List<RawClient> readers = new ArrayList<>();
+        while (gauge("output.bytes") < FrontendRig.UNREAD_BYTES_MAX / 2) {
+            RawClient reader = connectSlowly();
+            reader.ask(OpCode.GET_DATA, RawClient.getBody("/", false));
+            reader.skip(1);
+            readers.add(reader);
+        }
+        waiting.ask(OpCode.GET_DATA, RawClient.getBody("/", false));
+        FrontendRig.await(() -> gauge("output.waiting") == 1);
+
+        int stepBytes = 20_000;
+        int steps = 30;
+        for (int i = 0; i < steps; i++) {
+            for (RawClient reader : readers) {
+                reader.skip(stepBytes);
+            }
+            Thread.sleep(100);
+        }
+        for (RawClient reader : readers) {
+            reader.skip(LARGE_BYTES - steps * stepBytes);
+        }
+        assertEquals(ErrorCode.OK, waiting.answer().err());
+    }
+
+    @Test
+    void pipelinedReadsOfSmallZnodesWaitForMemoryToo() throws Exception {
+        assertEquals(ErrorCode.OK, connect().call(OpCode.SET_DATA, set(15_000)));
+        int reads = 100;
+        List<RawClient> readers = new ArrayList<>();
+        for (int i = 0; i < 2 * FrontendRig.UNREAD_BYTES_MAX / LARGE_BYTES; i++) {
+            readers.add(connectSlowly());
+        }
+        for (RawClient reader : readers) {
+            for (int i = 0; i < reads; i++) {
+                reader.ask(OpCode.GET_DATA, RawClient.getBody("/", false));
+            }
+        }
+        FrontendRig.await(() -> gauge("output.bytes") >= FrontendRig.UNREAD_BYTES_MAX / 2);
+
+        List<FutureTask<Void>> results = new ArrayList<>();
+        for (RawClient reader : readers) {
+            FutureTask<Void> result = new FutureTask<>(() -> {
+                for (int i = 0; i < reads; i++) {
+                    assertEquals(ErrorCode.OK, reader.answer().err());
+                }
+                return null;
+            });
+            results.add(result);
+            new Thread(result).start(); // a client that waited for a pool's thread would count as stalled
+        }
+        for (FutureTask<Void> result : results) {
+            result.get();
+        }
+    }
+
+    @Test
     void clientsThatDoNotReadGiveWayToOneThatWaitsForALargeReply() throws Exception {
         RawClient reader = connect();
         assertEquals(ErrorCode.OK, reader.call(OpCode.SET_DATA, set(LARGE_BYTES)));
@@ -101,7 +176,8 @@ class MemoryPressureTest {
                     || rig.on(() ->
                             !rig.server(1).frontend.connectionOf(idle.sessionId).reading()));
         }
-        assertTrue(gauge("output.bytes") < FrontendRig.UNREAD_BYTES_MAX / 2 + 2 * LARGE_BYTES);
+        // One burst of requests can add three replies before they are counted.
+        assertTrue(gauge("output.bytes") < FrontendRig.UNREAD_BYTES_MAX / 2 + 4 * LARGE_BYTES);
         assertEquals(ErrorCode.OK, reader.exists("/"));
 
         assertEquals(ErrorCode.OK, reader.call(OpCode.GET_DATA, RawClient.getBody("/", false)));

@@ -125,6 +125,11 @@ final class RawClient implements Closeable {
         return in.available() > 0;
     }
 
+    /** Discards this much input, without regard to frames. */
+    void skip(int bytes) throws IOException {
+        in.skipNBytes(bytes);
+    }
+
     int call(int opcode, JuteWriter body) throws IOException {
         ask(opcode, body);
         return answer().err();

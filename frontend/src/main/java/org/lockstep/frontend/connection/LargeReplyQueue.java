@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds back the reads with large replies while {@link UnreadOutput} is half full, and repeats them in the order in
  * which they came. Otherwise many clients that read at once would be disconnected, although each takes its reply.
+ * A small reply counts as large if enough output is queued before it, as for a client that pipelines its reads.
  */
 @NullMarked
 public final class LargeReplyQueue {
@@ -18,8 +19,10 @@ public final class LargeReplyQueue {
     /** Sockets do not report that their output has left, so they are polled. */
     private static final int POLL_MILLIS = 2;
 
-    /** After this many polls without room, the clients that hold the most are taken to have stopped reading. */
+    /** After this many polls without room, the clients that have stopped reading are closed. */
     private static final int STALLED_POLLS = 1000;
+
+    private static final int POLLS_PER_SAMPLE = 25;
 
     private static final int READS_PER_POLL = 4;
 
@@ -27,6 +30,7 @@ public final class LargeReplyQueue {
     private final UnreadOutput output;
     private final Map<Connection, Request> waiting = new LinkedHashMap<>();
     private @Nullable Request admitted;
+    private @Nullable StalledReaders readers;
     private boolean scheduled;
     private int idlePolls;
 
@@ -37,7 +41,8 @@ public final class LargeReplyQueue {
 
     /** Whether the reply may be sent now. If not, the read is suspended until its turn. */
     public boolean tryPass(Request read, int replyBytes) {
-        if (replyBytes < REPLY_BYTES_MIN
+        if (waiting.isEmpty() && output.isNearlyEmpty()
+                || replyBytes + read.connection.channel.pendingOutputBytes() < REPLY_BYTES_MIN
                 || read == admitted
                 || read.connection.queue.writesInFlight() > 0 // it would see that write if it waited
                 || waiting.isEmpty() && output.hasRoomForLargeReply()) {
@@ -82,13 +87,26 @@ public final class LargeReplyQueue {
             resumed++;
         }
         idlePolls = resumed > 0 || waiting.isEmpty() ? 0 : idlePolls + 1;
-        if (idlePolls == STALLED_POLLS) {
-            idlePolls = 0;
-            output.makeRoomForLargeReplies();
-        }
+        watchReaders();
         scheduled = false;
         if (!waiting.isEmpty()) {
             schedule(resumed == READS_PER_POLL ? 0 : POLL_MILLIS);
+        }
+    }
+
+    private void watchReaders() {
+        if (idlePolls == 0) {
+            readers = null;
+        } else if (idlePolls % POLLS_PER_SAMPLE == 0) {
+            if (readers == null) {
+                readers = output.watchReaders();
+            }
+            readers.sample();
+            if (idlePolls == STALLED_POLLS) {
+                output.makeRoomForLargeReplies(readers);
+                readers = null;
+                idlePolls = 0;
+            }
         }
     }
 }

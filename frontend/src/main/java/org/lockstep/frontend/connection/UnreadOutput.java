@@ -75,8 +75,16 @@ public final class UnreadOutput {
         return totalBytes < ofAllBytesMax / NEARLY_EMPTY_PARTS;
     }
 
-    void makeRoomForLargeReplies() {
-        dropLargest(ofAllBytesMax / 4, "and the replies of other clients are waiting for that memory");
+    StalledReaders watchReaders() {
+        return new StalledReaders(connections);
+    }
+
+    /** Stalled clients may keep half of the room for large replies. The rest is freed as the others read. */
+    void makeRoomForLargeReplies(StalledReaders readers) {
+        List<Connection> stalled = readers.stalled(ofAllBytesMax / 4);
+        long stalledBytes = stalled.stream().mapToLong(connection -> connection.unreadBytes).sum();
+        dropLargest(stalled, totalBytes - stalledBytes + ofAllBytesMax / 4,
+                "and the replies of other clients are waiting for that memory");
     }
 
     private void note(Connection connection) {
@@ -88,13 +96,13 @@ public final class UnreadOutput {
     private void relieve() {
         refresh();
         if (totalBytes > ofAllBytesMax) {
-            dropLargest(ofAllBytesMax - ofAllBytesMax / RELIEF_SHARE,
+            dropLargest(connections, ofAllBytesMax - ofAllBytesMax / RELIEF_SHARE,
                     "the most of any client; all clients together have " + totalBytes + " queued, and the limit is " + ofAllBytesMax);
         }
     }
 
-    private void dropLargest(long remainingBytes, String why) {
-        List<Connection> largestFirst = connections.stream()
+    private void dropLargest(Collection<Connection> candidates, long remainingBytes, String why) {
+        List<Connection> largestFirst = candidates.stream()
                 .sorted(Comparator.comparingLong((Connection connection) -> connection.unreadBytes).reversed()).toList();
         for (Connection connection : largestFirst) {
             if (totalBytes <= remainingBytes) {

@@ -211,6 +211,15 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return sending == null ? held : held + sending.totalPendingWriteBytes();
     }
 
+    /**
+     * Bytes that wait for room in the socket. Unlike {@link #pendingOutputBytes}, this leaves out held output, and falls while a
+     * large reply is being sent. It is only an estimate while an I/O thread is writing.
+     */
+    public long unsentBytes() {
+        ChannelOutboundBuffer sending = context.channel().unsafe().outboundBuffer();
+        return sending == null ? 0 : sending.totalPendingWriteBytes() - sending.currentProgress();
+    }
+
     // ---- output
 
     /** Answers the handshake with a session and lets requests in. */
