@@ -35,6 +35,8 @@ public final class LargeReplies {
     private @Nullable StreamedReply building;
     private @Nullable Splice splice;
     private long heapBytes;
+    /** The size of the newest streamed data, while any reply is open. */
+    private int dataBytes;
 
     /**
      * @param inlineBytesMax a listing or a znode's data above this size is streamed
@@ -63,6 +65,7 @@ public final class LargeReplies {
     void writeData(JuteWriter out, byte @Nullable [] data) {
         if (data != null && shouldStream(data.length)) {
             building();
+            dataBytes = data.length;
             int offset = out.writeInt(data.length).length();
             insertions.add(new Insertion(offset, new ReplyPart.Bytes(data, 0, data.length)));
         } else if (data != null && data.length >= SPLICED_BYTES_MIN && canStream()) {
@@ -121,13 +124,21 @@ public final class LargeReplies {
 
     void charge(long bytes) {
         heapBytes += bytes;
-        while (bytes > 0 && heapBytes > heapBytesMax) {
+        while (bytes > 0 && heapBytes > limit()) {
             Collections.max(open, Comparator.comparingLong(StreamedReply::costBytes))
                     .close();
         }
     }
 
+    /** A single reply may exceed the limit by one znode's data, or a very large znode could never be read. */
+    private long limit() {
+        return open.size() == 1 ? heapBytesMax + dataBytes : heapBytesMax;
+    }
+
     void remove(StreamedReply reply) {
         open.remove(reply);
+        if (open.isEmpty()) {
+            dataBytes = 0;
+        }
     }
 }

@@ -157,6 +157,19 @@ class StreamedReplyTest {
     }
 
     @Test
+    void dataAboveTheLimitIsSentToOneReaderAtATime() throws Exception {
+        large = new LargeReplies(100, 20_000);
+        rig.create("/p", "x".repeat(30_000));
+        byte[] expected = rig.read(OpCode.GET_DATA, PARENT, null).body();
+        StreamedReply older = read(OpCode.GET_DATA, PARENT);
+        assertFalse(older.isClosed());
+
+        StreamedReply newer = read(OpCode.GET_DATA, PARENT);
+        assertTrue(older.isClosed());
+        assertArrayEquals(expected, drain(newer, () -> {}));
+    }
+
+    @Test
     void theReplyThatRemembersTheMostIsClosedWhenMemoryIsShort() throws Exception {
         large = new LargeReplies(100, 20_000);
         fill();
