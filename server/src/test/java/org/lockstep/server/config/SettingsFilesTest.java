@@ -63,8 +63,8 @@ class SettingsFilesTest {
         | `watchBytes` | 12% | | BADARGUMENTS |
         | `ephemeralBytes` | 12% | | BADARGUMENTS |
         | A response that is not streamed (at most 64 MiB) | 6% | | MARSHALLINGERROR, logged |
-        | Streamed responses | 8% | | The client that holds the most is disconnected and logged |
-        | Unsent output | | 25% | From half full, responses of 16 KiB or more wait. When full, the client with the most is disconnected and logged |
+        | Streamed responses | 8% | | The client that holds the most is disconnected and logged. A single response may exceed this by one znode's data |
+        | Unsent output | | 25% | From half full, responses wait if they and the client's queued output reach 16 KiB. When full, the client with the most is disconnected and logged |
         | Audit log queue | 1% | | Entries are dropped and counted |
         | Admin responses | 3% | 6% | Long lists are cut short; the longest idle connection is closed |
 
