@@ -15,7 +15,9 @@ enum PlantedStorageFault {
     SEGMENT_CREATED_WITHOUT_A_DIRECTORY_FSYNC(
             "damaged the log", edit("order/OpenSegments", "DurableFiles.syncDirectory(directory.logPath());", "")),
     RECOVERED_SLOTS_NOT_FSYNCED(
-            "acknowledged slot .* is lost", edit("order/Tail", "file.writeAgain();", "file.endBytes();")),
+            "acknowledged slot .* is lost",
+            edit("order/Tail", "file.writeAgain();", "file.endBytes();"),
+            edit("order/Tail", "file.flush();", "")),
     CHECKPOINT_POSITION_COMMITTED_LATER(
             "znode .* is wrong",
             edit("znodes/LmdbState", "changes.run(txn);", "changes.run(txn); }); commit(txn -> {")),
