@@ -68,6 +68,14 @@ class ResumedConnectionTest {
         }
 
         @Override
+        public InputBudget inputBudget() {
+            throw new UnsupportedOperationException("SimDoor has its own");
+        }
+
+        @Override
+        public void onMemoryReserved(ClientConnection connection) {}
+
+        @Override
         public void onRequest(ClientConnection connection, int xid, int opcode, byte[] frame, int offset, int length) {
             calls.add("request " + xid);
         }
