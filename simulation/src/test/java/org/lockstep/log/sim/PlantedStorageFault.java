@@ -21,6 +21,9 @@ enum PlantedStorageFault {
     CHECKPOINT_POSITION_COMMITTED_LATER(
             "znode .* is wrong",
             edit("znodes/LmdbState", "changes.run(txn);", "changes.run(txn); }); commit(txn -> {")),
+    DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK(
+            "znode .* is wrong",
+            edit("znodes/Deltas", "current.remaining() == 0", "current.remaining() == 0 || diskIsShort")),
     /** The rule stops the server before anything is lost. */
     TAIL_REUSED_WITHOUT_ASKING(
             "refusing to give up", edit("order/Tail", "endBytes() > 0 && isOtherFree()", "endBytes() > 0")),

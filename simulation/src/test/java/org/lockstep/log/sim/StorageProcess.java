@@ -22,6 +22,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.log.files.DiskSpace;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.TailMedium;
 import org.lockstep.log.sim.ExpectedLog.Promise;
@@ -214,6 +215,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     // ---- checkpoint thread
 
     private Step nextOnCheckpointThread() {
+        state.setDiskSpace(new DiskSpace(disk.freeBytes(), disk.freeBytes()));
         if (state.mergeBacklog() > 0 && random.nextBoolean()) {
             return new Step(state::mergeStep, false);
         }

@@ -94,12 +94,13 @@ final class Workload {
         return batch;
     }
 
-    /** Plenty, too little for segments, or nearly nothing. */
+    /** Plenty, too little for deltas, too little for segments and merges, or nearly nothing. */
     long freeBytes() {
         return switch (random.nextInt(12)) {
             case 0 -> 32L * options.segmentBytes();
             case 1 -> 66L * options.segmentBytes();
             case 2 -> random.nextInt(4 * options.segmentBytes());
+            case 3, 4, 5 -> 100L << 20;
             default -> Long.MAX_VALUE;
         };
     }
