@@ -34,6 +34,8 @@ final class Medium {
      */
     private static final int DISK_PARTS = 8;
     private static final long MIN_DISK_BUDGET_BYTES = 256 << 10;
+    /** Servers tell each other only that their disk is low. This is the budget of one that has the default reserve left. */
+    private static final long LOW_DISK_BUDGET_BYTES = 8 << 20;
     /** The size of a multi's operation on a short path. */
     private static final int MIN_OPERATION_BYTES = 20;
 
@@ -61,6 +63,7 @@ final class Medium {
     /** At least the bytes of this server's multis that are not applied yet. */
     private long multiBytes;
     private BooleanSupplier roomIsScarce = () -> false;
+    private BooleanSupplier anyDiskIsLow = () -> false;
 
     /**
      * @param observer whether this server is never in a view
@@ -115,6 +118,11 @@ final class Medium {
         roomIsScarce = value;
     }
 
+    /** As {@link Replica#setAnyDiskIsLow}. */
+    void setAnyDiskIsLow(BooleanSupplier value) {
+        anyDiskIsLow = value;
+    }
+
     /** True when the medium cannot keep up, and the heap or the disk would fill with what waits for it. */
     boolean isBehind() {
         return flushes.unflushedBytes() >= unflushedBytesMax || checkpointer.unwrittenBytes() >= unwrittenBytesMax
@@ -132,10 +140,11 @@ final class Medium {
         multiBytes = Math.min(multiBytes, outstandingBytes) + bytesOfMulti;
     }
 
-    /** Whether this server's outstanding requests may need the whole budget. They are applied even while {@link #isBehind}. */
+    /** Whether this server's outstanding requests may need a whole budget. Every server applies them, even while {@link #isBehind}. */
     boolean isOverDiskBudget(int outstandingCount, long outstandingBytes) {
         int operations = outstandingCount + (int) (Math.min(multiBytes, outstandingBytes) / MIN_OPERATION_BYTES);
-        return outstandingBytes + store.copiedBytes(operations) >= diskBudgetBytes();
+        long budgetBytes = Math.min(diskBudgetBytes(), anyDiskIsLow.getAsBoolean() ? LOW_DISK_BUDGET_BYTES : Long.MAX_VALUE);
+        return outstandingBytes + store.copiedBytes(operations) >= budgetBytes;
     }
 
     private long diskNeedBytes() {

@@ -237,6 +237,11 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         medium.setRoomIsScarce(value);
     }
 
+    /** While {@code value} says that the disk of any server is low, this one has few writes under way. On the main event loop. */
+    public void setAnyDiskIsLow(BooleanSupplier value) {
+        medium.setAnyDiskIsLow(value);
+    }
+
     @Override
     public void setQuiet(BooleanSupplier isQuiet) {
         quiet = isQuiet;
@@ -323,13 +328,13 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     /** {@inheritDoc} Too many are under way, or the medium cannot keep up, whose backlog would fill the heap. */
     @Override
     public boolean isFull() {
-        return own.outstandingCount() >= options.outstandingMax() || isShortOfMemory()
-                || medium.isOverDiskBudget(own.outstandingCount(), own.outstandingBytes());
+        return own.outstandingCount() >= options.outstandingMax() || isShortOfMemory();
     }
 
     @Override
     public boolean isShortOfMemory() {
-        return own.outstandingBytes() >= outstandingBytesMax || medium.isBehind();
+        return own.outstandingBytes() >= outstandingBytesMax || medium.isBehind()
+                || medium.isOverDiskBudget(own.outstandingCount(), own.outstandingBytes());
     }
 
     /** Ordered requests of this server taken in and not yet applied. */

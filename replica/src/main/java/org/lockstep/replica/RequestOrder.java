@@ -49,7 +49,7 @@ public interface RequestOrder {
     /** True when no more requests should be taken in. */
     boolean isFull();
 
-    /** True when it is full because of the size of what it holds, and not merely the number of requests. */
+    /** True when it is full because of the heap or disk that its requests need, and not merely the number of requests. */
     default boolean isShortOfMemory() {
         return false;
     }

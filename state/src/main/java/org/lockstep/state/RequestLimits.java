@@ -13,6 +13,8 @@ import org.lockstep.wire.RequestType;
  * that is replicated, so servers may have other limits. Not thread-safe.
  */
 public final class RequestLimits {
+    /** The default batch size of the shell's deleteall. */
+    private static final int ALWAYS_ALLOWED_OPERATIONS = 1000;
     /** While a disk is nearly full: 250 kB a second, and those of one second at once. */
     private static final long OVERWRITE_NANOS_PER_BYTE = 4_000;
     private static final long OVERWRITE_DEBT_NANOS_MAX = 1_000_000_000;
@@ -188,7 +190,8 @@ public final class RequestLimits {
     }
 
     private int multi() throws MalformedRecordException {
-        long maxOperations = store.overlay.base().maxChanges();
+        // The low disk may be that of another server, whose free space is unknown here.
+        long maxOperations = Math.max(ALWAYS_ALLOWED_OPERATIONS, growthRefused ? 0 : store.overlay.base().maxChanges());
         for (long operations = 1;; operations++) {
             int type = in.readInt();
             boolean done = in.readBoolean();
@@ -197,7 +200,7 @@ public final class RequestLimits {
                 return ErrorCode.OK;
             }
             if (operations > maxOperations) {
-                return refuse(ErrorCode.SYSTEM_ERROR, "the disk of this server has too little free space for a multi of more than "
+                return refuse(ErrorCode.SYSTEM_ERROR, "a server has too little free disk space for a multi of more than "
                         + maxOperations + " operations; send smaller ones, or free up disk space");
             }
             switch (type) {

@@ -190,6 +190,15 @@ class RequestLimitsTest {
     }
 
     @Test
+    void whileAnyDiskIsLowMultisAreShort() {
+        Consumer<JuteWriter> delete = out -> out.writeString("/n").writeInt(-1);
+        assertEquals(ErrorCode.OK, check(OpCode.MULTI, Identities.NONE, multi(1001, OpCode.DELETE, delete)));
+        limits.refuseGrowth(true, 0);
+        assertEquals(ErrorCode.OK, check(OpCode.MULTI, Identities.NONE, multi(1000, OpCode.DELETE, delete)));
+        assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.MULTI, Identities.NONE, multi(1001, OpCode.DELETE, delete)));
+    }
+
+    @Test
     void whileTheDiskIsLowOnlyALittleIsWrittenOver() {
         limits.refuseGrowth(true, 0);
         assertEquals(ErrorCode.OK, check(OpCode.MULTI, Identities.NONE, multi(4, OpCode.SET_DATA,

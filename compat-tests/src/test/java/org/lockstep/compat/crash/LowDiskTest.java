@@ -19,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -41,18 +43,24 @@ class LowDiskTest {
     private static final int RESERVE_MEGABYTES = Integer.getInteger("lowDisk.reserveMegabytes", 40);
     private static final byte[] DATA = new byte[1000];
     private static final int WINDOW = 1000;
+    private static final int CLIENTS = 40;
+    private static final int MULTI_OPERATIONS = 1000;
     private static final int TIMEOUT_MILLIS = 30_000;
 
     @TempDir
     Path scratch;
 
     private final List<String> paths = new ArrayList<>();
+    private final List<ServerProcess> servers = new ArrayList<>();
+    private final List<ZooKeeper> clients = new ArrayList<>();
     private Path mount;
-    private LockstepProcess server;
+    /** The one on the small disk. */
+    private ServerProcess server;
+
     private ZooKeeper client;
 
     @BeforeEach
-    void startOnSmallDisk() throws Exception {
+    void mountSmallDisk() throws Exception {
         Path image = scratch.resolve("disk.img");
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength((long) DISK_MEGABYTES << 20);
@@ -61,32 +69,63 @@ class LowDiskTest {
         // Without -m 0, root could use blocks that are not reported as usable.
         run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-N", "1024", image.toString());
         run("mount", "-o", "loop", image.toString(), mount.toString());
-        server = new LockstepProcess(new ServerOptions(scratch)
-                .set("dataDir", mount.resolve("data").toString())
-                .set("diskReserveBytes", RESERVE_MEGABYTES + "m")
-                .jvmFlag("-Djava.io.tmpdir=" + Files.createDirectory(mount.resolve("tmp"))));
-        start();
+        Files.createDirectory(mount.resolve("tmp"));
     }
 
-    private void start() throws IOException {
+    private ServerOptions onSmallDisk(ServerOptions options) {
+        return options.set("dataDir", mount.resolve("data").toString())
+                .set("diskReserveBytes", RESERVE_MEGABYTES + "m")
+                .jvmFlag("-Djava.io.tmpdir=" + mount.resolve("tmp"));
+    }
+
+    private void startStandalone() throws IOException {
+        server = new LockstepProcess(onSmallDisk(new ServerOptions(scratch)));
+        servers.add(server);
         server.start();
-        client = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> {});
+        client = connect();
+    }
+
+    /** Clients connect to the first server, and the last has the small disk. */
+    private void startEnsemble() throws IOException {
+        var ensemble = new EnsembleProcesses(
+                EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, scratch, options -> {
+                    if (options.serverId() == 3) {
+                        onSmallDisk(options);
+                    }
+                });
+        IntStream.range(0, 3).mapToObj(ensemble::server).forEach(servers::add);
+        server = ensemble.server(2);
+        ensemble.start();
+        client = connect();
+    }
+
+    private ZooKeeper connect() throws IOException {
+        ZooKeeper next = new ZooKeeper(servers.get(0).connectString(), TIMEOUT_MILLIS, event -> {});
+        clients.add(next);
+        return next;
     }
 
     @AfterEach
     void unmount() throws Exception {
         try {
-            if (client != null) {
-                client.close();
-            }
-            server.close();
+            clients.parallelStream().forEach(LowDiskTest::close);
+            servers.forEach(ServerProcess::close);
         } finally {
             run("umount", mount.toString());
         }
     }
 
+    private static void close(ZooKeeper open) {
+        try {
+            open.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     @Test
     void deletesInRandomOrderFitAndLetCreatesResume() throws Exception {
+        startStandalone();
         fillUntilRefused();
 
         deleteAll();
@@ -96,29 +135,37 @@ class LowDiskTest {
 
     @Test
     void multisAreAdmittedOnlyAsFarAsTheyFit() throws Exception {
+        startStandalone();
         fillUntilRefused();
-        List<Op> deletes = paths.stream().map(path -> Op.delete(path, -1)).toList();
 
-        assertThrows(KeeperException.SystemErrorException.class, () -> client.multi(deletes.subList(0, 30_000)));
-        Code end = pipeline(
-                deletes.size() / 1000,
-                (i, done) -> client.multi(
-                        deletes.subList(i * 1000, (i + 1) * 1000),
-                        (code, path, context, results) -> done.accept(code),
-                        null));
+        assertAHugeMultiIsRefused();
+        deleteInMultisFromManyClients();
 
-        assertEquals(Code.OK, end, server::logTail);
         awaitCreate();
     }
 
     @Test
+    void otherServersAdmitOnlyWhatFitsOnTheSmallestDisk() throws Exception {
+        startEnsemble();
+        fillUntilRefused();
+
+        assertAHugeMultiIsRefused();
+        deleteInMultisFromManyClients();
+
+        awaitCreate();
+        assertTrue(server.isAlive(), server::logTail);
+    }
+
+    @Test
     void aServerStartsOnACompletelyFullDiskAndAcceptsDeletes() throws Exception {
+        startStandalone();
         fillUntilRefused();
         client.close();
         server.kill();
         fillWithForeignFile();
 
-        start();
+        server.start();
+        client = connect();
 
         assertEquals(DATA.length, client.getData(paths.get(0), false, null).length);
         assertThrows(KeeperException.SystemErrorException.class, () -> create("/refused"));
@@ -154,6 +201,30 @@ class LowDiskTest {
                 (i, done) -> client.delete(paths.get(i), -1, (code, path, context) -> done.accept(code), null));
         assertEquals(Code.OK, end, server::logTail);
         assertEquals(List.of("zookeeper"), client.getChildren("/", false));
+    }
+
+    private void assertAHugeMultiIsRefused() {
+        assertThrows(KeeperException.SystemErrorException.class, () -> client.multi(deletes(0, 30_000)));
+    }
+
+    private void deleteInMultisFromManyClients() throws Exception {
+        while (clients.size() < CLIENTS) {
+            connect().exists("/", false);
+        }
+        Code end = pipeline(
+                paths.size() / MULTI_OPERATIONS,
+                (i, done) -> clients.get(i % CLIENTS)
+                        .multi(
+                                deletes(i * MULTI_OPERATIONS, MULTI_OPERATIONS),
+                                (code, path, context, results) -> done.accept(code),
+                                null));
+        assertEquals(Code.OK, end, server::logTail);
+    }
+
+    private List<Op> deletes(int from, int count) {
+        return paths.subList(from, from + count).stream()
+                .map(path -> Op.delete(path, -1))
+                .toList();
     }
 
     /** Sends up to {@code count} requests without waiting for each, and returns the first error. */

@@ -51,8 +51,6 @@ public final class LmdbState implements StateBase, AutoCloseable {
     static final String SYSTEM = "system";
     static final byte[] MARK = "mark".getBytes(StandardCharsets.UTF_8);
     static final byte[] CONTENT_DIGEST = "content".getBytes(StandardCharsets.UTF_8);
-    /** The default batch size of the shell's deleteall. */
-    private static final int ALWAYS_ALLOWED_CHANGES = 1000;
     private static final byte[] DISK = "disk".getBytes(StandardCharsets.UTF_8);
 
     private final LmdbEnv env;
@@ -141,7 +139,7 @@ public final class LmdbState implements StateBase, AutoCloseable {
     @Override
     public long maxChanges() {
         long bytes = diskSpace.stateBytes() / 2 + freeBytes / 2;
-        return liveBytes() <= bytes ? Long.MAX_VALUE : Math.max(ALWAYS_ALLOWED_CHANGES, bytes / (2L * env.pageBytes()));
+        return liveBytes() <= bytes ? Long.MAX_VALUE : bytes / (2L * env.pageBytes());
     }
 
     long liveBytes() {
