@@ -245,7 +245,9 @@ class UnloadedZnodesTest {
             apply(OpCode.CLOSE_SESSION, new JuteWriter());
             createSession();
         } else if (choice < 15) {
-            apply(OpCode.SET_ACL, new JuteWriter().writeString(path()).writeAcls(acl()).writeInt(-1));
+            apply(
+                    OpCode.SET_ACL,
+                    new JuteWriter().writeString(path()).writeAcls(acl()).writeInt(-1));
         } else if (choice < 50) {
             apply(OpCode.MULTI, multi());
         } else {
@@ -313,6 +315,8 @@ class UnloadedZnodesTest {
         writer.add(opcode, SESSION, 0, 1, IDENTITIES.encoded(), body.array(), 0, body.length());
         byte[] batch = writer.toByteArray();
         assertArrayEquals(
-                expected.apply(batch, () -> {}), actual.apply(batch, this::maybeAdvanceCheckpoint), "request " + ++applied);
+                expected.apply(batch, () -> {}),
+                actual.apply(batch, this::maybeAdvanceCheckpoint),
+                "request " + ++applied);
     }
 }
