@@ -446,6 +446,7 @@ public final class LockstepServer implements AutoCloseable {
             }
             desk.setDiskLow(room::isLow);
             replica.setRoomIsScarce(room::isScarce);
+            replica.setAnyDiskIsLow(desk::isDiskLow);
             desk.setAdminWords(word -> FourLetterWords.answer(seen, word));
             facts = seen;
             replica.setViewListener(new Views(keeper));
