@@ -285,8 +285,8 @@ final class TailFile implements AutoCloseable {
     void extendTo(long bytes) throws IOException {
         if (channel.size() < bytes) {
             channel.write(ByteBuffer.allocate(1), bytes - 1);
-            flush();
         }
+        flush(); // a killed process may have extended the file without an fsync
     }
 
     /** Begins again at the front, and gives back what the file has behind {@code bytesMax}. */
