@@ -42,6 +42,7 @@ final class DiskRoom implements AutoCloseable {
     private final ReserveKeeper reserveKeeper;
     private volatile DiskSpace space = new DiskSpace(0, 0);
     private volatile Consumer<DiskSpace> listener = ignored -> { };
+    private volatile LongSupplier sessionEndBytes = () -> 0;
     private volatile boolean low;
     private volatile DirectorySizes sizes;
     private volatile FlushWatch flushes;
@@ -73,6 +74,11 @@ final class DiskRoom implements AutoCloseable {
     void reportTo(Consumer<DiskSpace> next) {
         next.accept(space);
         listener = next;
+    }
+
+    /** Adds to the reserve what deleting all ephemerals may need, because the end of a session can be neither refused nor split. */
+    void reserveForSessions(LongSupplier bytes) {
+        sessionEndBytes = bytes;
     }
 
     /** As of about a second ago, while the disk answers. */
@@ -130,13 +136,15 @@ final class DiskRoom implements AutoCloseable {
 
     private void decide(long free, long reserve) {
         // Once it is low some more must be free, or every delete would let one write in.
-        long wanted = low ? reserve + reserve / 4 : reserve;
+        long forSessions = reserve == 0 ? 0 : sessionEndBytes.getAsLong();
+        long wanted = (low ? reserve + reserve / 4 : reserve) + forSessions;
         boolean now = free < wanted / FLOOR_PARTS || free < wanted && freeWithin.getAsLong() < wanted;
         if (now != low) {
             low = now;
             if (now) {
                 LOG.error("The disk is nearly full: {} MB free in {}. Requests that add data are refused; reads and deletes still "
-                        + "work. Free up disk space or delete znodes (diskReserveBytes={})", free / MEBIBYTE, directories, reserve);
+                        + "work. Free up disk space or delete znodes (diskReserveBytes={}, plus {} MB for deleting ephemerals)",
+                        free / MEBIBYTE, directories, reserve, forSessions / MEBIBYTE);
             } else {
                 LOG.info("Disk space has recovered, {} MB free: all requests are accepted again", free / MEBIBYTE);
             }

@@ -25,6 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.MemberId;
@@ -235,6 +236,7 @@ public final class LockstepServer implements AutoCloseable {
             room = keep(new DiskRoom(directory, () -> config.diskReserveBytes(), store::freeBytes, metrics));
             resources.setState(store, room);
             state = newStateMachine(store);
+            room.reserveForSessions(sessionEndBytes(store, state));
             openingState.stop();
             membership.restore(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
             Position applied = Positions.ofMark(state.mark());
@@ -276,6 +278,11 @@ public final class LockstepServer implements AutoCloseable {
         if (closed && stoppedBy == null) {
             PlannedStop.run(loop, replica, desk);
         }
+    }
+
+    /** For the disk's watcher, which reads the count without synchronization: an outdated one is good enough. */
+    private static LongSupplier sessionEndBytes(LmdbState stored, StateMachine machine) {
+        return () -> stored.copiedBytes(machine.ephemeralCount());
     }
 
     private StateMachine newStateMachine(LmdbState store) {

@@ -19,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -174,7 +175,24 @@ class LowDiskTest {
         awaitCreate();
     }
 
+    @Test
+    void theEndOfASessionWithScatteredEphemeralsFits() throws Exception {
+        startStandalone();
+        fillUntilRefused(i -> i % 3 == 0 ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT);
+        client.close();
+
+        client = connect();
+        paths.removeIf(path -> Integer.parseInt(path.substring("/n".length())) % 3 == 0);
+        deleteAll();
+
+        awaitCreate();
+    }
+
     private void fillUntilRefused() throws InterruptedException {
+        fillUntilRefused(i -> CreateMode.PERSISTENT);
+    }
+
+    private void fillUntilRefused(IntFunction<CreateMode> mode) throws InterruptedException {
         List<String> created = Collections.synchronizedList(paths);
         Code end = pipeline(
                 Integer.MAX_VALUE,
@@ -182,7 +200,7 @@ class LowDiskTest {
                         "/n" + i,
                         DATA,
                         Ids.OPEN_ACL_UNSAFE,
-                        CreateMode.PERSISTENT,
+                        mode.apply(i),
                         (code, path, context, name) -> {
                             if (code == Code.OK.intValue()) {
                                 created.add(path);
