@@ -28,7 +28,7 @@ class SegmentsSimulationTest {
                         PlantedFault.LOG,
                         "order/OpenSegments",
                         "segment.file.flushAppended();",
-                        "segment.file.extendTo(0);")
+                        "if (false) throw new IOException();")
                 .assertDetected("the real log", 1);
     }
 
