@@ -67,7 +67,7 @@ final class DiskRoom implements AutoCloseable {
         metrics.gauge("disk.low", () -> () -> low ? 1 : 0);
         thread.setDaemon(true);
         thread.start();
-        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes);
+        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes, this::bytesForSessions);
     }
 
     /** Passes the free space to {@code next} now, and whenever it has been measured again. */
@@ -76,7 +76,7 @@ final class DiskRoom implements AutoCloseable {
         listener = next;
     }
 
-    /** Adds to the reserve what deleting all ephemerals may need, because the end of a session can be neither refused nor split. */
+    /** What deleting all ephemerals may need does not count as free, because the end of a session can be neither refused nor split. */
     void reserveForSessions(LongSupplier bytes) {
         sessionEndBytes = bytes;
     }
@@ -96,7 +96,17 @@ final class DiskRoom implements AutoCloseable {
 
     /** Whether the reserve is so near that nothing should be kept which can be done without. */
     boolean isScarce() {
-        return space.leastBytes() / SCARCE_RESERVES < reserveBytes.getAsLong();
+        return unclaimedBytes() / SCARCE_RESERVES < reserveBytes.getAsLong();
+    }
+
+    /** What the end of all sessions may need of the state's disk. It uses the free space within the file first. */
+    private long bytesForSessions() {
+        return Math.max(0, sessionEndBytes.getAsLong() - freeWithin.getAsLong());
+    }
+
+    private long unclaimedBytes() {
+        DiskSpace now = space;
+        return Math.min(Math.max(0, now.stateBytes() - bytesForSessions()), now.logBytes());
     }
 
     private void watch() {
@@ -128,7 +138,7 @@ final class DiskRoom implements AutoCloseable {
                     Files.getFileStore(data.logPath()).getUsableSpace());
             space = now;
             listener.accept(now);
-            decide(now.leastBytes(), reserveBytes.getAsLong());
+            decide(unclaimedBytes(), reserveBytes.getAsLong());
         } catch (IOException e) {
             LOG.debug("Cannot determine the free disk space", e);
         }
@@ -136,15 +146,15 @@ final class DiskRoom implements AutoCloseable {
 
     private void decide(long free, long reserve) {
         // Once it is low some more must be free, or every delete would let one write in.
-        long forSessions = reserve == 0 ? 0 : sessionEndBytes.getAsLong();
-        long wanted = (low ? reserve + reserve / 4 : reserve) + forSessions;
-        boolean now = free < wanted / FLOOR_PARTS || free < wanted && freeWithin.getAsLong() < wanted;
+        long wanted = low ? reserve + reserve / 4 : reserve;
+        long within = freeWithin.getAsLong() - sessionEndBytes.getAsLong();
+        boolean now = free < wanted / FLOOR_PARTS || free < wanted && within < wanted;
         if (now != low) {
             low = now;
             if (now) {
                 LOG.error("The disk is nearly full: {} MB free in {}. Requests that add data are refused; reads and deletes still "
-                        + "work. Free up disk space or delete znodes (diskReserveBytes={}, plus {} MB for deleting ephemerals)",
-                        free / MEBIBYTE, directories, reserve, forSessions / MEBIBYTE);
+                        + "work. Free up disk space or delete znodes (diskReserveBytes={}; another {} MB are kept for deleting ephemerals)",
+                        free / MEBIBYTE, directories, reserve, bytesForSessions() / MEBIBYTE);
             } else {
                 LOG.info("Disk space has recovered, {} MB free: all requests are accepted again", free / MEBIBYTE);
             }

@@ -20,9 +20,12 @@ final class ReserveKeeper implements AutoCloseable {
 
     private final List<Path> directories;
     private final LongSupplier diskReserveBytes;
+    private final LongSupplier claimedBytes;
     private final Thread thread = new Thread(this::run, "lockstep-disk-reserve");
 
-    ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes) {
+    /** @param claimedBytes free space that is kept for another purpose */
+    ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes, LongSupplier claimedBytes) {
+        this.claimedBytes = claimedBytes;
         this.directories = directories;
         this.diskReserveBytes = diskReserveBytes;
         thread.setDaemon(true);
@@ -37,7 +40,7 @@ final class ReserveKeeper implements AutoCloseable {
                 for (Path directory : directories) {
                     if (System.nanoTime() - startNanos > AMPLE_DELAY_NANOS
                             || directory.toFile().getUsableSpace() < AMPLE_BYTES) {
-                        changed |= new ReserveFile(directory).adjust(diskReserveBytes.getAsLong());
+                        changed |= new ReserveFile(directory).adjust(diskReserveBytes.getAsLong(), claimedBytes.getAsLong());
                     }
                 }
                 Thread.sleep(changed ? STEP_PAUSE_MILLIS : PAUSE_MILLIS);

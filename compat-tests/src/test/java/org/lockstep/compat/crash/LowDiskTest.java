@@ -76,6 +76,7 @@ class LowDiskTest {
     private ServerOptions onSmallDisk(ServerOptions options) {
         return options.set("dataDir", mount.resolve("data").toString())
                 .set("diskReserveBytes", RESERVE_MEGABYTES + "m")
+                .set("maxClientCnxns", "0")
                 .jvmFlag("-Djava.io.tmpdir=" + mount.resolve("tmp"));
     }
 
@@ -140,7 +141,17 @@ class LowDiskTest {
         fillUntilRefused();
 
         assertAHugeMultiIsRefused();
-        deleteInMultisFromManyClients();
+        deleteInMultis(CLIENTS, MULTI_OPERATIONS);
+
+        awaitCreate();
+    }
+
+    @Test
+    void smallMultisFromVeryManyClientsFit() throws Exception {
+        startStandalone();
+        fillUntilRefused();
+
+        deleteInMultis(200, 70);
 
         awaitCreate();
     }
@@ -151,7 +162,7 @@ class LowDiskTest {
         fillUntilRefused();
 
         assertAHugeMultiIsRefused();
-        deleteInMultisFromManyClients();
+        deleteInMultis(CLIENTS, MULTI_OPERATIONS);
 
         awaitCreate();
         assertTrue(server.isAlive(), server::logTail);
@@ -225,15 +236,15 @@ class LowDiskTest {
         assertThrows(KeeperException.SystemErrorException.class, () -> client.multi(deletes(0, 30_000)));
     }
 
-    private void deleteInMultisFromManyClients() throws Exception {
-        while (clients.size() < CLIENTS) {
+    private void deleteInMultis(int clientCount, int operations) throws Exception {
+        while (clients.size() < clientCount) {
             connect().exists("/", false);
         }
         Code end = pipeline(
-                paths.size() / MULTI_OPERATIONS,
-                (i, done) -> clients.get(i % CLIENTS)
+                paths.size() / operations,
+                (i, done) -> clients.get(i % clientCount)
                         .multi(
-                                deletes(i * MULTI_OPERATIONS, MULTI_OPERATIONS),
+                                deletes(i * operations, operations),
                                 (code, path, context, results) -> done.accept(code),
                                 null));
         assertEquals(Code.OK, end, server::logTail);

@@ -50,7 +50,7 @@ public final class Admission {
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);
-        this.backlog = new WriteBacklog(isShortOfMemory, tasks);
+        this.backlog = new WriteBacklog(isShortOfMemory, isDiskLow, tasks);
         this.quotas = new QuotaCreations(tasks, clock);
     }
 

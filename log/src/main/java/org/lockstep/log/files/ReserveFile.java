@@ -53,14 +53,15 @@ public final class ReserveFile {
      * Takes one step towards the size that suits {@code diskReserveBytes}. It never takes so much that the disk counts
      * as low.
      *
+     * @param claimedBytes free space that is kept for another purpose
      * @return false if there is nothing to do, or if the step failed
      */
-    public boolean adjust(long diskReserveBytes) {
+    public boolean adjust(long diskReserveBytes, long claimedBytes) {
         long wanted = Math.min(Math.min(2 * diskReserveBytes, MAX_BYTES), directory.getTotalSpace() / DISK_PARTS);
         long length = file.length();
         boolean shrinks = length > wanted;
         boolean grows = length + STEP_BYTES <= wanted
-                && directory.getUsableSpace() - STEP_BYTES > diskReserveBytes + diskReserveBytes / 2;
+                && directory.getUsableSpace() - claimedBytes - STEP_BYTES > diskReserveBytes + diskReserveBytes / 2;
         if (!shrinks && !grows) {
             return false;
         }

@@ -57,7 +57,7 @@ class SettingsFilesTest {
         | Requests being received, and large ones until they are answered | 5% | 5% | From half full, requests above 2 KiB wait in their sockets |
         | Queued requests | 4% | | Connections with a queued request are not read |
         | Writes being replicated | 3% | | Writers are not read, and writes of 2 KiB or more wait |
-        | Changes not yet checkpointed | 20% | | The same |
+        | Changes not yet checkpointed | 20% | | Writers are not read, and writes of 2 KiB or more wait |
         | Index of [deltas](internals/storage.md#deltas) | 4% | | They are merged |
         | `cacheBytes`, and large child lists | 8% + 4% | | Entries are evicted |
         | `watchBytes` | 12% | | BADARGUMENTS |
