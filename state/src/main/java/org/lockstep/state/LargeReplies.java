@@ -130,9 +130,12 @@ public final class LargeReplies {
         }
     }
 
-    /** A single reply may exceed the limit by one znode's data, or a very large znode could never be read. */
+    /**
+     * A single reply may exceed the limit, or some reads could not be answered. It may need one znode's data, or the
+     * names of all children that wait for a checkpoint.
+     */
     private long limit() {
-        return open.size() == 1 ? heapBytesMax + dataBytes : heapBytesMax;
+        return open.size() == 1 ? heapBytesMax + Math.max(heapBytesMax, dataBytes) : heapBytesMax;
     }
 
     void remove(StreamedReply reply) {

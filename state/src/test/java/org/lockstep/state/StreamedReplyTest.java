@@ -170,6 +170,17 @@ class StreamedReplyTest {
     }
 
     @Test
+    void aSingleListingMayRememberNamesAboveTheLimit() throws Exception {
+        large = new LargeReplies(100, 20_000);
+        rig.made("/p", 0);
+        for (int i = 0; i < 30; i++) {
+            rig.made("/p/" + i + "x".repeat(1000), 0);
+        }
+        StreamedReply listing = read(OpCode.GET_CHILDREN, PARENT);
+        assertEquals(30, new JuteReader(drain(listing, () -> {})).readInt());
+    }
+
+    @Test
     void theReplyThatRemembersTheMostIsClosedWhenMemoryIsShort() throws Exception {
         large = new LargeReplies(100, 20_000);
         fill();

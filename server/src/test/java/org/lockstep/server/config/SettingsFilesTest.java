@@ -63,7 +63,7 @@ class SettingsFilesTest {
         | `watchBytes` | 12% | | BADARGUMENTS |
         | `ephemeralBytes` | 12% | | BADARGUMENTS |
         | A response that is not streamed (at most 64 MiB) | 6% | | MARSHALLINGERROR, logged |
-        | Streamed responses | 8% | | The client that holds the most is disconnected and logged. A single response may exceed this by one znode's data |
+        | Streamed responses | 8% | | The client that holds the most is disconnected and logged. A single response may take twice this share, or the share plus one znode's data |
         | Unsent output | | 25% | From half full, responses wait if they and the client's queued output reach 16 KiB. When full, the client with the most is disconnected and logged |
         | Audit log queue | 1% | | Entries are dropped and counted |
         | Admin responses | 3% | 6% | Long lists are cut short; the longest idle connection is closed |
