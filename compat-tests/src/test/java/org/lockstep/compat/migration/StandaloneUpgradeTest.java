@@ -216,6 +216,7 @@ class StandaloneUpgradeTest {
         start(old.install(options("server"))
                 .set("admin.enableServer", "true")
                 .set("admin.serverAddress", ServerProcess.HOST)
+                .set("admin.snapshot.ignoreAcls", "true")
                 .set("admin.serverPort", adminPort));
         String admin = ServerProcess.HOST + ":" + adminPort;
         EveryKind.make(client, "/before", true);
