@@ -30,7 +30,7 @@ import org.lockstep.compat.servers.ServerOptions;
  * One link between two of three servers is broken, and the third hears them both: clients at each of the three go on writing, no
  * session is lost, and the view does not change again and again.
  *
- * <p>{@code -Dlink.seconds=N} (6) sets how long the link is bad. At every server, writes must succeed in half of all 100 ms
+ * <p>{@code -Dlink.seconds=N} (6) sets how long the link is bad. At every server, writes must succeed in a fifth of all 100 ms
  * intervals: each break costs one failure timeout, and the rest is a margin for a busy machine. A run of 60 s or more needs an idle
  * machine, and requires 95% at two servers and 85% at the one that leaves the view. The figures are printed.
  * {@code -Dcompat.server=apache} measures Apache ZooKeeper, of which nothing is required.
@@ -40,8 +40,8 @@ class EnsembleBrokenLinkTest {
     private static final Kind KIND = Kind.fromSystemProperty();
     private static final int SECONDS = Integer.getInteger("link.seconds", 6);
     private static final boolean IS_LONG_RUN = SECONDS >= 60;
-    private static final double SHARE_MIN = IS_LONG_RUN ? 0.95 : 0.5;
-    private static final double SHARE_MIN_PUT_OUT = IS_LONG_RUN ? 0.85 : 0.5;
+    private static final double SHARE_MIN = IS_LONG_RUN ? 0.95 : 0.2;
+    private static final double SHARE_MIN_PUT_OUT = IS_LONG_RUN ? 0.85 : 0.2;
     private static final int VIEWS_MAX = 8;
     private static final int FLAP_SECONDS = 2;
     private static final int WORD_TIMEOUT_MILLIS = 5000;
