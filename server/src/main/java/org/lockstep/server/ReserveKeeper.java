@@ -40,7 +40,8 @@ final class ReserveKeeper implements AutoCloseable {
                 for (Path directory : directories) {
                     if (System.nanoTime() - startNanos > AMPLE_DELAY_NANOS
                             || directory.toFile().getUsableSpace() < AMPLE_BYTES) {
-                        changed |= new ReserveFile(directory).adjust(diskReserveBytes.getAsLong(), claimedBytes.getAsLong());
+                        changed |= new ReserveFile(directory)
+                                .adjust(diskReserveBytes.getAsLong(), claimedBytes.getAsLong());
                     }
                 }
                 Thread.sleep(changed ? STEP_PAUSE_MILLIS : PAUSE_MILLIS);
