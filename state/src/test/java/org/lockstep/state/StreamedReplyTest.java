@@ -171,13 +171,16 @@ class StreamedReplyTest {
 
     @Test
     void aSingleListingMayRememberNamesAboveTheLimit() throws Exception {
-        large = new LargeReplies(100, 20_000);
+        large = new LargeReplies(100, 2_000_000);
         rig.made("/p", 0);
         for (int i = 0; i < 30; i++) {
-            rig.made("/p/" + i + "x".repeat(1000), 0);
+            rig.made("/p/" + i + "x".repeat(100_000), 0);
         }
         StreamedReply listing = read(OpCode.GET_CHILDREN, PARENT);
-        assertEquals(30, new JuteReader(drain(listing, () -> {})).readInt());
+        while (!listing.measure(steps -> true)) {
+            assertFalse(listing.isClosed());
+        }
+        assertTrue(listing.length() > 3_000_000);
     }
 
     @Test
