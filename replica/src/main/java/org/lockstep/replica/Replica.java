@@ -237,7 +237,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         medium.setRoomIsScarce(value);
     }
 
-    /** While {@code value} says that the disk of any server is low, this one has few writes under way. On the main event loop. */
+    /** While {@code value} says that the disk of any server is low, this server limits its writes in flight. On the main event loop. */
     public void setAnyDiskIsLow(BooleanSupplier value) {
         medium.setAnyDiskIsLow(value);
     }
