@@ -130,6 +130,14 @@ final class Medium {
                 || diskNeedBytes() >= diskBudgetBytes();
     }
 
+    /**
+     * Whether the next slot must wait for a checkpoint, or the one after it might not fit. A member never waits, because the others'
+     * writes in flight are limited. Outside a view nobody waits for this server, so any number of slots can arrive at once.
+     */
+    boolean mustCheckpointFirst() {
+        return view == null && diskNeedBytes() >= diskBudgetBytes();
+    }
+
     /** How much of the disk the unwritten changes may need. Checkpoints get smaller as the disk fills, so they always fit. */
     long diskBudgetBytes() {
         return Math.max(MIN_DISK_BUDGET_BYTES, store.usableBytes() / DISK_PARTS);
@@ -140,7 +148,7 @@ final class Medium {
         multiBytes = Math.min(multiBytes, outstandingBytes) + bytesOfMulti;
     }
 
-    /** Whether this server's outstanding requests may need a whole budget. Every server applies them, even while {@link #isBehind}. */
+    /** Whether this server's outstanding requests may need a whole budget. Every member applies them, even while {@link #isBehind}. */
     boolean isOverDiskBudget(int outstandingCount, long outstandingBytes) {
         int operations = outstandingCount + (int) (Math.min(multiBytes, outstandingBytes) / MIN_OPERATION_BYTES);
         long budgetBytes = Math.min(diskBudgetBytes(), anyDiskIsLow.getAsBoolean() ? LOW_DISK_BUDGET_BYTES : Long.MAX_VALUE);

@@ -90,6 +90,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private boolean delivering;
     private boolean stopping;
     private boolean comparisonDue;
+    private boolean awaitsCheckpoint;
     private long deliveryNanos;
     private long deliveryMillis;
     private Runnable beforeDelivery = () -> {};
@@ -259,6 +260,9 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         }
         if (!stopping && !incarnation.isOver() && followed.isBehind()) {
             followed.flush();
+        }
+        if (awaitsCheckpoint) {
+            incarnation.scheduleTurn();
         }
         replay.goOn();
         roomMade.run();
@@ -436,7 +440,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     @Override
     public boolean isReadyFor(Effect effect) {
         if (effect instanceof Effect.Deliver deliver) {
-            return applier.isInSlot() || !held.holds(deliver.slot());
+            awaitsCheckpoint = !applier.isInSlot() && medium.mustCheckpointFirst();
+            return applier.isInSlot() || !held.holds(deliver.slot()) && !awaitsCheckpoint;
         }
         if (!(effect instanceof Effect.BeginView begin && begin.fromDisk())) {
             return true;

@@ -39,10 +39,10 @@ final class DiskRoom implements AutoCloseable {
     private final LongSupplier reserveBytes;
     private final LongSupplier freeWithin;
     private final Thread thread = new Thread(this::watch, "lockstep-disk-room");
+    private final LongSupplier sessionEndBytes;
     private final ReserveKeeper reserveKeeper;
     private volatile DiskSpace space = new DiskSpace(0, 0);
     private volatile Consumer<DiskSpace> listener = ignored -> { };
-    private volatile LongSupplier sessionEndBytes = () -> 0;
     private volatile boolean low;
     private volatile DirectorySizes sizes;
     private volatile FlushWatch flushes;
@@ -54,8 +54,11 @@ final class DiskRoom implements AutoCloseable {
      * @param data dataDir and dataLogDir, which may be the same
      * @param reserveBytes {@code diskReserveBytes}, which may change
      * @param freeWithin what is free within the files that hold the data: deletes make no other room
+     * @param sessionEndBytes what deleting all ephemerals may need. It does not count as free, because the end of a session can be
+     *     neither refused nor split
      */
-    DiskRoom(DataDirectory data, LongSupplier reserveBytes, LongSupplier freeWithin, MetricRegistry metrics) {
+    DiskRoom(DataDirectory data, LongSupplier reserveBytes, LongSupplier freeWithin, LongSupplier sessionEndBytes, MetricRegistry metrics) {
+        this.sessionEndBytes = sessionEndBytes;
         this.data = data;
         this.directories = Stream.of(data.path(), data.logPath()).distinct().toList();
         this.reserveBytes = reserveBytes;
@@ -67,18 +70,13 @@ final class DiskRoom implements AutoCloseable {
         metrics.gauge("disk.low", () -> () -> low ? 1 : 0);
         thread.setDaemon(true);
         thread.start();
-        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes, this::bytesForSessions);
+        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes, this::bytesForSessionsIn);
     }
 
     /** Passes the free space to {@code next} now, and whenever it has been measured again. */
     void reportTo(Consumer<DiskSpace> next) {
         next.accept(space);
         listener = next;
-    }
-
-    /** What deleting all ephemerals may need does not count as free, because the end of a session can be neither refused nor split. */
-    void reserveForSessions(LongSupplier bytes) {
-        sessionEndBytes = bytes;
     }
 
     /** As of about a second ago, while the disk answers. */
@@ -102,6 +100,15 @@ final class DiskRoom implements AutoCloseable {
     /** What the end of all sessions may need of the state's disk. It uses the free space within the file first. */
     private long bytesForSessions() {
         return Math.max(0, sessionEndBytes.getAsLong() - freeWithin.getAsLong());
+    }
+
+    /** The same, for the disk of {@code directory}: nothing if that is not the state's. */
+    private long bytesForSessionsIn(Path directory) {
+        try {
+            return Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(data.path(), "unix:dev")) ? bytesForSessions() : 0;
+        } catch (IOException | UnsupportedOperationException e) {
+            return bytesForSessions();
+        }
     }
 
     private long unclaimedBytes() {

@@ -233,10 +233,9 @@ public final class LockstepServer implements AutoCloseable {
             takeImport(directory, log);
             Timer.Context openingState = Meters.timer(metrics, "state.open").time();
             store = keep(resources.openState());
-            room = keep(new DiskRoom(directory, () -> config.diskReserveBytes(), store::freeBytes, metrics));
-            resources.setState(store, room);
             state = newStateMachine(store);
-            room.reserveForSessions(sessionEndBytes(store, state));
+            room = keep(new DiskRoom(directory, () -> config.diskReserveBytes(), store::freeBytes, sessionEndBytes(store, state), metrics));
+            resources.setState(store, room);
             openingState.stop();
             membership.restore(state.membership(), newestOf(log.recovered().decided(), decidedBefore));
             Position applied = Positions.ofMark(state.mark());

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.log.files.ReserveFile;
 
@@ -20,11 +21,11 @@ final class ReserveKeeper implements AutoCloseable {
 
     private final List<Path> directories;
     private final LongSupplier diskReserveBytes;
-    private final LongSupplier claimedBytes;
+    private final ToLongFunction<Path> claimedBytes;
     private final Thread thread = new Thread(this::run, "lockstep-disk-reserve");
 
-    /** @param claimedBytes free space that is kept for another purpose */
-    ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes, LongSupplier claimedBytes) {
+    /** @param claimedBytes the free space on a directory's disk that is kept for another purpose */
+    ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes, ToLongFunction<Path> claimedBytes) {
         this.claimedBytes = claimedBytes;
         this.directories = directories;
         this.diskReserveBytes = diskReserveBytes;
@@ -41,7 +42,7 @@ final class ReserveKeeper implements AutoCloseable {
                     if (System.nanoTime() - startNanos > AMPLE_DELAY_NANOS
                             || directory.toFile().getUsableSpace() < AMPLE_BYTES) {
                         changed |= new ReserveFile(directory)
-                                .adjust(diskReserveBytes.getAsLong(), claimedBytes.getAsLong());
+                                .adjust(diskReserveBytes.getAsLong(), claimedBytes.applyAsLong(directory));
                     }
                 }
                 Thread.sleep(changed ? STEP_PAUSE_MILLIS : PAUSE_MILLIS);

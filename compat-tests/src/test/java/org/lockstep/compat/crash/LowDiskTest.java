@@ -165,7 +165,20 @@ class LowDiskTest {
         deleteInMultis(CLIENTS, MULTI_OPERATIONS);
 
         awaitCreate();
-        assertTrue(server.isAlive(), server::logTail);
+        assertTrue(catchesUp(), server::logTail);
+    }
+
+    @Test
+    void aStandbyAppliesABacklogInStepsThatFit() throws Exception {
+        startEnsemble();
+        fillUntilRefused();
+
+        server.freeze();
+        paths.subList(paths.size() / 2, paths.size()).clear();
+        deleteInMultis(CLIENTS, MULTI_OPERATIONS);
+        server.thaw();
+
+        assertTrue(catchesUp(), server::logTail);
     }
 
     @Test
@@ -282,6 +295,25 @@ class LowDiskTest {
                 Thread.sleep(50);
             }
         }
+    }
+
+    /** Whether the server on the small disk applies all writes so far, and has room for the checkpoint of a clean stop. */
+    private boolean catchesUp() throws Exception {
+        int version = client.setData("/", null, -1).getVersion();
+        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
+        while (server.isAlive() && System.nanoTime() < deadline) {
+            ZooKeeper local = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> {});
+            try {
+                assertEquals(version, local.exists("/", false).getVersion());
+            } catch (KeeperException.ConnectionLossException | KeeperException.SessionExpiredException e) {
+                continue;
+            } finally {
+                local.close();
+            }
+            server.stop();
+            return !server.log().contains("no space left");
+        }
+        return false;
     }
 
     private void create(String path) throws KeeperException, InterruptedException {

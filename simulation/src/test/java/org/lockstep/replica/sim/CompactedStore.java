@@ -3,12 +3,17 @@ package org.lockstep.replica.sim;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.state.Checkpoint;
 
-/** A store whose checkpoints leave work behind. Each step of the compaction does half of it. */
+/** A store whose checkpoints leave work behind. Each step of the compaction does half of it. Its disk may be nearly full. */
 final class CompactedStore implements CheckpointStore {
+    /** On a full disk, a checkpoint has room for eight znodes. */
+    private static final long COPIED_BYTES_PER_ZNODE = 32 << 10;
+
     private final CheckpointStore store;
+    private final boolean isDiskLow;
     private long backlog;
 
-    CompactedStore(CheckpointStore store) {
+    CompactedStore(CheckpointStore store, boolean isDiskLow) {
+        this.isDiskLow = isDiskLow;
         this.store = store;
     }
 
@@ -16,6 +21,16 @@ final class CompactedStore implements CheckpointStore {
     public void write(Checkpoint checkpoint) {
         store.write(checkpoint);
         backlog += checkpoint.nodeCount();
+    }
+
+    @Override
+    public long usableBytes() {
+        return isDiskLow ? 0 : Long.MAX_VALUE;
+    }
+
+    @Override
+    public long copiedBytes(int changedNodes) {
+        return changedNodes * COPIED_BYTES_PER_ZNODE;
     }
 
     @Override

@@ -226,8 +226,8 @@ final class Machine {
             stored.write(checkpoint);
             maybeCrash();
         };
-        replica = new Replica(begun, state, log, config.hasBacklogs() ? new CompactedStore(store) : store, applied,
-                new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
+        replica = new Replica(begun, state, log, config.hasBacklogs() ? new CompactedStore(store, config.hasLowDisk(serverId)) : store,
+                applied, new OfMachine(begun), lostWrites, config.replicaOptions(), new MetricRegistry(), this::failed);
         SimStateFile.start(begun, replica, stored);
         frontend = new SimFrontend(simulation, this, begun, replica, lostWrites);
         replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0);

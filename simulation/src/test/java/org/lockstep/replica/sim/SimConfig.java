@@ -126,6 +126,11 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
         return hasStandby() && seed % 2 == 1;
     }
 
+    /** Whether that server's checkpoints have room for only a few znodes. */
+    boolean hasLowDisk(int serverId) {
+        return hasBacklogs() && seed % 4 == 3 && serverId == servers();
+    }
+
     /** Whether a standby may lag for longer than a session lasts, as with the default settings, while some clients only ping. */
     boolean hasLongLags() {
         return hasBacklogs() && seed % 4 == 1;
