@@ -329,6 +329,15 @@ NATIVE(jint, ackCmEvent)(JNIEnv *env, jobject self, jint event)
     return 0; /* getCmEvent did */
 }
 
+/* Not part of DiSNI: org.lockstep.rdma.verbs.TrafficClass declares it. */
+JNIEXPORT void JNICALL Java_org_lockstep_rdma_verbs_TrafficClass_set(JNIEnv *env, jclass self, jlong id, jint traffic_class)
+{
+    uint8_t value = (uint8_t)traffic_class;
+
+    BEGIN(struct rdma_cm_id, "rdma_set_option(traffic class)", id, )
+    went_well(env, call, rdma_set_option(target, RDMA_OPTION_ID, RDMA_OPTION_ID_TOS, &value, sizeof value));
+}
+
 static struct rdma_conn_param connection(jint retries, jint receiver_retries)
 {
     struct rdma_conn_param wanted;

@@ -95,6 +95,7 @@ final class Transports {
                 .withRequired(config.kind() == TransportConfig.Kind.RDMA)
                 .withPolling(config.polling(), TimeUnit.MICROSECONDS.toNanos(config.spinMicros()))
                 .withBounds(config.ringBytes(), tcp.queueBytesMax())
+                .withTrafficClass(config.trafficClass())
                 .withFailureTimeout(failureTimeoutMillis);
     }
 

@@ -40,7 +40,7 @@ class TransportsTest {
     }
 
     private Transport open(TransportConfig.Kind kind) throws Exception {
-        TransportConfig config = new TransportConfig(kind, "no_such_device", -1, null, 0, Polling.ADAPTIVE, 100, 1 << 20);
+        TransportConfig config = new TransportConfig(kind, "no_such_device", -1, null, 0, Polling.ADAPTIVE, 100, 1 << 20, -1);
         return new Transports(config, 1000, group.next(), select, metrics).open(new MemberId(1, new UUID(1, 1), 1), null,
                 TcpOptions.of(new PeerAddress(1, "127.0.0.1", 0), List.of()), new Random(1), new Deaf());
     }

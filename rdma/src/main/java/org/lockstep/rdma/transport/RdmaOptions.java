@@ -56,6 +56,11 @@ public record RdmaOptions(InetSocketAddress address, boolean required, Polling p
         return new RdmaOptions(address, required, polling, spinNanos, ring, queue, pairs, dialMillis, silenceMillis);
     }
 
+    public RdmaOptions withTrafficClass(int value) {
+        return new RdmaOptions(address, required, polling, spinNanos, ringBytes, queueBytesMax, pairs.withTrafficClass(value),
+                dialMillis, silenceMillis);
+    }
+
     /** Gives up a silent lane after half of the failure timeout, so that TCP takes over before the peer is suspected. */
     public RdmaOptions withFailureTimeout(int millis) {
         return new RdmaOptions(address, required, polling, spinNanos, ringBytes, queueBytesMax, pairs, dialMillis, millis / 2);

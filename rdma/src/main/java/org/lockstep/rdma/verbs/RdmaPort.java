@@ -55,6 +55,8 @@ public final class RdmaPort implements AutoCloseable {
             undo.add(listener::destroyId);
             domain = bind(address);
             undo.add(domain::deallocPd);
+            // iWARP takes the class from the listener. RoCE and InfiniBand use the dialer's in both directions.
+            TrafficClass.apply(listener, options.trafficClass());
             listener.listen(BACKLOG);
             this.address = (InetSocketAddress) listener.getSource();
         } catch (IOException | RuntimeException e) {
@@ -156,6 +158,7 @@ public final class RdmaPort implements AutoCloseable {
             id.bindAddr(new InetSocketAddress(address.getAddress(), 0));
             id.resolveAddr(null, peer, timeoutMillis);
             expect(own, EventType.RDMA_CM_EVENT_ADDR_RESOLVED, peer, timeoutMillis);
+            TrafficClass.apply(id, options.trafficClass());
             id.resolveRoute(timeoutMillis);
             expect(own, EventType.RDMA_CM_EVENT_ROUTE_RESOLVED, peer, timeoutMillis);
             made = new Undo(); // the id and its channel are the pair's from here on

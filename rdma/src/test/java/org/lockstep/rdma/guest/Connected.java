@@ -14,8 +14,12 @@ final class Connected implements AutoCloseable {
     final QueuePair taker;
 
     Connected() throws IOException {
-        dialerPort = Guest.open();
-        takerPort = Guest.open();
+        this(Guest.open(), Guest.open());
+    }
+
+    Connected(RdmaPort dialerPort, RdmaPort takerPort) throws IOException {
+        this.dialerPort = dialerPort;
+        this.takerPort = takerPort;
         CompletableFuture<QueuePair> accepting = CompletableFuture.supplyAsync(() -> {
             try {
                 return takerPort.accept(Guest.TIMEOUT_MILLIS);

@@ -15,7 +15,7 @@ final class Guest {
     private Guest() {}
 
     /** With the default of 7 retries, Soft-RoCE never gives up on a peer that does not answer. */
-    static final QueuePairOptions OPTIONS = new QueuePairOptions(256, 256, 256, 6);
+    static final QueuePairOptions OPTIONS = new QueuePairOptions(256, 256, 256, 6, QueuePairOptions.SYSTEM_TRAFFIC_CLASS);
 
     static RdmaPort open() throws IOException {
         return RdmaPort.open(new InetSocketAddress("10.9.9.1", 0), OPTIONS);

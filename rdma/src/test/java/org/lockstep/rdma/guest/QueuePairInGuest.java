@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.lockstep.rdma.transport.RdmaOptions;
 import org.lockstep.rdma.verbs.QueuePair;
 import org.lockstep.rdma.verbs.RdmaPort;
 import org.lockstep.rdma.verbs.RdmaUnavailableException;
@@ -49,6 +52,37 @@ class QueuePairInGuest {
             assertEquals(connected.takerPort.address(), connected.dialer.remoteAddress());
             assertNull(connected.dialer.failure());
         }
+    }
+
+    @Test
+    void packetsCarryTheTrafficClassInBothDirections() throws IOException {
+        assertEquals(List.of("10.9.8.1 104", "10.9.8.3 104"), trafficClassesOnTheWire(104));
+        assertEquals(List.of("10.9.8.1 0", "10.9.8.3 0"), trafficClassesOnTheWire(-1));
+    }
+
+    /** Connects two devices through the switch, lets each write to the other, and captures the packets at the switch. */
+    private static List<String> trafficClassesOnTheWire(int trafficClass) throws IOException {
+        Process capture = new ProcessBuilder("/usr/bin/python3", "-I", "-S", "rdma/guest/traffic-class.py", "port1")
+                .redirectErrorStream(true).start();
+        try (BufferedReader output = capture.inputReader();
+                Connected connected = new Connected(open("10.9.8.1", trafficClass), open("10.9.8.3", trafficClass));
+                Region atDialer = connected.dialerPort.register(4096, true);
+                Region atTaker = connected.takerPort.register(4096, true)) {
+            assertEquals("ready", output.readLine());
+            connected.dialer.write(atDialer, 0, 8, atTaker.address(), atTaker.remoteKey(), false);
+            connected.taker.write(atTaker, 0, 8, atDialer.address(), atDialer.remoteKey(), false);
+            List<String> classes = output.lines().toList();
+            connected.dialer.close();
+            connected.taker.close();
+            return classes;
+        } finally {
+            capture.destroy();
+        }
+    }
+
+    private static RdmaPort open(String host, int trafficClass) throws IOException {
+        RdmaOptions options = RdmaOptions.of(new InetSocketAddress(host, 0)).withTrafficClass(trafficClass);
+        return RdmaPort.open(options.address(), options.pairs());
     }
 
     @Test

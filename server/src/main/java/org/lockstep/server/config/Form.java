@@ -12,6 +12,9 @@ package org.lockstep.server.config;
  * @param place where the value may come from
  */
 record Form(Kind kind, long min, long max, String yes, String no, String hint, Place place) {
+    /** The limit on sizes that have none of their own. */
+    static final long BYTES_MAX = 1L << 50;
+
     /** What a text becomes. */
     enum Kind {
         /** An {@code Integer}. */
@@ -90,6 +93,11 @@ record Form(Kind kind, long min, long max, String yes, String no, String hint, P
         return new Form(kind, min, max, yes, no, hint, newPlace);
     }
 
+    /** Limits a computed default to the allowed range. */
+    long clamp(long value) {
+        return Math.max(min, Math.min(max, value));
+    }
+
     /** What may be written there, in words. */
     String range() {
         return switch (kind) {
@@ -97,14 +105,14 @@ record Form(Kind kind, long min, long max, String yes, String no, String hint, P
             case LONG -> "≥" + min;
             case LIMIT -> "≤0: unlimited";
             case FRACTION -> "0.0 to 1.0";
-            case BYTES -> sizeText(min) + " to " + sizeText(max);
+            case BYTES -> max == BYTES_MAX ? "≥" + sizeText(min) : sizeText(min) + " to " + sizeText(max);
             case EITHER, TRUE, YES, NOT_NO -> yes + ", " + no;
             case TEXT -> hint;
         };
     }
 
     private static String sizeText(long bytes) {
-        String[] units = {"", "k", "m", "g", "t"};
+        String[] units = {"", "k", "m", "g"};
         int unit = 0;
         long rest = bytes;
         while (rest != 0 && rest % 1024 == 0 && unit < units.length - 1) {

@@ -15,9 +15,10 @@ import org.lockstep.rdma.transport.Polling;
  * @param polling {@code rdma.polling}: how to find out what the others have written
  * @param spinMicros {@code rdma.spinMicros}: how long to look before the thread sleeps, under {@code adaptive}
  * @param ringBytes {@code rdma.ringBytes}: what may be under way to one server; a power of two
+ * @param trafficClass {@code rdma.trafficClass}: the type of service of RDMA packets, or -1 for the system's default
  */
 public record TransportConfig(Kind kind, String device, int gidIndex, InetAddress address, int port, Polling polling,
-        int spinMicros, int ringBytes) {
+        int spinMicros, int ringBytes, int trafficClass) {
     /** What carries the order between servers. */
     public enum Kind {
         /** TCP only. */

@@ -23,7 +23,8 @@ final class TransportReader {
             (Integer) source.value(Setting.RDMA_GID_INDEX, gidIndex, -1),
             source.keep(Setting.RDMA_ADDRESS, source.attempt(this::address, null)), source.number(Setting.RDMA_PORT),
             source.keep(Setting.RDMA_POLLING, source.attempt(this::polling, Polling.ADAPTIVE)),
-            source.number(Setting.RDMA_SPIN_MICROS), source.attempt(this::ringBytes, RdmaOptions.RING_BYTES));
+            source.number(Setting.RDMA_SPIN_MICROS), source.attempt(this::ringBytes, RdmaOptions.RING_BYTES),
+            source.number(Setting.RDMA_TRAFFIC_CLASS));
     }
 
     private TransportConfig.Kind kind() throws ConfigException {

@@ -178,6 +178,7 @@ class EnsembleConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"peerType=boss", "electionAlg=0", "transport=udp", "rdma.polling=often", "rdma.gidIndex=x",
+        "rdma.trafficClass=256", "rdma.trafficClass=-2",
         "rdma.address=0.0.0.0", "rdma.address=::1", "rdma.ringBytes=3m", "rdma.ringBytes=32k", "rdma.port=70000",
         "rdma.spinMicros=-1", "minView=0", "minView=4",
         "bootstrap.expect=1", "bootstrap.expect=4", "failureTimeout=399", "heartbeatMillis=5", "heartbeatMillis=126",
@@ -207,11 +208,12 @@ class EnsembleConfigTest {
     @Test
     void readsHowTheServersTalk() throws Exception {
         TransportConfig absent = read(THREE).ensemble().transport();
-        assertEquals(new TransportConfig(TransportConfig.Kind.TCP, null, -1, null, 0, Polling.ADAPTIVE, 100, 4 << 20), absent);
+        assertEquals(new TransportConfig(TransportConfig.Kind.TCP, null, -1, null, 0, Polling.ADAPTIVE, 100, 4 << 20, -1), absent);
         TransportConfig given = read(THREE, "transport=rdma", "rdma.device=mlx5_1", "rdma.gidIndex=3", "rdma.address=192.0.2.7",
-            "rdma.port=2889", "rdma.polling=busy", "rdma.spinMicros=50", "rdma.ringBytes=16m").ensemble().transport();
+            "rdma.port=2889", "rdma.polling=busy", "rdma.spinMicros=50", "rdma.ringBytes=16m", "rdma.trafficClass=106")
+            .ensemble().transport();
         assertEquals(new TransportConfig(TransportConfig.Kind.RDMA, "mlx5_1", 3, InetAddress.getByName("192.0.2.7"), 2889,
-            Polling.BUSY, 50, 16 << 20), given);
+            Polling.BUSY, 50, 16 << 20, 106), given);
     }
 
     @Test

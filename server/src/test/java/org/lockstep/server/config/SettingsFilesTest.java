@@ -30,16 +30,18 @@ class SettingsFilesTest {
     /** Ranges that the default or the description already makes clear. */
     private static final Set<String> OBVIOUS = Set.of("true, false", "yes, no", "0 to 65535", "a directory", "a file",
         "a class", "a local address", "a name", "a regular expression",
-        "a password", "a path", "a scheme", "super:base64");
+        "a password", "a path", "a scheme", "super:base64", "an x509 id", "any integer", "name/host");
 
     private static final String INTRODUCTION = """
         # Settings
 
-        `zoo.cfg` is a Java properties file. A key can also be given as `-Dzookeeper.KEY=VALUE`, unless it is marked *file*;
-        keys marked *-D* also as `-DKEY=VALUE`. The file takes precedence. Sizes accept `k`, `m` and `g`. Keys marked *live* take
-        effect on [reload](operations.md#reload-the-configuration); the others need a restart. Allowed values are in parentheses.
-        A key marked *Replicated* has one value for the whole ensemble; every other key is local to its server.
-        A value that ZooKeeper accepts outside these ranges is [replaced, with a warning](compatibility.md#configuration-keys).
+        `zoo.cfg` is a Java properties file. It overrides `-Dzookeeper.KEY=VALUE`. Sizes accept `k`, `m` and `g`. Allowed values are in
+        parentheses; others that ZooKeeper accepts are [replaced, with a warning](compatibility.md#configuration-keys).
+
+        - *file* keys work only in the file.
+        - *-D* keys also work as `-DKEY=VALUE`.
+        - *live* keys take effect on [reload](operations.md#reload-the-configuration); the others need a restart.
+        - *Replicated* keys have one value for the whole ensemble.
 
         `SettingsFilesTest` generates this page from `Setting.java`.
         """;
@@ -48,58 +50,55 @@ class SettingsFilesTest {
 
         ## Memory budget
 
-        Each kind of data has a fixed share of the memory, and all shares can be full at once. They add up to 90% of the heap and 36% of
-        direct memory (`-XX:MaxDirectMemorySize`, counted up to the size of the heap). The server warns if `cacheBytes`, `watchBytes` and
-        `ephemeralBytes` raise the total above the heap. The `memory_*` [metrics](metrics.md) show input, queued requests and output.
+        Each kind of data has a fixed share, and all shares can be full at once. They total 90% of the heap and 36% of direct memory
+        (`-XX:MaxDirectMemorySize`, counted up to the heap's size).
 
-        | data | heap | direct | when the share is full |
-        |---|---|---|---|
-        | Requests being received, and large ones until they are answered | 5% | 5% | From half full, requests above 2 KiB wait in their sockets |
-        | Queued requests | 4% | | Connections with a queued request are not read |
-        | Writes being replicated | 3% | | Writers are not read, and writes of 2 KiB or more wait |
-        | Changes not yet checkpointed | 20% | | Writers are not read, and writes of 2 KiB or more wait |
-        | Index of [deltas](internals/storage.md#deltas) | 4% | | They are merged |
-        | `cacheBytes`, and large child lists | 8% + 4% | | Entries are evicted |
-        | `watchBytes` | 12% | | BADARGUMENTS |
-        | `ephemeralBytes` | 12% | | BADARGUMENTS |
-        | A response that is not streamed (at most 64 MiB) | 6% | | MARSHALLINGERROR, logged |
-        | Streamed responses | 8% | | The client that holds the most is disconnected and logged. A single response may take twice this share, or the share plus one znode's data |
-        | Unsent output | | 25% | From half full, responses wait if they and the client's queued output reach 16 KiB. When full, the client with the most is disconnected and logged |
-        | Audit log queue | 1% | | Entries are dropped and counted |
-        | Admin responses | 3% | 6% | Long lists are cut short; the longest idle connection is closed |
+        | data | share of the heap | when full |
+        |---|---|---|
+        | Requests being received, and large unanswered ones | 5%, and 5% of direct memory | From half full, requests above 2 KiB wait in their sockets |
+        | Queued requests | 4% | Their connections are not read |
+        | Writes being replicated | 3% | Writers are not read, and writes of 2 KiB or more wait |
+        | Changes not yet checkpointed | 20% | As above |
+        | Index of [deltas](internals/storage.md#deltas) | 4% | They are merged |
+        | `cacheBytes`, and large child lists | 8% and 4% | Entries are evicted |
+        | `watchBytes`, `ephemeralBytes` | 12% each | BADARGUMENTS, logged |
+        | A response that is not streamed | 6%, at most 64 MiB | MARSHALLINGERROR, logged |
+        | Streamed responses | 8% | The client that holds the most is disconnected. A single response may take twice this share, or the share plus one znode's data |
+        | Unsent output | 25% of direct memory | From half full, responses wait once a client's output would reach 16 KiB. When full, the client with the most is disconnected |
+        | Audit log queue | 1% | Entries are dropped and counted |
+        | Admin responses | 3%, and 6% of direct memory | Long lists are truncated; the longest idle connection is closed |
 
-        Waiting requests are served in order of arrival. Other clients' pings and small requests pass them, and their sessions do not
-        expire. A client may still give up and reconnect if its request waits for most of its session timeout. Clients that stall for two
-        seconds in a large request or response are disconnected, but only if others are waiting for their memory.
+        Waiting requests are served in order of arrival, and other clients' pings and small requests pass them. Their sessions do not
+        expire, but a client may reconnect after waiting for most of its session timeout. While others wait for memory, a client that
+        stalls for two seconds in a large request or response is disconnected.
 
-        Connections are outside the budget. Each takes a few KiB, and up to 12 KiB more for its input; with TLS, several times as much.
-        Set `maxCnxns` if a server with a small heap could get tens of thousands of them.
+        Connections are outside the budget. Each takes a few KiB, plus up to 12 KiB for input, and several times that with TLS.
+        On a small heap, set `maxCnxns` if you could get tens of thousands.
 
         ## Built-in limits
 
         | resource | limit | when exceeded |
         |---|---|---|
-        | Queued requests of one client | 4 MiB | Its socket is not read |
-        | Unsent output of one client (only watch events get this far) | 64 MiB | It is disconnected and logged |
-        | A listing or a znode's data in one piece | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
-        | Open files | `ulimit -n`, less [a reserve](monitoring.md#open-files) for storage and peers | New clients are refused and logged |
-        | Streamed responses | 64 at a time | Further ones wait |
+        | Queued requests of one client | 1,024, or 4 MiB | Its socket is not read |
+        | Unsent watch events of one client | 64 MiB | It is disconnected |
+        | A listing or a znode's data | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
+        | Open files | `ulimit -n`, less [a reserve](monitoring.md#open-files) | New clients are refused |
+        | Concurrent streamed responses | 64 | Further ones wait |
         | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |
-        | In-flight writes of 16 KiB or more, per server | 2 MiB; multis count four times | They queue, one per connection; other clients' smaller writes pass |
-        | In-flight multis, per server | 256 KiB | They queue, because applying one blocks other writes |
-        | In-flight quota changes, per server | 1 | They queue; after a large one, other writes get nine times as long first |
+        | A server's in-flight writes of 16 KiB or more | 2 MiB; multis count four times | They queue, one per connection; other clients' smaller writes pass |
+        | A server's in-flight multis | 256 KiB | They queue, because applying one blocks other writes |
+        | A server's in-flight quota changes | 1 | They queue; after a large one, other writes get nine times as long first |
 
-        If you start `java` yourself, pass `-XX:G1HeapRegionSize=4m` as `zkServer.sh` does. Otherwise, with less than 8 GB of heap,
-        objects of 512 KiB or more fragment it, and one large response can crash a server whose heap is half free.
+        If you start `java` yourself, pass `-XX:G1HeapRegionSize=4m`. Otherwise objects of 512 KiB or more fragment a heap below 8 GB,
+        and one large response can crash a server whose heap is half free.
 
         ## File formats
 
-        Configuration, `myid`, JAAS, PEM and password files may be UTF-8 or UTF-16, with any line endings and with or without a byte
-        order mark. Configuration and password files may also be Latin-1.
+        Configuration, `myid`, JAAS, PEM and password files may be UTF-8 or UTF-16, with any line endings and an optional byte order
+        mark. Configuration and password files may also be Latin-1.
 
-        In configuration files, the letter case of keys, quotes around values and trailing comments (a space, then `#` or `;`) are
-        ignored. To keep such a `#`, quote the value or write `\\#`. ZooKeeper reads all of these literally, hence these exceptions,
-        which are logged as warnings:
+        Configuration files ignore the letter case of keys, quotes around values, and trailing comments (a space, then `#` or `;`).
+        To keep such a `#`, quote the value or write `\\#`. ZooKeeper reads all of these literally, hence these logged exceptions:
 
         - Passwords, super users, regular expressions, Kerberos rules and the session secret are used exactly as written. So are
           `skipACL=yes`, `forceSync=no` and `allowSaslFailedClients=true`: quotes or a comment leave them at their default.
@@ -124,17 +123,18 @@ class SettingsFilesTest {
                 }
             }
             if (!twins.isEmpty()) {
-                text.append("\nThese keys work like their `ssl.*` counterparts for clients:\n").append(String.join(",\n", twins))
-                    .append(".\n");
+                text.append("\nThese keys work like their `ssl.*` counterparts for clients")
+                    .append(section == Setting.Section.OPERATORS ? ", but need a restart" : "")
+                    .append(":\n").append(String.join(",\n", twins)).append(".\n");
             }
         }
         assertSays(TOP.resolve("docs/settings.md"), text + LIMITS_AND_FORMATS);
     }
 
     private static boolean hasTwinForClients(Setting setting) {
-        Setting twin = KeySpelling.setting(setting.key.replace("ssl.quorum.", "ssl."));
+        Setting twin = KeySpelling.setting(setting.key.replaceFirst("ssl\\.quorum\\.|metricsProvider\\.ssl\\.", "ssl."));
         return twin != null && twin != setting && twin.form.equals(setting.form) && twin.absent.equals(setting.absent)
-            && twin.live == setting.live;
+            && setting.live == (twin.live && setting.section != Setting.Section.OPERATORS);
     }
 
     private static String marks(Setting setting) {
