@@ -391,7 +391,8 @@ final class ConfigReader {
 
     private void readMemory() {
         long heap = Runtime.getRuntime().maxMemory();
-        source.value(Setting.IO_THREADS, Setting.IO_THREADS.form, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+        source.value(Setting.IO_THREADS, Setting.IO_THREADS.form,
+                (int) Setting.IO_THREADS.form.clamp(Runtime.getRuntime().availableProcessors() / 2));
         long total = MemoryShare.heapTotal(heap, share(Setting.CACHE_BYTES, MemoryShare.CACHE),
                 share(Setting.WATCH_BYTES, MemoryShare.WATCHES), share(Setting.EPHEMERAL_BYTES, MemoryShare.EPHEMERALS));
         if (total > heap) {
@@ -401,7 +402,7 @@ final class ConfigReader {
     }
 
     private long share(Setting setting, MemoryShare absent) {
-        return (Long) source.value(setting, setting.form, absent.ofHeap());
+        return (Long) source.value(setting, setting.form, setting.form.clamp(absent.ofHeap()));
     }
 
     private FsyncPolicy fsyncPolicy() throws ConfigException {
