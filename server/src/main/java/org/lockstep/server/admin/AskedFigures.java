@@ -18,20 +18,20 @@ import org.lockstep.wire.door.Refusal;
 /** The figures that no meter holds: the server is asked for them. Names and order are ZooKeeper's where it has them. */
 final class AskedFigures {
     static final List<Figure> ALL = withGenerated(
-            word("version", "Server version and build date", server -> Version.full()),
+            word("version", "Server version", server -> Version.full()),
             word("server_state", "`standalone`, `leader` (rank 0), `follower`, `observer` or `read-only`", ServerFacts::mode),
-            word("peer_state", "Ensemble role in ZooKeeper's format, such as `following - broadcast`",
+            word("peer_state", "Role, such as `following - broadcast`",
                     ensemble(AskedFigures::peerState)),
-            gauge("avg_latency", "ms", "Average request latency; `srst` resets it",
+            gauge("avg_latency", "ms", "Average request latency since `srst`",
                     server -> server.stats().averageLatencyMillis()),
-            gauge("min_latency", "ms", "Minimum request latency; `srst` resets it", server -> server.stats().minLatencyMillis()),
-            gauge("max_latency", "ms", "Maximum request latency; `srst` resets it", server -> server.stats().maxLatencyMillis()),
-            gauge("packets_received", "packets", "Requests and four-letter words received; `srst` resets it",
+            gauge("min_latency", "ms", "Minimum request latency since `srst`", server -> server.stats().minLatencyMillis()),
+            gauge("max_latency", "ms", "Maximum request latency since `srst`", server -> server.stats().maxLatencyMillis()),
+            gauge("packets_received", "packets", "Requests and four-letter words received since `srst`",
                     server -> server.stats().receivedCount()),
-            gauge("packets_sent", "packets", "Replies and watch events sent; `srst` resets it",
+            gauge("packets_sent", "packets", "Replies and watch events sent since `srst`",
                     server -> server.stats().sentCount()),
             gauge("num_alive_connections", "connections", "Open client connections", ServerFacts::connectionCount),
-            gauge("outstanding_requests", "requests", "Requests received but not yet answered", ServerFacts::outstandingRequests),
+            gauge("outstanding_requests", "requests", "Unanswered requests", ServerFacts::outstandingRequests),
             gauge("znode_count", "znodes", "Znodes; the root counts twice, as in ZooKeeper", ServerFacts::nodeCount),
             gauge("watch_count", "watches", "Watches on this server", ServerFacts::watchCount),
             gauge("ephemerals_count", "znodes", "Ephemeral znodes", ServerFacts::ephemeralCount),
@@ -45,28 +45,28 @@ final class AskedFigures {
                     leader(status -> status.servingVoters() - 1 + status.learners().size() + status.observers().size())),
             gauge("followers", "servers", "Leader only: other members of the view, and standby voters",
                     leader(status -> status.servingVoters() - 1)),
-            gauge("synced_followers", "servers", "Leader only: equals `followers`",
+            gauge("synced_followers", "servers", "Leader only: other members of the view, and standby voters",
                     leader(status -> status.servingVoters() - 1)),
             gauge("synced_observers", "servers", "Leader only: observers in sync",
                     leader(status -> status.observers().size())),
-            gauge("synced_non_voting_followers", "servers", "Leader only: guests, which are in sync but not in the membership",
+            gauge("synced_non_voting_followers", "servers", "Leader only: [guests](operations.md#change-membership)",
                     leader(status -> status.guests().size())),
             gauge("pending_syncs", "servers", "Leader only: servers catching up", leader(status -> status.learners().size())),
             gauge("observer_master_id", "", "Observer only: id of the server it follows",
                     ensemble(status -> status.role() == EnsembleStatus.Role.OBSERVER ? status.followsId() : null)),
-            gauge("lockstep_view_id", "", "Current view id; increases with every view change", ensemble(EnsembleStatus::viewId)),
+            gauge("lockstep_view_id", "", "Current view id", ensemble(EnsembleStatus::viewId)),
             gauge("lockstep_view_members", "servers", "Members of the current view", ensemble(status -> status.members().size())),
-            gauge("lockstep_view_rank", "", "This server's rank in the view; -1 if not a member", ensemble(EnsembleStatus::rank)),
-            gauge("lockstep_suspected_members", "servers", "Members suspected of having failed", ensemble(status ->
+            gauge("lockstep_view_rank", "", "Rank in the view; -1 outside it", ensemble(EnsembleStatus::rank)),
+            gauge("lockstep_suspected_members", "servers", "Suspected members", ensemble(status ->
                     status.suspected().size())),
-            gauge("lockstep_standby_servers", "servers", "[Standby voters](operations.md#standby-voters) that this server knows of",
+            gauge("lockstep_standby_servers", "servers", "Known [standby voters](operations.md#standby-voters)",
                     ensemble(status -> status.standbys().size())),
-            gauge("lockstep_standby", "", "1 while this server is on standby",
+            gauge("lockstep_standby", "", "1 while on standby",
                     ensemble(status -> status.standbyReason() == null ? 0 : 1)),
             gauge("lockstep_follows_zookeeper", "", "Live migration only: 0 during the initial copy, then 1",
                     following(follows -> follows.phase() == Phase.FOLLOWING ? 1 : 0)),
             gauge("lockstep_follow_lag_ms", "ms",
-                    "Live migration only: lag behind ZooKeeper. Grows if `zkMigrate.sh` stops; alert above 10000",
+                    "Live migration only: lag behind ZooKeeper, which grows if `zkMigrate.sh` stops; alert above 10000",
                     following(follows -> follows.lagMillis() < 0 ? null : follows.lagMillis())),
             gauge("open_file_descriptor_count", "files", "Open file descriptors",
                     unix(UnixOperatingSystemMXBean::getOpenFileDescriptorCount)),
@@ -78,29 +78,29 @@ final class AskedFigures {
                     server -> server.settings().inForce().fsyncPolicy().isLazy() ? 1 : 0),
             gauge("feature_level", "", "The active [feature level](upgrading.md#feature-levels)",
                     server -> server.settings().inForce().featureLevel()),
-            gauge("settings_differences", "settings", "[Replicated settings](operations.md#replicated-settings) that a reachable server"
-                    + " has configured differently from what is in force", server -> server.settings().differences().size()),
+            gauge("settings_differences", "settings", "[Replicated settings](operations.md#replicated-settings)"
+                    + " that a reachable server configures differently", server -> server.settings().differences().size()),
             gauge("lockstep_unsynced_writes", "writes",
-                    "Upper bound on the acknowledged writes that a power loss of all servers would lose; 0 under `durable`",
+                    "Upper bound on the acknowledged writes that a total power loss would lose",
                     server -> server.exposure().writes()),
-            gauge("lockstep_unsynced_age_ms", "ms", "Age of the oldest of these writes; 0 if there is none",
+            gauge("lockstep_unsynced_age_ms", "ms", "Age of the oldest unsynced write, or 0",
                     server -> server.exposure().ageMillis()),
             gauge("auth_failed_count", "requests", "Failed authentication attempts", server -> server.stats().authFailedCount()),
-            gauge("last_client_response_size", "bytes", "Size of the latest reply; -1 before the first",
+            gauge("last_client_response_size", "bytes", "Latest reply size, initially -1",
                     server -> server.stats().lastReplyBytes()),
-            gauge("min_client_response_size", "bytes", "Size of the smallest reply", server -> server.stats().minReplyBytes()),
-            gauge("max_client_response_size", "bytes", "Size of the largest reply", server -> server.stats().maxReplyBytes()),
-            Figure.asked("readlatency", DETAILED_SUMMARY, "ms", "Latency of reads and `sync`; `srst` does not reset it",
+            gauge("min_client_response_size", "bytes", "Smallest reply size", server -> server.stats().minReplyBytes()),
+            gauge("max_client_response_size", "bytes", "Largest reply size", server -> server.stats().maxReplyBytes()),
+            Figure.asked("readlatency", DETAILED_SUMMARY, "ms", "Latency of reads and `sync`",
                     server -> server.stats().reads()),
             Figure.asked("updatelatency", DETAILED_SUMMARY, "ms",
-                    "Latency of requests that take a zxid; `srst` does not reset it", server -> server.stats().updates()));
+                    "Latency of requests that take a zxid", server -> server.stats().updates()));
 
     private AskedFigures() {}
 
     private static List<Figure> withGenerated(Figure... others) {
         List<Figure> all = new ArrayList<>(List.of(others));
         for (StandbyReason reason : StandbyReason.values()) {
-            all.add(gauge("lockstep_standby_" + reason.label(), "", "1 while this server is on standby because " + reason.description(),
+            all.add(gauge("lockstep_standby_" + reason.label(), "", "1 while on standby as `" + reason.label() + "`",
                     ensemble(status -> status.standbyReason() == reason ? 1 : 0)));
         }
         for (Refusal kind : Refusal.values()) {

@@ -18,9 +18,9 @@ import org.lockstep.wire.EventType;
 /** ZooKeeper's metrics for connections, request queues and watches, each mapped to its nearest equivalent here. */
 @NullMarked
 final class PipelineMetrics {
-    private static final String READS_PER_BURST = "Reads answered in one burst of a connection";
-    private static final String READS_AFTER_WRITE = "Queued reads answered right after a write of their connection";
-    private static final String CONNECTIONS_ANSWERED = "Connections answered by one round of applying batches";
+    private static final String READS_PER_BURST = "Reads answered per burst";
+    private static final String READS_AFTER_WRITE = "Queued reads answered right after their connection's write";
+    private static final String CONNECTIONS_ANSWERED = "Connections answered per round of applying batches";
 
     private static final List<Figure> CONNECTIONS = List.of(
             counter("bytes_received_count", "bytes", "Bytes received from clients", stats -> stats.receivedBytes),
@@ -28,13 +28,13 @@ final class PipelineMetrics {
             counter(
                     "connection_revalidate_count",
                     "connections",
-                    "Handshakes that tried to resume a session",
+                    "Attempts to resume a session",
                     stats -> stats.resumeAttempts),
             Figure.asked(
                     "revalidate_count",
                     COUNTER,
                     "connections",
-                    "Equals `connection_revalidate_count` in an ensemble; 0 on a standalone server",
+                    "Attempts to resume a session; 0 when standalone",
                     server -> server.config().ensemble().standalone()
                             ? 0
                             : server.stats().pipeline().resumeAttempts),
@@ -42,18 +42,18 @@ final class PipelineMetrics {
                     "connection_drop_probability",
                     GAUGE,
                     "",
-                    "Probability that the connection throttle refuses a handshake at random",
+                    "Probability that the throttle drops a handshake",
                     ServerFacts::connectionDropProbability),
             summary(
                     "connection_token_deficit",
                     "tokens",
-                    "Tokens missing from the connection throttle at each admitted handshake",
+                    "Throttle tokens missing at each admitted handshake",
                     stats -> stats.tokenDeficit),
             Figure.asked(
                     "outstanding_tls_handshake",
                     GAUGE,
                     "connections",
-                    "Client TLS handshakes that are queued or in progress",
+                    "Unfinished client TLS handshakes",
                     server -> server.tlsHandshakes().outstanding()),
             Figure.asked(
                     "tls_handshake_exceeded",
@@ -74,13 +74,13 @@ final class PipelineMetrics {
             counter(
                     "ensemble_auth_skip",
                     "requests",
-                    "Ensemble checks in which the client or the server had no name",
+                    "Ensemble checks where either side had no name",
                     stats -> stats.ensembleAuthSkips),
             Figure.asked(
                     "stale_sessions_expired",
                     COUNTER,
                     "sessions",
-                    "Sessions that this server has expired",
+                    "Sessions expired by this server",
                     ServerFacts::expiredSessionCount));
 
     private static final List<Figure> REQUESTS = List.of(
@@ -105,12 +105,12 @@ final class PipelineMetrics {
                     "read_commitproc_time_ms",
                     DETAILED_SUMMARY,
                     "ms",
-                    "Time a read waits for its turn; equals `readlatency`",
+                    "Latency of reads and `sync`",
                     server -> server.stats().reads()),
             Figure.askedNanos(
                     "read_final_proc_time_ms",
                     DETAILED_SUMMARY,
-                    "Time to process a burst that has only reads",
+                    "Duration of a read-only burst",
                     server -> server.stats().pipeline().readBurstNanos.snapshot()),
             metric(
                     "close_session_prep_time",
@@ -121,12 +121,12 @@ final class PipelineMetrics {
             summary(
                     "requests_in_session_queue",
                     "requests",
-                    "Unanswered requests of a connection after a burst, if any",
+                    "A connection's unanswered requests after a burst, if any",
                     stats -> stats.queuedRequests),
             summary(
                     "netty_queued_buffer_capacity",
                     "bytes",
-                    "Size of the request bodies that a connection still holds after such a burst",
+                    "Size of a connection's unanswered requests after a burst",
                     stats -> stats.queuedBytes),
             summary(
                     "reads_after_write_in_session_queue",
@@ -148,13 +148,13 @@ final class PipelineMetrics {
                     "read_per_namespace",
                     PER_NAMESPACE,
                     "bytes",
-                    "Size of the replies to successful reads",
+                    "Size of successful read replies",
                     server -> NamespaceTotals.of(server.stats().pipeline().readBytes, server)),
             Figure.asked(
                     "write_per_namespace",
                     PER_NAMESPACE,
                     "bytes",
-                    "Size of the writes that this server's clients have submitted",
+                    "Size of local writes",
                     server -> NamespaceTotals.of(server.stats().pipeline().writtenBytes, server)));
 
     private static final List<Figure> WATCHES = List.of(
@@ -165,17 +165,17 @@ final class PipelineMetrics {
             counter(
                     "dead_watchers_queued",
                     "connections",
-                    "Closed connections with so many watches that they are removed in the background",
+                    "Closed connections whose many watches need a background cleanup",
                     stats -> stats.watches.cleanupsQueued()),
             counter(
                     "dead_watchers_cleared",
                     "connections",
-                    "Those of them whose watches are gone",
+                    "Background watch cleanups finished",
                     stats -> stats.watches.cleanupsFinished()),
             Figure.askedNanos(
                     "dead_watchers_cleaner_latency",
                     DETAILED_SUMMARY,
-                    "Duration of such a background removal",
+                    "Duration of a background watch cleanup",
                     server -> server.stats().pipeline().watches.cleanupNanos()));
 
     static final List<Figure> ALL =
@@ -202,7 +202,7 @@ final class PipelineMetrics {
                 name,
                 SUMMARY,
                 "watches",
-                "Watches on this server that one " + change + " has triggered",
+                "Watches triggered per " + change,
                 stats -> stats.watches.watchersPerChange(eventType));
     }
 }

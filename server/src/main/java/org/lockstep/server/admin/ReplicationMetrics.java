@@ -20,9 +20,9 @@ import org.lockstep.server.admin.Figure.Kind;
  */
 @NullMarked
 final class ReplicationMetrics {
-    private static final String SUBMITTED = "Requests that this server has queued for the log";
-    private static final String ACKNOWLEDGED = "Time from sending a batch until all members have it and it is applied";
-    private static final String AGE = "Time from a batch's creation on any server until it is applied here";
+    private static final String SUBMITTED = "Local requests queued for the log";
+    private static final String ACKNOWLEDGED = "Time from sending a batch until it is applied; not split by peer";
+    private static final String AGE = "Age of any batch when applied";
     private static final String PER_ROUND = "Requests per round of applying batches";
     private static final String APPLY = "Duration of one round of applying batches";
     private static final String PER_APPEND = "Batches per log append";
@@ -35,63 +35,47 @@ final class ReplicationMetrics {
                     "outstanding_changes_removed",
                     COUNTER,
                     "requests",
-                    "Those of them that are applied or abandoned",
+                    "Local requests applied or abandoned",
                     server -> server.replicaStats().ownSubmitted - server.outstandingRequests()),
-            counter("proposal_count", "Requests that this server has sent to the log", stats -> stats.ownSent),
-            counter("commit_count", "Those of them that are committed and applied", stats -> stats.ownApplied),
-            counter(
-                    "learner_proposal_received_count",
-                    "Requests received from other servers",
-                    stats -> stats.othersReceived),
-            counter(
-                    "learner_commit_received_count",
-                    "Requests of other servers that are applied here",
-                    stats -> stats.othersApplied),
+            counter("proposal_count", "Local requests sent to the log", stats -> stats.ownSent),
+            counter("commit_count", "Local requests applied", stats -> stats.ownApplied),
+            counter("learner_proposal_received_count", "Remote requests received", stats -> stats.othersReceived),
+            counter("learner_commit_received_count", "Remote requests applied", stats -> stats.othersApplied),
             counter(
                     "sync_processor_request_queued",
-                    "Requests of all servers that were sent or received here",
+                    "All requests sent or received",
                     stats -> stats.ownSent + stats.othersReceived),
-            counter(
-                    "request_commit_queued",
-                    "Requests of all servers that are applied here",
-                    stats -> stats.ownApplied + stats.othersApplied),
-            proposalSize("last", "latest", SummarySnapshot::last),
-            proposalSize("min", "smallest", SummarySnapshot::lowest),
-            proposalSize("max", "largest", SummarySnapshot::highest),
+            counter("request_commit_queued", "All requests applied", stats -> stats.ownApplied + stats.othersApplied),
+            proposalSize("last", "Latest", SummarySnapshot::last),
+            proposalSize("min", "Smallest", SummarySnapshot::lowest),
+            proposalSize("max", "Largest", SummarySnapshot::highest),
             sizes(
                     "write_commit_proc_req_queued",
                     "requests",
-                    "This server's unapplied requests whenever it sends a batch",
+                    "Unapplied local requests when a batch is sent",
                     stats -> stats.outstandingAtSend),
             sizes(
                     "learner_handler_qp_size",
                     "batches",
-                    "This server's batches in flight whenever it sends one; not split by peer",
+                    "Local batches in flight when one is sent; not split by peer",
                     stats -> stats.batchesInFlight),
             sizes("commit_commit_proc_req_queued", "requests", PER_ROUND, stats -> stats.requestsPerDelivery),
             sizes("write_commit_proc_issued", "requests", PER_ROUND, stats -> stats.requestsPerDelivery),
             nanos("quorum_ack_latency", DETAILED_SUMMARY, ACKNOWLEDGED, stats -> stats.acknowledgeNanos),
-            nanos(
-                    "ack_latency",
-                    DETAILED_SUMMARY,
-                    "Equals `quorum_ack_latency`; not split by peer",
-                    stats -> stats.acknowledgeNanos),
-            millis(
-                    "proposal_latency",
-                    "Time from a batch's creation on another server until it arrives here",
-                    stats -> stats.othersAgeAtAppendMillis),
+            nanos("ack_latency", DETAILED_SUMMARY, ACKNOWLEDGED, stats -> stats.acknowledgeNanos),
+            millis("proposal_latency", "Age of a remote batch on arrival", stats -> stats.othersAgeAtAppendMillis),
             millis(
                     "server_write_committed_time_ms",
-                    "Time from a batch's creation on another server until it is applied here",
+                    "Age of a remote batch when applied",
                     stats -> stats.othersAgeAtApplyMillis),
             millis("propagation_latency", AGE, stats -> stats.ageAtApplyMillis),
             millis("commit_propagation_latency", AGE, stats -> stats.ageAtApplyMillis),
             sizes(
                     "startup_txns_loaded",
                     "requests",
-                    "Requests replayed from the log at startup or on rejoining the view",
+                    "Requests replayed at startup or on rejoining",
                     stats -> stats.replayedRequests),
-            nanos("startup_txns_load_time", SUMMARY, "Duration of that replay", stats -> stats.replayNanos));
+            nanos("startup_txns_load_time", SUMMARY, "Duration of a log replay", stats -> stats.replayNanos));
 
     /** Other names for meters, which any thread may read. */
     static final List<Figure> ALIASES = List.of(
@@ -126,21 +110,11 @@ final class ReplicationMetrics {
                     COUNTER,
                     "",
                     "view.looking",
-                    "Times this server was without a view or a majority, startup included; 0 on a standalone server"),
-            Figure.alias("follower_sync_time", SUMMARY, "view.sync", "Time from each of these until it served again"),
-            Figure.alias(
-                    "leader_uptime",
-                    GAUGE,
-                    "ms",
-                    "view.leader.uptime",
-                    "Leader only: time since this server took rank 0"),
-            Figure.alias(
-                    "diff_count",
-                    COUNTER,
-                    "transfers",
-                    "catchup.log",
-                    "Times another server has begun to catch up from this server's log"),
-            Figure.alias("snap_count", COUNTER, "transfers", "catchup.state", "State transfers sent to other servers"),
+                    "Periods without a view or majority, including startup; 0 when standalone"),
+            Figure.alias("follower_sync_time", SUMMARY, "view.sync", "Time from losing the view until serving again"),
+            Figure.alias("leader_uptime", GAUGE, "ms", "view.leader.uptime", "Leader only: time at rank 0"),
+            Figure.alias("diff_count", COUNTER, "transfers", "catchup.log", "Catch-ups begun from this server's log"),
+            Figure.alias("snap_count", COUNTER, "transfers", "catchup.state", "State transfers sent"),
             Figure.alias(
                     "digest_mismatches_count",
                     COUNTER,
@@ -171,7 +145,7 @@ final class ReplicationMetrics {
     }
 
     private static Figure proposalSize(String prefix, String which, ToLongFunction<SummarySnapshot> part) {
-        String meaning = "Size of the " + which + " batch that this server has sent; -1 before the first";
+        String meaning = which + " local batch size, initially -1";
         return Figure.asked(prefix + "_proposal_size", GAUGE, "bytes", meaning, server -> {
             Object batches = Figure.valueOf(server.metrics().getMetrics().get("write.batch_bytes"));
             return batches instanceof SummarySnapshot sizes && sizes.count() > 0 ? part.applyAsLong(sizes) : -1L;

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -26,7 +28,7 @@ class MetricsDocTest {
         String text = Files.readString(FILE);
         int begin = text.indexOf(BEGIN) + BEGIN.length();
         int end = text.indexOf("\n\n", begin) + 1;
-        String rows = Figures.all().stream().map(MetricsDocTest::row).collect(Collectors.joining());
+        String rows = rows();
         if ("write".equals(System.getProperty("metrics.doc"))) {
             Files.writeString(FILE, text.substring(0, begin) + rows + text.substring(end));
         } else {
@@ -34,7 +36,33 @@ class MetricsDocTest {
         }
     }
 
-    private static String row(Figure figure) {
+    /** Metrics of the same type and description share a row. */
+    private static String rows() {
+        Map<String, String> namesByCells = Figures.all().stream().collect(Collectors.groupingBy(
+                figure -> type(figure) + " | " + description(figure),
+                LinkedHashMap::new,
+                Collectors.mapping(MetricsDocTest::names, Collectors.joining(", "))));
+        return namesByCells.entrySet().stream()
+                .map(row -> "| " + row.getValue() + " | " + row.getKey() + " |\n")
+                .collect(Collectors.joining());
+    }
+
+    private static String names(Figure figure) {
+        String prometheus = figure.prometheusName().equals(figure.name()) ? "" : "<br>`" + figure.prometheusName() + "`";
+        return "`" + figure.name() + "`" + prometheus;
+    }
+
+    /** An alias refers to Lockstep's own name for the measurement, if there is one. */
+    private static String description(Figure figure) {
+        return Figures.all().stream()
+                .filter(own -> figure.isAlias() && !own.isAlias() && figure.metric().equals(own.metric()))
+                .map(own -> "See `" + own.name() + "`")
+                .findFirst()
+                .orElse(figure.meaning());
+    }
+
+    /** The unit is left out if the name or the description has it. */
+    private static String type(Figure figure) {
         String kind = switch (figure.kind()) {
             case WORD -> "text";
             case GAUGE -> "gauge";
@@ -44,9 +72,9 @@ class MetricsDocTest {
             case DISTRIBUTION -> "distribution";
             case PER_NAMESPACE -> "per namespace";
         };
-        String prometheus = figure.prometheusName().equals(figure.name()) ? "" : "<br>`" + figure.prometheusName() + "`";
-        String unit = figure.unit().isEmpty() ? "" : ", " + figure.unit();
-        return "| `" + figure.name() + "`" + prometheus + " | " + kind + unit + " | " + figure.meaning() + " |\n";
+        String words = (figure.name() + " " + description(figure).replaceAll("`.*?`", "")).toLowerCase(Locale.ROOT);
+        boolean isStated = List.of(words.split("[^a-z]+")).contains(figure.unit().replace('µ', 'u'));
+        return figure.unit().isEmpty() || isStated ? kind : kind + ", " + figure.unit();
     }
 
     @Test
