@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.lockstep.backup.SnapshotSource.RefusedException;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.wire.IoErrors;
 import org.lockstep.zkfiles.io.CopiedInput;
 import org.lockstep.zkfiles.io.ThrottledInput;
 
@@ -84,7 +85,7 @@ public final class ContinuousBackup {
             if (e instanceof RefusedException refused && refused.isDenied()) {
                 throw e;
             }
-            log.accept("Cannot fetch a new state (" + e + "); retrying");
+            log.accept("Cannot fetch a new state (" + IoErrors.reason(e) + "); retrying");
             for (int i = 0; i < PAUSES_AFTER_STATE && !over.getAsBoolean(); i++) {
                 Thread.sleep(PAUSE_MILLIS); // a state is much to ask for
             }

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigSyntax.Entry;
+import org.lockstep.wire.IoErrors;
 import org.lockstep.wire.TextFiles;
 
 /**
@@ -98,7 +99,7 @@ final class ConfigFile {
         } catch (CharConversionException e) {
             throw new ConfigException(path + ": " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new ConfigException(path + ": cannot be read (" + e + "); make it a readable text file", e);
+            throw new ConfigException(path + ": cannot be read (" + IoErrors.reason(e) + "); make it a readable text file", e);
         }
         ConfigFile file = new ConfigFile(path.toString());
         file.addAll(ConfigSyntax.parse(file.name, text), ignored);

@@ -65,6 +65,11 @@ public record EnsembleServer(long configuredId, List<Address> addresses, boolean
         return text.toString();
     }
 
+    @Override
+    public String toString() {
+        return line();
+    }
+
     private static String endpoint(String host, int port) {
         return port < 0 ? "" : (host == null ? "0.0.0.0" : bracketed(host)) + ':' + port;
     }

@@ -127,15 +127,19 @@ public final class ServerConfig {
     public ConfigChange changeTo(ServerConfig read) {
         Map<Setting, Object> merged = new EnumMap<>(values);
         List<String> lines = new ArrayList<>();
+        RestartNeeds restart = new RestartNeeds(this, read);
         for (Setting setting : Setting.values()) {
             if (Objects.equals(values.get(setting), read.values.get(setting))) {
                 continue;
             }
             if (setting.live && !waitsForSupplier(setting, read) && !losesKeys(setting, read)) {
                 merged.put(setting, read.values.get(setting));
-                lines.add(setting.key + " is now " + shown(read, setting) + ", was " + shown(this, setting));
+                lines.add(setting.key + " is now " + read.shown(setting) + ", was " + shown(setting));
             } else {
-                lines.add(setting.key + " stays " + shown(this, setting) + ": " + shown(read, setting) + " needs a restart");
+                lines.addAll(restart.lines(setting));
+                if (setting == Setting.DYNAMIC_CONFIG_FILE && read.values.get(setting) != null && values.get(setting) != null) {
+                    merged.put(setting, read.values.get(setting)); // conf shows the current file
+                }
             }
         }
         read.warnings.stream().filter(line -> !warnings.contains(line)).forEach(lines::add);
@@ -171,8 +175,12 @@ public final class ServerConfig {
         return made;
     }
 
-    private static String shown(ServerConfig config, Setting setting) {
-        String text = config.text(setting);
+    Map<Setting, Object> values() {
+        return values;
+    }
+
+    String shown(Setting setting) {
+        String text = text(setting);
         return text.isEmpty() ? "unset" : text;
     }
 

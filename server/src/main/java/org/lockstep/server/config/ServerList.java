@@ -102,7 +102,7 @@ public final class ServerList {
     }
 
     /** An observer alone is a list that nobody could vote in, and a fine line. */
-    private static EnsembleServer readOne(String line) throws ConfigException {
+    public static EnsembleServer readOne(String line) throws ConfigException {
         String[] parts = line.split("=", 2);
         if (parts.length < 2 || !ServerLines.isServerKey(parts[0].trim())) {
             throw new ConfigException("\"" + line + "\" is not a server line");
@@ -136,6 +136,12 @@ public final class ServerList {
     public static boolean hasWildcardHost(EnsembleServer server) {
         String host = server.address().host();
         return host.equals("0.0.0.0") || host.matches("[0:]*:[0:]*");
+    }
+
+    /** Whether both lines have the same id, role and peer address. A wildcard host matches any other. */
+    public static boolean isSameMember(EnsembleServer one, EnsembleServer other) {
+        return one.id() == other.id() && one.observer() == other.observer() && one.address().quorumPort() == other.address().quorumPort()
+            && (hasWildcardHost(one) || hasWildcardHost(other) || one.address().host().equalsIgnoreCase(other.address().host()));
     }
 
     public static EnsembleServer asVoter(EnsembleServer line) {

@@ -54,16 +54,7 @@ record ConfiguredList(List<EnsembleServer> servers, long fileVersion) {
      */
     boolean matches(ConfiguredList other) {
         return servers.size() == other.servers.size()
-                && IntStream.range(0, servers.size()).allMatch(i -> matches(servers.get(i), other.servers.get(i)));
-    }
-
-    private static boolean matches(EnsembleServer one, EnsembleServer other) {
-        return one.id() == other.id()
-                && one.observer() == other.observer()
-                && one.address().quorumPort() == other.address().quorumPort()
-                && (ServerList.hasWildcardHost(one)
-                        || ServerList.hasWildcardHost(other)
-                        || one.address().host().equalsIgnoreCase(other.address().host()));
+                && IntStream.range(0, servers.size()).allMatch(i -> ServerList.isSameMember(servers.get(i), other.servers.get(i)));
     }
 
     /** This list, with wildcard hosts and missing client ports filled in from the matching lines of other lists. */
@@ -73,7 +64,7 @@ record ConfiguredList(List<EnsembleServer> servers, long fileVersion) {
             List<EnsembleServer> spellings = new ArrayList<>(List.of(server));
             others.stream()
                     .flatMap(other -> other.server(server.id()).stream())
-                    .filter(line -> matches(server, line))
+                    .filter(line -> ServerList.isSameMember(server, line))
                     .forEach(spellings::add);
             EnsembleServer peer = spellings.stream()
                     .filter(line -> !ServerList.hasWildcardHost(line))

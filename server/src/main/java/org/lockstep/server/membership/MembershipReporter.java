@@ -12,6 +12,7 @@ import org.lockstep.log.files.DurableFiles;
 import org.lockstep.server.config.DynamicConfigFile;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.wire.IoErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +97,7 @@ public final class MembershipReporter implements AutoCloseable {
                 LOG.warn(
                         "Cannot update dynamicConfigFile ({}). The membership is stored with the data, so the server does not"
                                 + " need the file; make the configuration directory writable if your tools do",
-                        e.toString());
+                        IoErrors.reason(e));
             }
         }
     }
