@@ -17,8 +17,8 @@ _lockstep_words() {
                 print-cmd print-classpath
             ;;
         ensemble:*) [[ -n $FIRST ]] && echo -n -p -s -f || echo start stop restart status kill logs ;;
-        status:*) echo --config -o --output ;;
-        top:*) echo --config -n -d --iterations --delay ;;
+        status:*) echo --server --config -o --output ;;
+        top:*) echo --server --config -n -d --iterations --delay ;;
         doctor:*) echo --config ;;
         backup:*) echo --to --server --timeout --rate --follow ;;
         restore:*) echo --subtree --server --dry-run --delete --to-time --to-zxid --verify ;;
@@ -26,20 +26,20 @@ _lockstep_words() {
         export:*) echo --log-dir --zoo-cfg ;;
         recover:*) echo --config --dry-run --yes --join ;;
         migrate:*)
-            echo --from --to --password-file --rate --logs --stop --gone --unproven --foreign-acls --without-logs
+            echo --from --server --to --password-file --rate --logs --stop --gone --unproven --foreign-acls --without-logs
             [[ -n $FIRST ]] || echo follow status cutover cancel
             ;;
         members:*)
-            echo --to --password-file --wait
+            echo --server --to --password-file --wait
             [[ -n $FIRST ]] || echo list add remove
             ;;
         server-initialize:*) echo --configfile= --myid= --force ;;
         bench:*)
-            echo --compare --servers --op --connections --depth --size --keys --seconds --warmup --count --read-percent --batch \
+            echo --compare --server --servers --op --connections --depth --size --keys --seconds --warmup --count --read-percent --batch \
                 --prefix --json --heap --pid --quiet --before
             ;;
         cli:*)
-            [[ -n $FIRST ]] || echo -server -timeout -waitforconnection -r -client-configuration addWatch addauth create delete \
+            [[ -n $FIRST ]] || echo --server -server -timeout -waitforconnection -r -client-configuration addWatch addauth create delete \
                 deleteall get getAcl getAllChildrenNumber getEphemerals listquota ls removewatches set setAcl setquota stat sync \
                 version whoami
             ;;
@@ -56,7 +56,7 @@ _lockstep() {
     command=${command,}
     for ((i = 1; i < COMP_CWORD; i++)); do
         case ${COMP_WORDS[i]} in
-            --config | -server | -timeout | -client-configuration) ((i++)) ;;
+            --config | --server | --to | --from | --password-file | -server | -timeout | -client-configuration) ((i++)) ;;
             -*) ;;
             *)
                 if [[ -n $command ]]; then

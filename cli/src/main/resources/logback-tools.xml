@@ -5,5 +5,7 @@
     <target>System.err</target>
     <encoder><charset>UTF-8</charset><pattern>%level: %msg%n</pattern></encoder>
   </appender>
+  <!-- It warns of a missing key store at every connection, although few servers require one. -->
+  <logger name="org.apache.zookeeper.common.X509Util" level="ERROR"/>
   <root level="WARN"><appender-ref ref="ERR"/></root>
 </configuration>

@@ -33,7 +33,7 @@ final class LoadCommand implements BenchCommand {
     private boolean compare;
 
     @Option(
-            names = "--servers",
+            names = {"--server", "--servers"},
             paramLabel = "HOST:PORT[,...]",
             description = "Servers to spread the connections over (default: ${DEFAULT-VALUE}).")
     private String servers = "127.0.0.1:2181";

@@ -16,6 +16,7 @@ import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.io.Progress;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code lockstep backup}. */
@@ -35,6 +36,7 @@ import picocli.CommandLine.Option;
 final class BackupCommand extends Tool {
     private static final int REFUSED = 1;
     private static final String STANDARD_OUTPUT = "-";
+    private static final String DEFAULT_SERVER = "127.0.0.1:8080";
 
     @Option(
             names = "--to",
@@ -43,12 +45,9 @@ final class BackupCommand extends Tool {
             description = "The backup directory, or - for standard output.")
     private String to;
 
-    @Option(
-            names = "--server",
-            paramLabel = "HOST:PORT,...",
-            description =
-                    "The admin servers of one ensemble (default: ${DEFAULT-VALUE}). The first that answers is used. Put https:// in front of each that uses TLS.")
-    private String server = "127.0.0.1:8080";
+    @Mixin
+    private ServerOption server = ServerOption.optional("The admin servers of one ensemble (default: " + DEFAULT_SERVER
+            + "). The first that answers is used. Put https:// in front of each that uses TLS.");
 
     @Option(
             names = "--timeout",
@@ -88,13 +87,13 @@ final class BackupCommand extends Tool {
         } catch (HttpTimeoutException e) {
             throw new CommandFailure(
                     REFUSED,
-                    "cannot back up " + server + ": " + e.getMessage() + "; check the server, or raise --timeout");
+                    "cannot back up " + String.join(",", addresses()) + ": " + e.getMessage() + "; check the server, or raise --timeout");
         } catch (FileSystemException e) {
             throw new CommandFailure(REFUSED, "cannot write to " + to + ": " + CommandFailure.reason(e));
         } catch (IOException e) {
             throw new CommandFailure(
                     REFUSED,
-                    "cannot back up " + server + ": " + CommandFailure.reason(e)
+                    "cannot back up " + String.join(",", addresses()) + ": " + CommandFailure.reason(e)
                             + "; check that --server names the admin server (admin.serverPort)");
         }
     }
@@ -124,10 +123,7 @@ final class BackupCommand extends Tool {
     }
 
     private List<String> addresses() {
-        return List.of(server.split(",", -1)).stream()
-                .map(String::strip)
-                .distinct()
-                .toList();
+        return ServerOption.split(server.value().orElse(DEFAULT_SERVER));
     }
 
     private int save(SnapshotBackup backup) {

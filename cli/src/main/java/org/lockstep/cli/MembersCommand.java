@@ -1,6 +1,7 @@
 package org.lockstep.cli;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.lockstep.migration.Addresses;
 import org.lockstep.migration.Membership;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,9 +22,9 @@ import picocli.CommandLine.Parameters;
         name = "members",
         header = "List, add or remove the servers of a running ensemble.",
         customSynopsis = {
-            "${COMMAND-FULL-NAME} [list] --to HOST:PORT[,...]",
-            "       ${COMMAND-FULL-NAME} add LINE... --to HOST:PORT[,...] [OPTIONS]",
-            "       ${COMMAND-FULL-NAME} remove ID... --to HOST:PORT[,...] [OPTIONS]"
+            "${COMMAND-FULL-NAME} [list] --server HOST:PORT[,...]",
+            "       ${COMMAND-FULL-NAME} add LINE... --server HOST:PORT[,...] [OPTIONS]",
+            "       ${COMMAND-FULL-NAME} remove ID... --server HOST:PORT[,...] [OPTIONS]"
         },
         description = "Changes need reconfigEnabled=true on every server, and the super user's password.",
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The request failed or was refused."},
@@ -40,12 +42,9 @@ final class MembersCommand extends Tool {
                     "To add: a line as in zoo.cfg, such as 'server.4=zk4:2888:3888;2181'. Put :observer before the semicolon for an observer. A line with an existing id replaces that server. To remove: the server's id.")
     private List<String> servers = new ArrayList<>();
 
-    @Option(
-            names = "--to",
-            required = true,
-            paramLabel = "HOST:PORT[,...]",
-            description = "Client ports of the ensemble. One reachable server is enough.")
-    private String to;
+    @Mixin
+    private ServerOption server =
+            ServerOption.required("Client ports of the ensemble. One reachable server is enough.", "--to");
 
     @Option(
             names = "--password-file",
@@ -73,7 +72,7 @@ final class MembersCommand extends Tool {
                                 list.isEmpty()
                                         ? "This is a standalone server. To make it an ensemble, set standaloneEnabled=false and add a server.N line."
                                         : list);
-                StatusReport.membershipNotes(Addresses.parse(to)).forEach(err()::println);
+                StatusReport.membershipNotes(addresses()).forEach(err()::println);
                 return 0;
             } catch (IOException e) {
                 if (!retry) {
@@ -83,6 +82,10 @@ final class MembersCommand extends Tool {
                 Thread.sleep(RETRY_MILLIS);
             }
         }
+    }
+
+    private List<InetSocketAddress> addresses() {
+        return Addresses.parse(server.value().orElseThrow());
     }
 
     private void validate() {
@@ -97,7 +100,7 @@ final class MembersCommand extends Tool {
 
     private Request prepare() {
         try {
-            Membership membership = new Membership(Addresses.parse(to));
+            Membership membership = new Membership(addresses());
             if (action.equals("list")) {
                 return membership::list;
             }

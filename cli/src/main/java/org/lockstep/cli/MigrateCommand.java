@@ -21,6 +21,7 @@ import org.lockstep.server.config.ServerIds;
 import org.lockstep.state.MigrationStatus;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,7 +32,7 @@ import picocli.CommandLine.Parameters;
         header = "Migrate a running ZooKeeper ensemble to Lockstep.",
         customSynopsis = {
             "${COMMAND-FULL-NAME} [follow] --from HOST:PORT --to HOST:PORT [OPTIONS]",
-            "       ${COMMAND-FULL-NAME} status|cutover|cancel --to HOST:PORT [OPTIONS]"
+            "       ${COMMAND-FULL-NAME} status|cutover|cancel --server HOST:PORT [OPTIONS]"
         },
         description =
                 "An empty Lockstep ensemble copies and follows ZooKeeper 3.5 to 3.9, then takes over its clients and their sessions.",
@@ -56,8 +57,8 @@ final class MigrateCommand extends Tool {
             description = "ZooKeeper's client ports. cutover needs them only if none of those given to follow is left.")
     private @Nullable String from;
 
-    @Option(names = "--to", required = true, paramLabel = "HOST:PORT[,...]", description = "Lockstep's client ports.")
-    private String to;
+    @Mixin
+    private ServerOption server = ServerOption.required("Lockstep's client ports.", "--to");
 
     @Option(
             names = "--password-file",
@@ -123,7 +124,7 @@ final class MigrateCommand extends Tool {
         }
         try {
             List<InetSocketAddress> old = from == null ? List.of() : Addresses.parse(from);
-            Migration migration = new Migration(Addresses.parse(to), SuperUser.from(passwordFile), this::log);
+            Migration migration = new Migration(Addresses.parse(server.value().orElseThrow()), SuperUser.from(passwordFile), this::log);
             return switch (action) {
                 case "follow" -> migration.follow(old, bytesPerSecond) ? 0 : FAILED;
                 case "status" -> exitCode(migration.status(out()::println));

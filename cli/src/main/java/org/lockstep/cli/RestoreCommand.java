@@ -17,6 +17,7 @@ import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -54,11 +55,8 @@ final class RestoreCommand extends Tool {
             description = "Make the znodes at and below PATH match the backup.")
     private @Nullable String subtree;
 
-    @Option(
-            names = "--server",
-            paramLabel = "HOST:PORT",
-            description = "With --subtree: the connect string of the ensemble.")
-    private @Nullable String server;
+    @Mixin
+    private ServerOption server = ServerOption.optional("With --subtree: the connect string of the ensemble.");
 
     @Option(
             names = "--dry-run",
@@ -128,7 +126,7 @@ final class RestoreCommand extends Tool {
     private int verify() {
         if (dataDir != null
                 || subtree != null
-                || server != null
+                || server.value().isPresent()
                 || dryRun
                 || delete
                 || !point.equals(Restore.Point.LATEST)) {
@@ -146,7 +144,7 @@ final class RestoreCommand extends Tool {
     }
 
     private void toDirectory(Restore restore) throws IOException {
-        if (server != null || dryRun || delete) {
+        if (server.value().isPresent() || dryRun || delete) {
             throw usageError("--server, --dry-run and --delete work only with --subtree.");
         }
         if (dataDir == null) {
@@ -161,12 +159,13 @@ final class RestoreCommand extends Tool {
         if (dataDir != null) {
             throw usageError("Unexpected argument '" + dataDir + "': --subtree takes no DATADIR.");
         }
-        if (server == null || server.isEmpty()) {
+        String connectString = server.value().orElse("");
+        if (connectString.isEmpty()) {
             throw usageError("--subtree needs --server HOST:PORT.");
         }
         if (!path.matches("/|(/[^/]+)+")) {
             throw usageError("Invalid --subtree '" + path + "'; expected a znode path such as /app.");
         }
-        restore.toServer(server, path, dryRun, delete, out()::println);
+        restore.toServer(connectString, path, dryRun, delete, out()::println);
     }
 }

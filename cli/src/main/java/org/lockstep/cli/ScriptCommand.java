@@ -59,6 +59,7 @@ abstract class ScriptCommand extends Tool {
                 "",
                 "Shell options:",
                 "  -server HOST:PORT[,...][/CHROOT]  Servers to use (default: localhost:2181).",
+                "  --server HOST:PORT[,...]          The same.",
                 "  -timeout MILLISECONDS             Session timeout (default: 30000).",
                 "  -r                                Also accept a read-only server.",
                 "  -waitforconnection                Connect before reading any command.",

@@ -2,10 +2,9 @@ package org.lockstep.cli;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.cli.status.ServerList;
+import org.lockstep.cli.status.Discovery;
 import org.lockstep.cli.status.StatusReport;
 import org.lockstep.server.config.ConfigException;
 import picocli.CommandLine.Command;
@@ -18,19 +17,22 @@ import picocli.CommandLine.Option;
         name = "status",
         header = "Show each server's state and whether one can be restarted.",
         description =
-                "Queries the client port of every server in the configuration, or of those given as HOST:PORT[,HOST:PORT...]. One address is enough if that server allows the four-letter word conf. Works with ZooKeeper servers too.",
+                "Finds the whole ensemble from one client port, or from the configuration, and queries every server. One that may be running but cannot be reached is shown as unchecked. Works with ZooKeeper servers too.",
         exitCodeOnInvalidInput = Target.INVALID,
         exitCodeOnExecutionException = Target.INVALID,
         exitCodeList = {
             "0:Every server is serving.",
-            "1:Some servers are not serving.",
-            "2:No voter is serving.",
+            "1:Some servers are not serving, or could not be found or checked.",
+            "2:No voter was found serving.",
             "3:Invalid arguments or configuration."
         },
         footer = "For servers that accept only TLS, set%nCLIENT_JVMFLAGS=-Dzookeeper.ssl.trustStore.location=FILE.")
 final class StatusCommand extends Tool {
     @Mixin
     private Target target;
+
+    @Mixin
+    private ServerOption server = ServerOption.optional("Client ports. One server that is serving is enough.");
 
     @Option(
             names = {"-o", "--output"},
@@ -44,23 +46,23 @@ final class StatusCommand extends Tool {
         if (!formats.contains(format)) {
             throw usageError(UsageErrors.unknown("output format", format, formats));
         }
-        StatusReport report = StatusReport.query(servers(), this::warn);
+        StatusReport report = query();
         (format.equals("json") ? report.json() : report.table()).forEach(out()::println);
         return report.servingVoters() == 0 ? 2 : report.allServing() ? 0 : 1;
     }
 
-    private ServerList servers() {
+    private StatusReport query() {
         try {
-            Optional<String> addresses = target.address();
-            if (addresses.isPresent()) {
-                return ServerList.discover(List.of(addresses.get().split(",")));
+            List<String> addresses = target.addresses(server);
+            if (!addresses.isEmpty()) {
+                return Discovery.fromAddresses(addresses, this::warn);
             }
             Properties settings = target.settings();
             String dynamicFile = settings.getProperty("dynamicConfigFile", "");
             if (!dynamicFile.isEmpty()) {
                 settings.putAll(Target.read(Path.of(dynamicFile)));
             }
-            return ServerList.of(settings).withVotersInForce(this::warn);
+            return Discovery.fromFile(settings, this::warn);
         } catch (ConfigException e) {
             throw new CommandFailure(Target.INVALID, e);
         }

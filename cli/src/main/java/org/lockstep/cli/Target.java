@@ -1,9 +1,12 @@
 package org.lockstep.cli;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigException;
@@ -17,10 +20,12 @@ final class Target {
     /** The exit code of both commands for invalid arguments or an unusable configuration. */
     static final int INVALID = 3;
 
+    private static final int TRIAL_SERVERS_MAX = 9;
+
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE|ADDRESS",
-            description = "A configuration file or an address (default: zoo.cfg, or zoo_sample.cfg if there is none).")
+            description = "A configuration file, or the same as --server (default: zoo.cfg; without one, the running ensemble of zkEnsemble.sh, or zoo_sample.cfg).")
     private @Nullable String argument;
 
     @Option(names = "--config", paramLabel = "DIR", description = "The configuration directory.")
@@ -30,9 +35,16 @@ final class Target {
         return Path.of(System.getProperty("lockstep.configDir", "conf"));
     }
 
-    /** The argument, unless it names a file. */
-    Optional<String> address() {
-        return Optional.ofNullable(argument).filter(text -> text.contains(":") && !Files.exists(Path.of(text)));
+    /** The addresses of {@code --server}, or of the argument unless it names a file. Empty if there are none. */
+    List<String> addresses(ServerOption server) {
+        if (server.value().isPresent() && argument != null) {
+            throw new CommandFailure(INVALID, "give either --server or '" + argument + "', not both");
+        }
+        return server.value()
+                .or(() -> Optional.ofNullable(argument)
+                        .filter(text -> text.contains(":") && !Files.exists(Path.of(text))))
+                .map(ServerOption::split)
+                .orElse(List.of());
     }
 
     /** The settings of the configuration file. They are not validated: the file may be another machine's. */
@@ -54,7 +66,29 @@ final class Target {
     }
 
     private Path file() {
-        return file(argument, directory);
+        Path file = file(argument, directory);
+        return argument == null && file.endsWith("zoo_sample.cfg")
+                ? runningTrialServer().orElse(file)
+                : file;
+    }
+
+    /** The zoo.cfg of a running server in the default directory of zkEnsemble.sh. */
+    private Optional<Path> runningTrialServer() {
+        Path ensemble = directory.toAbsolutePath().normalize().resolveSibling("ensemble-data");
+        return IntStream.rangeClosed(1, TRIAL_SERVERS_MAX)
+                .mapToObj(id -> ensemble.resolve(Integer.toString(id)))
+                .filter(server -> isRunning(server.resolve("data/zookeeper_server.pid")))
+                .map(server -> server.resolve("zoo.cfg"))
+                .findFirst();
+    }
+
+    private static boolean isRunning(Path pidFile) {
+        try {
+            return ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()))
+                    .isPresent();
+        } catch (IOException | NumberFormatException e) {
+            return false;
+        }
     }
 
     /** The configuration file that {@code argument} names, or the default one. */

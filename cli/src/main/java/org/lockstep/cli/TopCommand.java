@@ -2,8 +2,9 @@ package org.lockstep.cli;
 
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "top",
         header = "Watch load, latency and the busiest znodes and clients.",
         description =
-                "Gets the metrics of the whole ensemble from one admin server: the one in the configuration, or the one at HOST:PORT or https://HOST:PORT. Press q to quit.",
+                "Gets the metrics of the whole ensemble from one admin server: the one in the configuration, or the first of those given that responds. Press q to quit.",
         exitCodeOnInvalidInput = Target.INVALID,
         exitCodeList = {"0:Success.", "1:The admin server did not respond.", "3:Invalid arguments or configuration."},
         footer = "For https, set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE.")
@@ -31,6 +32,10 @@ final class TopCommand extends Tool {
 
     @Mixin
     private Target target;
+
+    @Mixin
+    private ServerOption server =
+            ServerOption.optional("Admin servers (admin.serverPort). Put https:// in front of each that uses TLS.");
 
     @Option(
             names = {"-n", "--iterations"},
@@ -49,14 +54,14 @@ final class TopCommand extends Tool {
         if (iterations < 0 || delaySeconds < 0 || !Double.isFinite(delaySeconds)) {
             throw usageError("-n and -d must be zero or a positive number.");
         }
-        URI url = url();
+        List<URI> urls = new ArrayList<>(urls());
         try (TopScreen screen = TopScreen.open(Boolean.getBoolean(TERMINAL_PROPERTY), iterations != 1, out(), err())) {
-            boolean responded = update(screen, url);
+            boolean responded = update(screen, urls);
             for (int done = 1; iterations == 0 || done < iterations; done++) {
                 if (screen.awaitQuit((long) (delaySeconds * 1000))) {
                     return 0;
                 }
-                responded = update(screen, url);
+                responded = update(screen, urls);
             }
             return responded ? 0 : 1;
         } catch (IOException e) {
@@ -64,25 +69,34 @@ final class TopCommand extends Tool {
         }
     }
 
-    private boolean update(TopScreen screen, URI url) {
-        try {
-            screen.show(new TopText(EnsembleMetrics.fetch(url)));
-            return true;
-        } catch (IOException e) {
-            screen.showError(List.of(
-                    "Cannot query " + url + ": " + ClientText.inOneLine(CommandFailure.reason(e)),
-                    e instanceof SSLException
-                            ? "Set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE, and use a HOST that the certificate names."
-                            : "Check that HOST:PORT is a running admin server (admin.serverPort)."));
-            return false;
+    /** Moves each server that fails to the end of {@code urls}, so that later updates do not wait for it. */
+    private boolean update(TopScreen screen, List<URI> urls) {
+        List<String> errors = new ArrayList<>();
+        for (URI url : List.copyOf(urls)) {
+            try {
+                screen.show(new TopText(EnsembleMetrics.fetch(url)));
+                return true;
+            } catch (IOException e) {
+                Collections.rotate(urls, -1);
+                errors.add("Cannot query " + url + ": " + ClientText.inOneLine(CommandFailure.reason(e)));
+                errors.add(
+                        e instanceof SSLException
+                                ? "Set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE, and use a HOST that the certificate names."
+                                : "Check that HOST:PORT is a running admin server (admin.serverPort), not a client port.");
+            }
         }
+        screen.showError(errors);
+        return false;
     }
 
-    private URI url() {
-        Optional<String> address = target.address();
-        if (address.isPresent()) {
-            return url(address.get(), "/commands");
-        }
+    private List<URI> urls() {
+        List<String> addresses = target.addresses(server);
+        return addresses.isEmpty()
+                ? List.of(configuredUrl())
+                : addresses.stream().map(address -> url(address, "/commands")).toList();
+    }
+
+    private URI configuredUrl() {
         Properties settings = target.settings();
         String host = setting(settings, "admin.serverAddress", "0.0.0.0");
         if (host.equals("0.0.0.0")) {
@@ -96,9 +110,9 @@ final class TopCommand extends Tool {
                 setting(settings, "admin.commandURL", "/commands"));
     }
 
-    private URI url(String server, String commandsPath) {
-        return AdminUrl.parse(server, commandsPath + "/ensemble")
-                .orElseThrow(() -> usageError("There is no address in '" + server + "'; expected HOST:PORT."));
+    private URI url(String address, String commandsPath) {
+        return AdminUrl.parse(address, commandsPath + "/ensemble")
+                .orElseThrow(() -> usageError("There is no address in '" + address + "'; expected HOST:PORT."));
     }
 
     private static String setting(Properties settings, String key, String fallback) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.admin.Version;
 import org.lockstep.server.config.ServerConfig;
@@ -126,6 +127,7 @@ class LockstepTest {
             restore DIR/f DIR/d --to-zxid 12       | 2 | expected a hexadecimal zxid such as 0x100000a2f.
             import DIR --id -1                     | 2 | --id -1 is not a valid server id.
             members remove --to 127.0.0.1:1        | 2 | remove needs at least one server id.
+            members list                           | 2 | Missing required option: '--server=HOST:PORT[,...]'
             migrate --to 127.0.0.1:1               | 2 | follow needs --from HOST:PORT.
             """)
     void aUsageErrorIsNamedInTwoLinesAndChangesNothing(String line, int code, String message) {
@@ -144,11 +146,13 @@ class LockstepTest {
             import DIR                               | 17 | contains no ZooKeeper snapshots
             export DIR DIR/out                       | 17 | contains no Lockstep data
             members --to zk1                         | 17 | invalid address 'zk1'
+            migrate status --server zk1              | 17 | invalid address 'zk1'
             members --to 127.0.0.1:99999             | 17 | invalid address '127.0.0.1:99999'
             migrate status --to 127.0.0.1:1 --rate x | 17 | invalid --rate 'x'
             migrate status --to 127.0.0.1:1 --gone x | 17 | invalid --gone 'x'
             status DIR/zoo.cfg                       | 3  | name a zoo.cfg
             status 127.0.0.1:none                    | 3  | has no client port
+            status --server 127.0.0.1:1 DIR/zoo.cfg  | 3  | not both
             top --config DIR                         | 3  | name a zoo.cfg
             """)
     void aFailureIsOneLineAndAnExitCode(String line, int code, String message) {
@@ -168,6 +172,26 @@ class LockstepTest {
             Result members = run("members", "--to", "overridden", "--to", address);
             assertEquals(17, members.code());
             assertTrue(members.err().contains("cannot connect to " + address), members.err());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "top -n 1", "members list", "backup --to -"})
+    void everyCommandContactsTheAddressOfTheServerOption(String line) throws IOException {
+        try (Socket down = closedPort()) {
+            Result result = runLine(line + " --server 127.0.0.1:" + down.getLocalPort());
+            assertTrue((result.out() + result.err()).contains(":" + down.getLocalPort()), result.toString());
+        }
+    }
+
+    @Test
+    void topTriesEveryAddress() throws IOException {
+        try (Socket first = closedPort();
+                Socket second = closedPort()) {
+            Result result = runLine(
+                    "top -n 1 --server 127.0.0.1:" + first.getLocalPort() + ",127.0.0.1:" + second.getLocalPort());
+            assertEquals(1, result.code());
+            assertTrue(result.err().contains(":" + second.getLocalPort() + "/commands"), result.err());
         }
     }
 

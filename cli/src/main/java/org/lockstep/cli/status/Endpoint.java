@@ -1,61 +1,114 @@
 package org.lockstep.cli.status;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Set;
 import javax.net.ssl.SSLException;
-import org.apache.zookeeper.client.FourLetterWordMain;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.X509Exception;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigException;
 
 /**
- * The client port of one server.
+ * A client port.
  *
- * @param id the N of its {@code server.N} line; null if unknown
- * @param host as the user wrote it
+ * @param host without the brackets of an IPv6 address
  */
 @NullMarked
-record Endpoint(@Nullable Long id, String host, int port, boolean tls) {
+record Endpoint(String host, int port, boolean tls) {
     private static final int TIMEOUT_MILLIS = 3_000;
+    private static final int HALF_CLOSE_MILLIS = 1_000;
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final int PORT_MAX = 65_535;
+    private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
-    static Endpoint of(@Nullable Long id, String host, String port, boolean tls) throws ConfigException {
+    static Endpoint of(String host, String port, boolean tls) throws ConfigException {
         if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > PORT_MAX) {
             throw new ConfigException(
                     host + ":" + port + " has no client port; set clientPort in the configuration, or give HOST:PORT");
         }
-        return new Endpoint(id, host, Integer.parseInt(port), tls);
+        return new Endpoint(host.replaceAll("[\\[\\]]", ""), Integer.parseInt(port), tls);
+    }
+
+    static Endpoint parse(String address) throws ConfigException {
+        int colon = address.lastIndexOf(':');
+        return colon < 0 ? of(address, "", false) : of(address.substring(0, colon), address.substring(colon + 1), false);
+    }
+
+    static boolean isWildcard(String host) {
+        return WILDCARDS.contains(host);
     }
 
     String address() {
-        return host + ":" + port;
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** Equal for spellings that are plainly the same port. It needs no name lookup, which could block. */
+    String key() {
+        boolean local = isWildcard(host) || host.equalsIgnoreCase("localhost");
+        return (local ? "127.0.0.1" : host.toLowerCase(Locale.ROOT)) + ":" + port;
+    }
+
+    Endpoint withTls() {
+        return new Endpoint(host, port, true);
+    }
+
+    Socket connect() throws IOException {
+        InetAddress resolved = InetAddress.getByName(host);
+        InetAddress target = resolved.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : resolved;
+        Socket socket = new Socket();
+        try {
+            socket.connect(new InetSocketAddress(target, port), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            return tls ? Tls.over(socket, host, port) : socket;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
     }
 
     /** Sends a four-letter word and returns the response. */
     String send(String word) throws IOException {
-        InetAddress resolved = InetAddress.getByName(host);
-        if (tls) {
-            return Tls.send(host.replaceAll("[\\[\\]]", ""), port, word);
-        }
-        try (Socket socket = new Socket()) {
-            InetAddress target = resolved.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : resolved;
-            socket.connect(new InetSocketAddress(target, port), TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+        try (Socket socket = connect()) {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);
+            InputStream in = socket.getInputStream();
+            int first = tls ? in.read() : readFirstByte(socket);
+            return first < 0
+                    ? ""
+                    : (char) first + new String(in.readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);
         }
+    }
+
+    /**
+     * A TLS port waits for a fifth byte, and so looks like a frozen server until the input ends. The input does not end
+     * at once, because some proxies then drop the response.
+     */
+    private static int readFirstByte(Socket socket) throws IOException {
+        socket.setSoTimeout(HALF_CLOSE_MILLIS);
+        try {
+            return socket.getInputStream().read();
+        } catch (SocketTimeoutException e) {
+            socket.shutdownOutput();
+        } finally {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+        }
+        return socket.getInputStream().read();
     }
 
     /** Uses ZooKeeper's client, so that the {@code zookeeper.ssl.*} properties mean what they mean for zkCli. */
     private static final class Tls {
-        static String send(String host, int port, String word) throws IOException {
-            try {
-                return FourLetterWordMain.send4LetterWord(host, port, word, true, TIMEOUT_MILLIS);
+        static Socket over(Socket socket, String host, int port) throws IOException {
+            try (ClientX509Util util = new ClientX509Util()) {
+                return util.createSSLContext(new ZKClientConfig())
+                        .getSocketFactory()
+                        .createSocket(socket, host, port, true);
             } catch (X509Exception e) {
                 throw new SSLException(e.getMessage(), e);
             }

@@ -1,183 +1,115 @@
 package org.lockstep.cli.status;
 
+import static org.lockstep.server.config.ServerList.readOne;
+
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Objects;
 import java.util.Properties;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigException;
-import org.lockstep.server.config.ServerIds;
+import org.lockstep.server.config.EnsembleServer;
 
 /**
- * The servers to query. This parser is more lenient than the server's, because the list may be ZooKeeper's, with
- * ensemble sizes that Lockstep does not allow.
+ * The servers of an ensemble, and where their client ports may be. The lines are parsed one by one, because the list
+ * may be ZooKeeper's, with ensemble sizes that Lockstep does not allow.
+ *
+ * @param servers in ascending order of their ids; empty for a standalone server
+ * @param minView 0 if it is not set or not known
  */
 @NullMarked
-public final class ServerList {
-    private static final Pattern KEY = Pattern.compile("server\\.(.+)");
-    private static final Pattern HOST = Pattern.compile("(\\[[^]]*]|[^:]*):");
-    private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]");
-
-    private final List<Endpoint> endpoints;
-    private final int voters;
-    private final int minView;
-
-    private ServerList(List<Endpoint> endpoints, int voters, int minView) {
-        this.endpoints = List.copyOf(endpoints);
-        this.voters = voters;
-        this.minView = minView;
-    }
-
-    private ServerList(List<Endpoint> endpoints, int voters, Properties settings) {
-        this(endpoints, voters, minViewIn(settings));
-    }
-
-    private static int minViewIn(Properties settings) {
-        String text = settings.getProperty("minView", "");
-        return text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
-    }
-
-    /** The servers that a configuration lists, or the standalone server that it describes. */
-    public static ServerList of(Properties settings) throws ConfigException {
-        String plainPort = settings.getProperty("clientPort", "");
-        String tlsPort = plainPort.isEmpty() ? settings.getProperty("secureClientPort", "") : "";
-        boolean tls = !tlsPort.isEmpty();
-        String port = tls ? tlsPort : plainPort;
-        ServerList listed = listedIn(settings, port, tls);
-        if (!listed.endpoints.isEmpty()) {
-            return listed.requireDistinct();
-        }
-        String host = settings.getProperty(tls ? "secureClientPortAddress" : "clientPortAddress", "");
-        return new ServerList(List.of(Endpoint.of(null, host.isEmpty() ? "127.0.0.1" : host, port, tls)), 1, settings);
-    }
-
-    /** The servers that the first of {@code addresses} to answer {@code conf} lists; otherwise those addresses. */
-    public static ServerList discover(List<String> addresses) throws ConfigException {
-        List<Endpoint> given = new ArrayList<>();
-        for (String address : addresses) {
-            int colon = address.lastIndexOf(':');
-            given.add(Endpoint.of(
-                    null, colon < 0 ? address : address.substring(0, colon), address.substring(colon + 1), false));
-        }
-        Properties conf = new Properties();
-        for (Endpoint endpoint : given) {
-            conf = conf(endpoint).join();
-            ServerList listed = listedIn(conf, Integer.toString(endpoint.port()), false);
-            if (listed.endpoints.isEmpty()) {
-                continue;
-            }
-            // Lines without client ports do not tell servers on one machine apart, but the user may have named them
-            // all.
-            boolean allGiven = given.size() == listed.voters && listed.endpoints.size() == listed.voters;
-            if (allGiven && listed.sharedAddress().isPresent()) {
-                break;
-            }
-            return listed.requireDistinct();
-        }
-        return new ServerList(given, given.size(), conf).requireDistinct();
-    }
-
+record ServerList(List<Server> servers, int minView) {
     /**
-     * Counts the voters as the servers themselves do, if any allows {@code conf}. After a reconfig, a file may list too
-     * few, and a restart would look safe that is not.
+     * One server line.
+     *
+     * @param stated the client ports that the line gives, in the order in which to try them
+     * @param guess the line's host with another server's client port; null if the line has a port of that kind
      */
-    public ServerList withVotersInForce(Consumer<String> warnings) throws ConfigException {
-        int inForce = 0;
-        for (CompletableFuture<Properties> conf :
-                endpoints.stream().map(ServerList::conf).toList()) {
-            inForce = Math.max(inForce, listedIn(conf.join(), "0", false).voters);
+    record Server(
+            long id,
+            boolean voter,
+            List<Endpoint> stated,
+            @Nullable Endpoint guess) {
+        List<Endpoint> endpoints() {
+            return Stream.concat(stated.stream(), Stream.ofNullable(guess)).toList();
         }
-        if (inForce == 0 || inForce == voters) {
-            return this;
-        }
-        warnings.accept("the configuration lists " + voters + " voters, but the ensemble has " + inForce
-                + "; update its server.N lines");
-        return new ServerList(endpoints, inForce, minView);
     }
 
-    List<Endpoint> endpoints() {
-        return endpoints;
+    /** The client port that a zoo.cfg opens on its own machine; null if only its server line has one. */
+    static @Nullable Endpoint ownPort(Properties settings) throws ConfigException {
+        String plain = settings.getProperty("clientPort", "");
+        String secure = settings.getProperty("secureClientPort", "");
+        boolean tls = !secure.isEmpty() && (plain.isEmpty() || plain.equals("0"));
+        String host = settings.getProperty(tls ? "secureClientPortAddress" : "clientPortAddress", "");
+        return plain.isEmpty() && !tls
+                ? null
+                : Endpoint.of(host.isEmpty() ? "127.0.0.1" : host, tls ? secure : plain, tls);
+    }
+
+    /** Reads the server lines of a zoo.cfg, or of what the server at {@code source} has reported. */
+    static ServerList of(Properties settings, @Nullable Endpoint source) throws ConfigException {
+        List<Server> servers = new ArrayList<>();
+        for (String key : settings.stringPropertyNames()) {
+            if (key.startsWith("server.")) {
+                servers.add(server(readOne(key + "=" + settings.getProperty(key)), source));
+            }
+        }
+        servers.sort(Comparator.comparingLong(Server::id));
+        String minView = settings.getProperty("minView", "");
+        return new ServerList(servers, minView.matches("[0-9]{1,9}") ? Integer.parseInt(minView) : 0);
+    }
+
+    private static Server server(EnsembleServer line, @Nullable Endpoint source) {
+        // Only a server's own line has a wildcard host.
+        String peerHost = line.address().host();
+        String host = source != null && Endpoint.isWildcard(peerHost) ? source.host() : peerHost;
+        boolean tls = source != null && source.tls();
+        List<Endpoint> stated = new ArrayList<>();
+        if (line.clientPort() > 0) {
+            boolean secure = source != null && tls && source.port() == line.clientPort();
+            stated.add(new Endpoint(hostOr(line.clientHost(), host), line.clientPort(), secure));
+        }
+        if (line.securePort() > 0) {
+            stated.add(tls ? 0 : stated.size(), new Endpoint(hostOr(line.secureHost(), host), line.securePort(), true));
+        }
+        Endpoint guess = source == null || stated.stream().anyMatch(each -> each.tls() == tls)
+                ? null
+                : new Endpoint(host, source.port(), tls);
+        return new Server(line.configuredId(), !line.observer(), stated, guess);
+    }
+
+    private static String hostOr(@Nullable String clientHost, String host) {
+        return clientHost == null || Endpoint.isWildcard(clientHost) ? host : clientHost;
     }
 
     int voters() {
-        return voters;
+        return (int) servers.stream().filter(Server::voter).count();
     }
 
-    /** 0 if it is not set. */
-    int minView() {
-        return minView;
-    }
-
-    /** Empty if the server is down or does not allow {@code conf}. */
-    private static CompletableFuture<Properties> conf(Endpoint endpoint) {
-        return ServerStatus.query(endpoint, "conf", warning -> {}).thenApply(ServerList::parseConf);
-    }
-
-    private static Properties parseConf(String response) {
-        Properties conf = new Properties();
-        for (String line : response.split("\n")) {
-            String[] parts = line.split("=", 2);
-            if (parts.length == 2) {
-                conf.setProperty(parts[0].trim(), parts[1].trim());
-            }
+    /** This list, with what only {@code file} knows: further client ports, and {@code minView}. */
+    ServerList completedFrom(ServerList file) {
+        List<Server> completed = new ArrayList<>();
+        for (Server server : servers) {
+            Stream<Endpoint> inFile =
+                    file.servers.stream().filter(each -> each.id == server.id).flatMap(each -> each.stated.stream());
+            List<Endpoint> stated =
+                    Stream.concat(server.stated.stream(), inFile).distinct().toList();
+            completed.add(new Server(server.id, server.voter, stated, server.guess));
         }
-        return conf;
+        return new ServerList(completed, minView > 0 ? minView : file.minView);
     }
 
-    private static ServerList listedIn(Properties settings, String defaultPort, boolean tls) throws ConfigException {
-        SortedMap<Long, Endpoint> byId = new TreeMap<>();
-        int voters = 0;
-        for (String key : settings.stringPropertyNames()) {
-            Matcher id = KEY.matcher(key);
-            String[] parts = settings.getProperty(key, "").split("\\s*;\\s*");
-            Matcher host = HOST.matcher(parts.length == 0 ? "" : parts[0]);
-            OptionalLong parsed = id.matches() ? ServerIds.parse(id.group(1)) : OptionalLong.empty();
-            if (parsed.isPresent() && host.lookingAt()) {
-                long number = parsed.getAsLong();
-                byId.put(number, endpoint(number, host.group(1), parts, defaultPort, tls));
-                voters += parts[0].toLowerCase(Locale.ROOT).endsWith(":observer") ? 0 : 1;
-            }
-        }
-        return new ServerList(List.copyOf(byId.values()), voters, settings);
-    }
-
-    /** {@code parts} are those of {@code host:port:port[:role][;[host:]clientPort[;[host:]securePort]]}. */
-    private static Endpoint endpoint(long id, String host, String[] parts, String defaultPort, boolean defaultTls)
-            throws ConfigException {
-        String plain = parts.length > 1 ? parts[1] : "";
-        boolean secure = plain.isEmpty() && parts.length > 2 && (defaultTls || defaultPort.isEmpty());
-        String client = secure ? parts[2] : plain;
-        int colon = client.lastIndexOf(':');
-        String clientHost = client.substring(0, Math.max(0, colon));
-        String port = client.isEmpty() ? defaultPort : client.substring(colon + 1);
-        boolean tls = secure || (defaultTls && port.equals(defaultPort));
-        return Endpoint.of(id, WILDCARDS.contains(clientHost) ? host : clientHost, port, tls);
-    }
-
-    private Optional<String> sharedAddress() {
-        Set<String> seen = new HashSet<>();
-        return endpoints.stream()
-                .map(Endpoint::address)
-                .filter(address -> !seen.add(address))
-                .findFirst();
-    }
-
-    private ServerList requireDistinct() throws ConfigException {
-        Optional<String> shared = sharedAddress();
-        if (shared.isPresent()) {
-            throw new ConfigException(
-                    "several servers have the client address " + shared.get() + "; end each server.N line with ;PORT");
-        }
-        return this;
+    /** The server's endpoints without those that could be another's, as on one machine without client ports. */
+    List<Endpoint> unambiguous(Server server) {
+        return server.endpoints().stream()
+                .filter(endpoint -> servers.stream()
+                        .filter(other -> other.id != server.id)
+                        .flatMap(other -> (Objects.equals(endpoint, server.guess) ? other.endpoints() : other.stated)
+                                .stream())
+                        .noneMatch(other -> other.key().equals(endpoint.key())))
+                .toList();
     }
 }

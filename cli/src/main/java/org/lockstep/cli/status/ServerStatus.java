@@ -1,50 +1,64 @@
 package org.lockstep.cli.status;
 
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.wire.ClientText;
 
 /**
  * What one server reports about itself.
  *
- * @param response to {@code srvr}; empty if the server is down
+ * @param id the N of its {@code server.N} line; null if unknown
+ * @param voter false if its line makes it an observer
+ * @param endpoint null if its client address is not known
+ * @param response to {@code srvr}; empty if there was none
+ * @param doubt why the server may be running although there was no response; otherwise empty
  */
 @NullMarked
-record ServerStatus(Endpoint endpoint, String response) {
-    /** A backstop for what socket timeouts do not cover: name lookups and TLS handshakes. */
-    private static final int DEADLINE_SECONDS = 15;
-
+record ServerStatus(@Nullable Long id, boolean voter, @Nullable Endpoint endpoint, String response, String doubt) {
     private static final Pattern STANDBYS = Pattern.compile("; standby ([^;)]+)");
     private static final Pattern STANDBY = Pattern.compile("([0-9]{1,10}) ([a-z]+)");
 
-    /** Sends a four-letter word on a new thread. The result is empty if the server does not respond in time. */
-    static CompletableFuture<String> query(Endpoint endpoint, String word, Consumer<String> warnings) {
-        CompletableFuture<String> response = new CompletableFuture<>();
-        Thread thread = new Thread(() -> {
-            try {
-                response.complete(endpoint.send(word));
-            } catch (SSLException e) {
-                warnings.accept("TLS connection to " + endpoint.address() + " failed: " + e.getMessage()
-                        + "; set the zookeeper.ssl.* properties in CLIENT_JVMFLAGS (see docs/security.md)");
-                response.complete("");
-            } catch (IOException e) {
-                response.complete("");
-            }
-        });
-        thread.setDaemon(true);
-        thread.start();
-        return response.completeOnTimeout("", DEADLINE_SECONDS, TimeUnit.SECONDS);
+    ServerStatus(@Nullable Endpoint endpoint, String response) {
+        this(null, true, endpoint, response, "");
+    }
+
+    ServerStatus as(long serverId, boolean votes) {
+        return new ServerStatus(serverId, votes, endpoint, response, doubt);
+    }
+
+    ServerStatus unchecked(String reason) {
+        return new ServerStatus(id, voter, endpoint, response, reason);
+    }
+
+    /** The endpoint of a status that a probe has returned. */
+    Endpoint reached() {
+        return Objects.requireNonNull(endpoint);
+    }
+
+    /** Empty if it is not known. */
+    String address() {
+        return endpoint == null ? "" : endpoint.address();
+    }
+
+    boolean hasAddressOf(ServerStatus other) {
+        return endpoint != null && other.endpoint != null && endpoint.key().equals(other.endpoint.key());
+    }
+
+    boolean responded() {
+        return !response.isBlank();
+    }
+
+    boolean isUnchecked() {
+        return !doubt.isEmpty();
     }
 
     /** The text after {@code "name: "}; empty if there is no such line. */
@@ -59,7 +73,18 @@ record ServerStatus(Endpoint endpoint, String response) {
 
     String mode() {
         String mode = field("Mode");
-        return !mode.isEmpty() ? mode : response.isBlank() ? "down" : "not serving";
+        if (!mode.isEmpty()) {
+            return mode;
+        }
+        return responded() ? "not serving" : isUnchecked() ? "unchecked" : "down";
+    }
+
+    boolean isStandalone() {
+        return mode().equals("standalone");
+    }
+
+    boolean isInEnsemble() {
+        return !field("Mode").isEmpty() && !isStandalone();
     }
 
     boolean isServingVoter() {
@@ -68,6 +93,38 @@ record ServerStatus(Endpoint endpoint, String response) {
 
     boolean isServing() {
         return isServingVoter() || mode().equals("observer");
+    }
+
+    boolean isViewMember() {
+        return idsInView("rank").findAny().isPresent();
+    }
+
+    /** Only for a member of the view. */
+    long viewId() {
+        return Long.parseLong(field("View").split(" ")[0]);
+    }
+
+    /** The server's internal id, if its view gives it away: it has a rank, or it is the only standby. */
+    Optional<Integer> ownId() {
+        if (isViewMember()) {
+            return idsInView("rank")
+                    .flatMap(rank -> idsInView("members").skip(rank))
+                    .findFirst();
+        }
+        Set<Integer> standbys = standbys().keySet();
+        return isServingVoter() && standbys.size() == 1 ? standbys.stream().findFirst() : Optional.empty();
+    }
+
+    Stream<Integer> votersInView() {
+        return Stream.concat(idsInView("members"), standbys().keySet().stream());
+    }
+
+    /** Whether this server's view shows that the other one is running. */
+    boolean isInContactWith(int serverId) {
+        Stream<Integer> running = Stream.of(votersInView(), idsInView("catching up"), idsInView("observers"))
+                .flatMap(ids -> ids);
+        return running.anyMatch(each -> each == serverId)
+                && idsInView("suspected").noneMatch(each -> each == serverId);
     }
 
     /** The reason for each id in a line such as {@code View: 7 (members 1,2,3; standby 4 stalled, 5 pinned)}. */

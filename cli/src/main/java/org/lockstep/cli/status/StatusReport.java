@@ -8,8 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -25,21 +23,17 @@ public final class StatusReport {
     private static final String LATENCY = "Latency min/avg/max";
     private static final Pattern JSON_LITERAL = Pattern.compile("-?[0-9]+(\\.[0-9]+)?|true|false");
 
-    private final ServerList list;
     private final List<ServerStatus> servers;
+    private final int voters;
+    private final int minView;
+    /** False if the ensemble may have servers that are not in the report. */
+    private final boolean complete;
 
-    StatusReport(ServerList list, List<ServerStatus> servers) {
-        this.list = list;
+    StatusReport(List<ServerStatus> servers, int voters, int minView, boolean complete) {
         this.servers = servers;
-    }
-
-    /** Queries all servers in parallel, so that the timeouts of unreachable ones overlap. */
-    public static StatusReport query(ServerList list, Consumer<String> warnings) {
-        List<CompletableFuture<ServerStatus>> pending = list.endpoints().stream()
-                .map(each -> ServerStatus.query(each, "srvr", warnings).thenApply(text -> new ServerStatus(each, text)))
-                .toList();
-        return new StatusReport(
-                list, pending.stream().map(CompletableFuture::join).toList());
+        this.voters = voters;
+        this.minView = minView;
+        this.complete = complete;
     }
 
     public int servingVoters() {
@@ -47,27 +41,42 @@ public final class StatusReport {
     }
 
     public boolean allServing() {
-        return servers.stream().allMatch(ServerStatus::isServing);
+        return complete && servers.stream().allMatch(ServerStatus::isServing);
+    }
+
+    private long uncheckedVoters() {
+        return servers.stream()
+                .filter(server -> server.voter() && server.isUnchecked())
+                .count();
+    }
+
+    /** One line for each server that could not be checked. */
+    List<String> doubts() {
+        return servers.stream()
+                .filter(ServerStatus::isUnchecked)
+                .map(server -> "cannot check " + (server.id() == null ? server.address() : "server " + server.id())
+                        + ": " + server.doubt())
+                .toList();
     }
 
     boolean oneMayBeRestarted() {
+        if (!complete || uncheckedVoters() > 0) {
+            return false;
+        }
         RestartAdvice advice = RestartAdvice.forVoter(
                 servingVoters(),
                 idsInViews(servers, "suspected"),
                 idsInViews(servers, "catching up"),
-                list.voters(),
-                list.minView());
+                voters,
+                minView);
         return advice.answer() == RestartAdvice.Answer.YES && !standbys().containsValue(StandbyReason.STOPPING.label());
     }
 
     /** What these client ports report about servers whose line in the membership, or lack of one, would mislead. */
     public static List<String> membershipNotes(List<InetSocketAddress> addresses) {
-        List<CompletableFuture<ServerStatus>> pending = addresses.stream()
-                .map(address -> new Endpoint(null, address.getHostString(), address.getPort(), false))
-                .map(each ->
-                        ServerStatus.query(each, "srvr", warning -> {}).thenApply(text -> new ServerStatus(each, text)))
-                .toList();
-        return notes(pending.stream().map(CompletableFuture::join).toList());
+        return notes(Probe.statuses(addresses.stream()
+                .map(address -> new Endpoint(address.getHostString(), address.getPort(), false))
+                .toList()));
     }
 
     private static List<String> notes(List<ServerStatus> servers) {
@@ -91,8 +100,8 @@ public final class StatusReport {
         lines.add(row("id", "address", "mode", "zxid", "clients", "waiting", "latency ms", "view"));
         for (ServerStatus server : servers) {
             lines.add(row(
-                    Objects.toString(server.endpoint().id(), "-"),
-                    server.endpoint().address(),
+                    Objects.toString(server.id(), "-"),
+                    server.endpoint() == null ? "-" : server.address(),
                     server.mode(),
                     server.field("Zxid"),
                     server.field("Connections"),
@@ -107,8 +116,12 @@ public final class StatusReport {
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
         standbys().forEach((id, reason) -> lines.add("Server " + id + " is on standby: " + describe(reason) + "."));
         lines.addAll(notes(servers));
-        if (list.voters() != 1) {
-            lines.add(servingVoters() + " of " + list.voters() + " voters are serving: "
+        if (!complete) {
+            lines.add("The ensemble's servers could not be listed, so this table may lack some:"
+                    + " do not restart a running server, or writes may stop.");
+        } else if (voters != 1) {
+            lines.add(servingVoters() + " of " + voters + " voters are serving"
+                    + (uncheckedVoters() > 0 ? ", and " + uncheckedVoters() + " could not be checked: " : ": ")
                     + (oneMayBeRestarted()
                             ? "one server may be restarted."
                             : "do not restart a running server, or writes may stop."));
@@ -150,10 +163,10 @@ public final class StatusReport {
         lines.add("], "
                 + String.join(
                         ", ",
-                        member("voters", list.voters()),
+                        member("voters", voters),
                         member("in_place", servingVoters()),
                         member("one_may_be_restarted", oneMayBeRestarted()))
-                + "}");
+                + (complete ? "}" : ", " + member("complete", false) + "}"));
         return lines;
     }
 
@@ -161,8 +174,8 @@ public final class StatusReport {
         String[] latency = (server.field(LATENCY) + "//").split("/", -1);
         String always = String.join(
                 ", ",
-                member("id", server.endpoint().id()),
-                member("address", server.endpoint().address()),
+                member("id", server.id()),
+                member("address", server.address()),
                 member("mode", server.mode()),
                 member("zxid", server.field("Zxid")),
                 member("connections", server.field("Connections")),
@@ -171,7 +184,7 @@ public final class StatusReport {
                 member("latency_max", latency[2]),
                 member("znodes", server.field("Node count")),
                 member("view", server.field("View")));
-        Long id = server.endpoint().id();
+        Long id = server.id();
         String standby = id == null ? null : standbys().get(ServerIds.internal(id));
         return standby == null ? always : always + ", " + member("standby", standby);
     }

@@ -1,2 +1,2 @@
-/** What {@code lockstep status} shows: the state of each server, from the four-letter words. */
+/** What {@code lockstep status} shows: which servers an ensemble has, and the state of each. */
 package org.lockstep.cli.status;

@@ -66,6 +66,9 @@ public final class TopText {
                 lines.add("Server " + text(server, "id") + " is on standby: " + text(standby, "why") + ".");
             }
         }
+        if (list(response, "servers").stream().anyMatch(server -> "unknown".equals(server.get("state")))) {
+            lines.add("This server is outside the view and cannot see all others. Query another.");
+        }
         Map<?, ?> top = map(response, "top");
         int freeRows = height - lines.size() - 4; // two blank lines and two headers
         int pathRows = Math.min(PATHS_MAX, list(top, "paths").size());

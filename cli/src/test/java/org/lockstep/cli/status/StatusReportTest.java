@@ -2,17 +2,17 @@ package org.lockstep.cli.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.StringReader;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.lockstep.server.config.ConfigException;
 
 /** Which servers are queried, the verdict on restarts, and the layouts that scripts read. */
 class StatusReportTest {
@@ -24,16 +24,17 @@ class StatusReportTest {
     private static ServerList list(String config) throws Exception {
         Properties settings = new Properties();
         settings.load(new StringReader(config));
-        return ServerList.of(settings);
+        return ServerList.of(settings, ServerList.ownPort(settings));
     }
 
     private static StatusReport report(String config, String... responses) throws Exception {
         ServerList list = list(config);
-        return new StatusReport(
-                list,
-                IntStream.range(0, responses.length)
-                        .mapToObj(i -> new ServerStatus(list.endpoints().get(i), responses[i]))
-                        .toList());
+        List<ServerStatus> rows = new ArrayList<>();
+        for (int i = 0; i < responses.length; i++) {
+            ServerList.Server server = list.servers().get(i);
+            rows.add(new ServerStatus(server.endpoints().get(0), responses[i]).as(server.id(), server.voter()));
+        }
+        return new StatusReport(rows, list.voters(), list.minView(), true);
     }
 
     @Test
@@ -42,7 +43,7 @@ class StatusReportTest {
         assertFalse(report(THREE, LEADER, FOLLOWER, DOWN).oneMayBeRestarted());
         assertFalse(report(THREE + "minView=1", LEADER, FOLLOWER, DOWN).oneMayBeRestarted());
         assertFalse(report(THREE + "minView=3", LEADER, FOLLOWER, FOLLOWER).oneMayBeRestarted());
-        assertFalse(report("clientPort=2181", "Mode: standalone\n").oneMayBeRestarted());
+        assertFalse(report("server.1=a:1:2;2181", "Mode: standalone\n").oneMayBeRestarted());
     }
 
     @Test
@@ -100,17 +101,29 @@ class StatusReportTest {
                 """);
         assertEquals(
                 List.of(
-                        new Endpoint(1L, "a", 2182, false),
-                        new Endpoint(2L, "client-b", 2183, false),
-                        new Endpoint(1000L, "[::1]", 2181, false)),
-                list.endpoints());
+                        List.of(new Endpoint("a", 2182, false)),
+                        List.of(new Endpoint("client-b", 2183, false), new Endpoint("b", 2283, true)),
+                        List.of(new Endpoint("::1", 2181, false))),
+                list.servers().stream().map(list::unambiguous).toList());
+        assertEquals("[::1]:2181", Endpoint.parse("[::1]:2181").address());
         assertEquals(
-                List.of(new Endpoint(null, "127.0.0.1", 2281, true)),
-                list("secureClientPort=2281").endpoints());
+                List.of(new Endpoint("a", 2281, true)),
+                list("secureClientPort=2281\nserver.1=a:1:2").servers().get(0).endpoints());
+        ServerList oneHost = list("clientPort=2181\nserver.1=localhost:1:2\nserver.2=127.0.0.1:3:4");
+        assertEquals(List.of(), oneHost.unambiguous(oneHost.servers().get(0)));
+    }
+
+    @Test
+    void aViewNamesItsServerAndThoseThatAreRunning() {
+        ServerStatus member = new ServerStatus(
+                null, FOLLOWER + "View: 7 (members 3,1,2; rank 1; suspected 2; standby 4 busy; observers 5)\n");
+        assertEquals(Optional.of(1), member.ownId());
         assertEquals(
-                List.of(new Endpoint(1L, "a", 2281, true)),
-                list("server.1=a:1:2;;2281").endpoints());
-        assertThrows(ConfigException.class, () -> list("clientPort=2181\nserver.1=a:1:2\nserver.2=a:3:4"));
+                List.of(1, 3, 4, 5),
+                IntStream.rangeClosed(1, 6).filter(member::isInContactWith).boxed().toList());
+        String outside = "View: 7 (members 3,1; follows 3; standby 4 busy)\n";
+        assertEquals(Optional.of(4), new ServerStatus(null, FOLLOWER + outside).ownId());
+        assertEquals(Optional.empty(), new ServerStatus(null, "Mode: observer\n" + outside).ownId());
     }
 
     @Test

@@ -42,6 +42,12 @@ class TopTextTest {
                 .toList();
     }
 
+    @Test
+    void serversThatCannotBeSeenAreExplained() {
+        TopText partial = new TopText(Map.of("servers", List.of(server(1), Map.of("id", 2, "state", "unknown"))));
+        assertTrue(partial.lines(UNLIMITED, UNLIMITED).get(3).contains("cannot see all others"));
+    }
+
     private static Set<String> words(List<String> lines) {
         return new HashSet<>(
                 List.of(String.join(" ", lines).replace("req/s", "requests/s").split(" +")));

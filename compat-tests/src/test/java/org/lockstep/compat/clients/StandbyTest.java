@@ -19,8 +19,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.lockstep.cli.status.ServerList;
-import org.lockstep.cli.status.StatusReport;
+import org.lockstep.cli.status.Discovery;
 
 /** A server is paused under load, goes to standby and returns. Its clients notice nothing but the pause. */
 @Tag("slow")
@@ -70,10 +69,7 @@ class StandbyTest {
 
     private static String status() throws Exception {
         List<String> addresses = List.of(ENSEMBLE.processes().connectString().split(","));
-        return String.join(
-                "\n",
-                StatusReport.query(ServerList.discover(addresses), warning -> {})
-                        .table());
+        return String.join("\n", Discovery.fromAddresses(addresses, warning -> {}).table());
     }
 
     private static boolean isMember(String viewLine) {

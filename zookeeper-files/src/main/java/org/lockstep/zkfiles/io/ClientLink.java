@@ -19,7 +19,7 @@ public final class ClientLink implements Closeable {
     private static final int PASSWORD_BYTES = 16;
     private static final int XID_AUTH = -4;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final JuteInput in;
     private final JuteWriter out = new JuteWriter();
     private int xid;
@@ -39,16 +39,32 @@ public final class ClientLink implements Closeable {
      * @throws IOException when nobody serves there, or not in time
      */
     public ClientLink(InetSocketAddress server, boolean readOnly) throws IOException {
+        this(connect(server), readOnly);
+    }
+
+    /** Opens the session on a connected socket, which may use TLS, and takes ownership of it. */
+    public ClientLink(Socket socket, boolean readOnly) throws IOException {
+        this.socket = socket;
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(HANDSHAKE_MILLIS);
-            socket.connect(server, CONNECT_MILLIS);
             in = new JuteInput(socket.getInputStream());
             out.reset().writeInt(0).writeInt(0).writeLong(0).writeInt(SESSION_MILLIS).writeLong(0)
                     .writeBuffer(new byte[PASSWORD_BYTES]).writeBoolean(readOnly);
             flush();
             in.readBytes(in.readInt());
             socket.setSoTimeout(SILENCE_MILLIS);
+        } catch (IOException | RuntimeException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    private static Socket connect(InetSocketAddress server) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.connect(server, CONNECT_MILLIS);
+            return socket;
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
