@@ -87,7 +87,8 @@ final class BackupCommand extends Tool {
         } catch (HttpTimeoutException e) {
             throw new CommandFailure(
                     REFUSED,
-                    "cannot back up " + String.join(",", addresses()) + ": " + e.getMessage() + "; check the server, or raise --timeout");
+                    "cannot back up " + String.join(",", addresses()) + ": " + e.getMessage()
+                            + "; check the server, or raise --timeout");
         } catch (FileSystemException e) {
             throw new CommandFailure(REFUSED, "cannot write to " + to + ": " + CommandFailure.reason(e));
         } catch (IOException e) {

@@ -124,7 +124,8 @@ final class MigrateCommand extends Tool {
         }
         try {
             List<InetSocketAddress> old = from == null ? List.of() : Addresses.parse(from);
-            Migration migration = new Migration(Addresses.parse(server.value().orElseThrow()), SuperUser.from(passwordFile), this::log);
+            Migration migration = new Migration(
+                    Addresses.parse(server.value().orElseThrow()), SuperUser.from(passwordFile), this::log);
             return switch (action) {
                 case "follow" -> migration.follow(old, bytesPerSecond) ? 0 : FAILED;
                 case "status" -> exitCode(migration.status(out()::println));

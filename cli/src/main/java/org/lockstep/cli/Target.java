@@ -25,7 +25,8 @@ final class Target {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE|ADDRESS",
-            description = "A configuration file, or the same as --server (default: zoo.cfg; without one, the running ensemble of zkEnsemble.sh, or zoo_sample.cfg).")
+            description =
+                    "A configuration file, or the same as --server (default: zoo.cfg; without one, the running ensemble of zkEnsemble.sh, or zoo_sample.cfg).")
     private @Nullable String argument;
 
     @Option(names = "--config", paramLabel = "DIR", description = "The configuration directory.")

@@ -73,8 +73,8 @@ class StatusDiscoveryTest {
         assertEquals(1, awaitRows(FIRST_DOWN, address(2) + "," + address(3)).code());
 
         // What zkEnsemble.sh leaves in the installation. The sample names only the server that is down.
-        Path trial =
-                Files.createDirectories(directory.resolve("ensemble-data/2/data")).getParent();
+        Path trial = Files.createDirectories(directory.resolve("ensemble-data/2/data"))
+                .getParent();
         Files.writeString(trial.resolve("zoo.cfg"), line(1) + line(2) + line(3));
         Files.writeString(
                 trial.resolve("data/zookeeper_server.pid"),
@@ -111,7 +111,10 @@ class StatusDiscoveryTest {
 
     @Test
     void linesWithoutClientPortsOnOneHost() throws Exception {
-        start(id -> "127.0.0.1", id -> "", id -> Map.of("clientPort", "" + ports[id], "clientPortAddress", "127.0.0.1"));
+        start(
+                id -> "127.0.0.1",
+                id -> "",
+                id -> Map.of("clientPort", "" + ports[id], "clientPortAddress", "127.0.0.1"));
         Path file = Files.writeString(
                 directory.resolve("zoo.cfg"), "clientPort=" + ports[2] + "\n" + line(1) + line(2) + line(3));
         for (String target : List.of(address(2), file.toString())) {
@@ -129,8 +132,8 @@ class StatusDiscoveryTest {
         keytool.addAll(List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=localhost", "-ext", "san=ip:127.0.0.1"));
         keytool.addAll(List.of("-keystore", store, "-storepass", "secret"));
         assertEquals(0, new ProcessBuilder(keytool).start().waitFor());
-        Map<String, String> tls = Map.of(
-                "ssl.keyStore.location", store, "ssl.keyStore.password", "secret", "ssl.clientAuth", "none");
+        Map<String, String> tls =
+                Map.of("ssl.keyStore.location", store, "ssl.keyStore.password", "secret", "ssl.clientAuth", "none");
         byte[] certificate = KeyStore.getInstance(new File(store), "secret".toCharArray())
                 .getCertificate("mykey")
                 .getEncoded();

@@ -45,8 +45,7 @@ public final class Discovery {
     }
 
     /** Starts from client ports, each {@code HOST:PORT}. */
-    public static StatusReport fromAddresses(List<String> addresses, Consumer<String> warnings)
-            throws ConfigException {
+    public static StatusReport fromAddresses(List<String> addresses, Consumer<String> warnings) throws ConfigException {
         List<Endpoint> endpoints = new ArrayList<>();
         for (String address : addresses) {
             endpoints.add(Endpoint.parse(address));

@@ -39,7 +39,9 @@ record Endpoint(String host, int port, boolean tls) {
 
     static Endpoint parse(String address) throws ConfigException {
         int colon = address.lastIndexOf(':');
-        return colon < 0 ? of(address, "", false) : of(address.substring(0, colon), address.substring(colon + 1), false);
+        return colon < 0
+                ? of(address, "", false)
+                : of(address.substring(0, colon), address.substring(colon + 1), false);
     }
 
     static boolean isWildcard(String host) {

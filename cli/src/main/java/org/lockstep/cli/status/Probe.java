@@ -89,7 +89,10 @@ final class Probe {
         try (ClientLink link = new ClientLink(endpoint.connect(), true)) {
             link.send(
                     OpCode.GET_DATA,
-                    new JuteWriter().writeString(CONFIG_PATH).writeBoolean(false).toByteArray());
+                    new JuteWriter()
+                            .writeString(CONFIG_PATH)
+                            .writeBoolean(false)
+                            .toByteArray());
             ClientLink.Answer answer = link.receive();
             if (answer.error() != ErrorCode.OK) {
                 throw new IOException("error code " + answer.error());

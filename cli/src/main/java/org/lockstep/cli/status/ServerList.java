@@ -107,8 +107,8 @@ record ServerList(List<Server> servers, int minView) {
         return server.endpoints().stream()
                 .filter(endpoint -> servers.stream()
                         .filter(other -> other.id != server.id)
-                        .flatMap(other -> (Objects.equals(endpoint, server.guess) ? other.endpoints() : other.stated)
-                                .stream())
+                        .flatMap(other ->
+                                (Objects.equals(endpoint, server.guess) ? other.endpoints() : other.stated).stream())
                         .noneMatch(other -> other.key().equals(endpoint.key())))
                 .toList();
     }

@@ -23,7 +23,8 @@ import org.lockstep.wire.ClientText;
  * @param doubt why the server may be running although there was no response; otherwise empty
  */
 @NullMarked
-record ServerStatus(@Nullable Long id, boolean voter, @Nullable Endpoint endpoint, String response, String doubt) {
+record ServerStatus(
+        @Nullable Long id, boolean voter, @Nullable Endpoint endpoint, String response, String doubt) {
     private static final Pattern STANDBYS = Pattern.compile("; standby ([^;)]+)");
     private static final Pattern STANDBY = Pattern.compile("([0-9]{1,10}) ([a-z]+)");
 

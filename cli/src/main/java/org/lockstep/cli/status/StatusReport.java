@@ -64,11 +64,7 @@ public final class StatusReport {
             return false;
         }
         RestartAdvice advice = RestartAdvice.forVoter(
-                servingVoters(),
-                idsInViews(servers, "suspected"),
-                idsInViews(servers, "catching up"),
-                voters,
-                minView);
+                servingVoters(), idsInViews(servers, "suspected"), idsInViews(servers, "catching up"), voters, minView);
         return advice.answer() == RestartAdvice.Answer.YES && !standbys().containsValue(StandbyReason.STOPPING.label());
     }
 

@@ -120,7 +120,10 @@ class StatusReportTest {
         assertEquals(Optional.of(1), member.ownId());
         assertEquals(
                 List.of(1, 3, 4, 5),
-                IntStream.rangeClosed(1, 6).filter(member::isInContactWith).boxed().toList());
+                IntStream.rangeClosed(1, 6)
+                        .filter(member::isInContactWith)
+                        .boxed()
+                        .toList());
         String outside = "View: 7 (members 3,1; follows 3; standby 4 busy)\n";
         assertEquals(Optional.of(4), new ServerStatus(null, FOLLOWER + outside).ownId());
         assertEquals(Optional.empty(), new ServerStatus(null, "Mode: observer\n" + outside).ownId());

@@ -69,7 +69,8 @@ class StandbyTest {
 
     private static String status() throws Exception {
         List<String> addresses = List.of(ENSEMBLE.processes().connectString().split(","));
-        return String.join("\n", Discovery.fromAddresses(addresses, warning -> {}).table());
+        return String.join(
+                "\n", Discovery.fromAddresses(addresses, warning -> {}).table());
     }
 
     private static boolean isMember(String viewLine) {

@@ -99,7 +99,8 @@ final class ConfigFile {
         } catch (CharConversionException e) {
             throw new ConfigException(path + ": " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new ConfigException(path + ": cannot be read (" + IoErrors.reason(e) + "); make it a readable text file", e);
+            throw new ConfigException(
+                    path + ": cannot be read (" + IoErrors.reason(e) + "); make it a readable text file", e);
         }
         ConfigFile file = new ConfigFile(path.toString());
         file.addAll(ConfigSyntax.parse(file.name, text), ignored);

@@ -54,7 +54,8 @@ record ConfiguredList(List<EnsembleServer> servers, long fileVersion) {
      */
     boolean matches(ConfiguredList other) {
         return servers.size() == other.servers.size()
-                && IntStream.range(0, servers.size()).allMatch(i -> ServerList.isSameMember(servers.get(i), other.servers.get(i)));
+                && IntStream.range(0, servers.size())
+                        .allMatch(i -> ServerList.isSameMember(servers.get(i), other.servers.get(i)));
     }
 
     /** This list, with wildcard hosts and missing client ports filled in from the matching lines of other lists. */
