@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.log.znodes.StateExport;
@@ -37,8 +38,9 @@ public final class LiveState implements OutgoingCopy {
      * The last checkpoint of {@code state}; null when that does not have transaction {@code zxid} yet. Any thread may ask.
      *
      * @param options of the server's state machine
+     * @param timeMillis the clock of the log's batches
      */
-    public static LiveState of(LmdbState state, long zxid, StateOptions options, UUID ensembleId) {
+    public static LiveState of(LmdbState state, long zxid, StateOptions options, UUID ensembleId, LongSupplier timeMillis) {
         LmdbState.Snapshot snapshot = state.snapshot(LiveSnapshot.GROWTH_BYTES_MAX);
         StateExport export = null;
         LiveState copy = null;
@@ -46,7 +48,7 @@ public final class LiveState implements OutgoingCopy {
             StoredTree tree = new StoredTree(snapshot);
             export = tree.lastZxid() < zxid ? null : state.export(CHUNK_BYTES, LiveSnapshot.GROWTH_BYTES_MAX);
             if (export != null && Arrays.equals(export.mark(), snapshot.mark())) { // else a checkpoint came in between
-                KeptState.Head head = new KeptState.Head(System.currentTimeMillis(), Positions.ofMark(export.mark()), options);
+                KeptState.Head head = new KeptState.Head(timeMillis.getAsLong(), Positions.ofMark(export.mark()), options);
                 copy = new LiveState(export, head, tree, ensembleId);
             }
             return copy;

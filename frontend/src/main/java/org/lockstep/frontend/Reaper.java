@@ -51,7 +51,7 @@ public final class Reaper {
             return;
         }
         int limit = (int) Math.max(1, maxPerMinute * Math.min(intervalMillis, MINUTE_MILLIS) / MINUTE_MILLIS);
-        order.state().reapCandidates(System.currentTimeMillis(), maxNeverUsedMillis, limit, this::reap);
+        order.state().reapCandidates(order.expiryTimeMillis(), maxNeverUsedMillis, limit, this::reap);
     }
 
     private void reap(String path, long guard) {

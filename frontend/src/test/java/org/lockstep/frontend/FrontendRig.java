@@ -233,6 +233,11 @@ final class FrontendRig implements AutoCloseable {
         }
 
         @Override
+        public long expiryTimeMillis() {
+            return TimeUnit.NANOSECONDS.toMillis(nowNanos);
+        }
+
+        @Override
         public void submit(Pending pending, int opcode, long sessionId, int attach, int cxid, byte[] ids, byte[] body, int offset,
                 int length) {
             batch.begin(TimeUnit.NANOSECONDS.toMillis(nowNanos));

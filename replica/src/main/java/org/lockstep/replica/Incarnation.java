@@ -16,6 +16,9 @@ import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.BaseTransfers;
+import org.lockstep.replica.clock.ClockExchange;
+import org.lockstep.replica.clock.EnsembleClock;
+import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.Turn;
@@ -81,6 +84,7 @@ final class Incarnation implements TransportListener {
 
     private final MainLoop loop;
     private final EnsembleMember core;
+    private final ClockExchange clocks;
     private final Host host;
     private final FatalHandler fatal;
     private final List<Effect> secures = new ArrayList<>();
@@ -108,10 +112,11 @@ final class Incarnation implements TransportListener {
     private boolean unflushed;
     private boolean over;
 
-    Incarnation(MainLoop loop, EnsembleMember core, Host host, FatalHandler fatal) {
+    Incarnation(MainLoop loop, EnsembleMember core, EnsembleClock clock, SkewLog skewLog, Host host, FatalHandler fatal) {
         this.loop = loop;
         this.turns = loop.newTurns();
         this.core = core;
+        this.clocks = new ClockExchange(clock, skewLog, core.self().serverId(), core::countedVoterIds, this::sendClockMessage);
         this.host = host;
         this.fatal = fatal;
     }
@@ -181,6 +186,7 @@ final class Incarnation implements TransportListener {
             if (transport != null && core.decided() != null) {
                 transport.setFeatureLevel(core.decided().featureLevel());
             }
+            clocks.tick();
             core.tick(loop.nanoTime());
             turn();
         } catch (Throwable e) {
@@ -203,7 +209,9 @@ final class Incarnation implements TransportListener {
 
     private void hear(MemberId from, Message message) {
         try {
-            core.message(from, message, loop.nanoTime());
+            if (!clocks.onMessage(from.serverId(), message)) {
+                core.message(from, message, loop.nanoTime());
+            }
         } catch (Throwable e) {
             fatal.onFatal("handling a message from server " + from.serverId() + " failed", e);
         }
@@ -229,6 +237,9 @@ final class Incarnation implements TransportListener {
     public void onConnection(int serverId, boolean up) {
         if (!over) {
             try {
+                if (up) {
+                    clocks.query(serverId);
+                }
                 core.connection(serverId, up);
                 if (up && transfers != null) {
                     transfers.connected(serverId);
@@ -455,6 +466,14 @@ final class Incarnation implements TransportListener {
             core.message(core.self(), send.message());
         } else {
             transport.send(send.serverId(), transfers.outgoing(send.message()));
+            unflushed = true;
+        }
+    }
+
+    /** It leaves with the next turn. */
+    private void sendClockMessage(int serverId, Message message) {
+        if (transport != null) {
+            transport.send(serverId, message);
             unflushed = true;
         }
     }

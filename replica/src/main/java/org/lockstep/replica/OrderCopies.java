@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.StateMachine;
@@ -27,6 +28,7 @@ public final class OrderCopies {
     private static final String FOLLOWED = "backup.followed";
 
     private final MainLoop loop;
+    private final EnsembleClock clock;
     private final LogSide log;
     private final Medium medium;
     private final StateMachine state;
@@ -41,17 +43,19 @@ public final class OrderCopies {
      * @param range what follows the place asked for, as far as it is applied here; null when the log does not reach back to there
      * @param isWhole whether nothing more was applied when it was asked for: {@code zxid} and {@code digest} are then those of a state at
      *     the end of {@code range}
+     * @param timeMillis the ensemble's time when it was asked for
      */
-    public record Part(LogRange range, long zxid, long digest, boolean isWhole) {}
+    public record Part(LogRange range, long zxid, long digest, boolean isWhole, long timeMillis) {}
 
     /**
      * @param view the one that this server is a member of, or null
      * @param isStandby whether it serves clients from outside the view
      */
-    OrderCopies(MainLoop loop, LogSide log, Medium medium, StateMachine state, Supplier<Position> applied, Supplier<ViewRecord> view,
-            BooleanSupplier isStandby) {
+    OrderCopies(MainLoop loop, EnsembleClock clock, LogSide log, Medium medium, StateMachine state, Supplier<Position> applied,
+            Supplier<ViewRecord> view, BooleanSupplier isStandby) {
         this.isStandby = isStandby;
         this.loop = loop;
+        this.clock = clock;
         this.log = log;
         this.medium = medium;
         this.state = state;
@@ -144,11 +148,12 @@ public final class OrderCopies {
         Trim cut = end.index() < 0 ? Trim.nothing(ranks) : Trim.upTo(Order.of(end.index(), end.rank()), ranks);
         long zxid = state.lastZxid();
         long digest = state.digest();
+        long timeMillis = clock.timeMillis();
         CompletableFuture<Part> answer = new CompletableFuture<>();
         log.execute(opened -> {
             try {
                 LogRange range = opened.reachesBackTo(after) ? opened.read(after, current.viewId(), cut, bytesMax) : null;
-                answer.complete(new Part(range, zxid, digest, range != null && range.last().equals(end)));
+                answer.complete(new Part(range, zxid, digest, range != null && range.last().equals(end), timeMillis));
             } catch (RuntimeException e) {
                 answer.completeExceptionally(e);
             }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.wire.OpCode;
@@ -27,6 +28,7 @@ final class OwnBatches {
     private static final int MIGRATION_PARTS = 4;
 
     private final MainLoop clock;
+    private final EnsembleClock time;
     private final ReplicaMetrics metrics;
     private final BatchWriter batch = new BatchWriter();
     private final ArrayDeque<SlotInFlight> full = new ArrayDeque<>();
@@ -34,7 +36,6 @@ final class OwnBatches {
     private SlotInFlight building;
     /** The slot that is half applied, between two of its turns; null for none, and for that of another server. */
     private SlotInFlight interrupted;
-    private long lastBatchMillis;
     private int outstandingCount;
     private int inFlightCount;
     private long inFlightMultiBytes;
@@ -44,8 +45,9 @@ final class OwnBatches {
     private long origin;
     private long batches;
 
-    OwnBatches(MainLoop clock, ReplicaMetrics metrics) {
+    OwnBatches(MainLoop clock, EnsembleClock time, ReplicaMetrics metrics) {
         this.clock = clock;
+        this.time = time;
         this.metrics = metrics;
     }
 
@@ -107,8 +109,7 @@ final class OwnBatches {
         if (building == null) {
             building = new SlotInFlight();
             building.openedNanos = clock.nanoTime();
-            lastBatchMillis = Math.max(lastBatchMillis, clock.timeMillis());
-            batch.begin(lastBatchMillis);
+            batch.begin(time.stamp());
             if (namesOrigin || mayStandBy && (sessionId == 0 || opcode == OpCode.EXPIRE_SESSION)) {
                 byte[] name = ByteBuffer.allocate(2 * Long.BYTES).putLong(origin).putLong(++batches).array();
                 put(reply -> {}, OpCode.MARKER, 0, 0, 0, ids, name, 0, name.length);

@@ -24,6 +24,8 @@ import org.lockstep.replica.catchup.BaseTransfers;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.catchup.Notes;
 import org.lockstep.replica.catchup.StateTransfers;
+import org.lockstep.replica.clock.EnsembleClock;
+import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.digest.DigestCheck;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.disk.FlushWatch;
@@ -32,6 +34,7 @@ import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Identities;
 import org.lockstep.state.Membership;
@@ -58,6 +61,8 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     private static final long OUTSTANDING_BYTES_MAX = 64L << 20;
 
     private final MainLoop loop;
+    private final EnsembleClock clock;
+    private final SkewLog skewLog = new SkewLog();
     private final StateMachine state;
     private final ReplicaOptions options;
     private final FailStop fatal;
@@ -106,6 +111,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             ReplicaResources resources, LostWrites lostWrites, ReplicaOptions options, MetricRegistry registry,
             FatalHandler end) {
         this.loop = loop;
+        this.clock = new EnsembleClock(loop::nanoTime, loop::timeMillis);
         this.state = state;
         this.resources = resources;
         this.lostWrites = lostWrites;
@@ -118,7 +124,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.metrics = new ReplicaMetrics(registry);
         this.departure = new Departure(loop);
         this.digests = new DigestCheck(state, new DigestHost(this, resources, () -> incarnation.core().self().serverId()));
-        this.own = new OwnBatches(loop, metrics);
+        this.own = new OwnBatches(loop, clock, metrics);
         this.membership = state.membership();
         this.applier = new Applier(state, applied, lostWrites, this::keepLostWrites, digests::onSlotApplied, own::applied,
                 resources.deadlyRequests());
@@ -132,7 +138,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.view = new CurrentView(state, applier, barriers, lostWrites, this.log, freshReads, options.zxidsPerView());
         this.medium = new Medium(loop, state, store, this.log, options, resources.isObserver(), () -> followed.isAhead(),
                 () -> view.hasUnkeptLosses() || applier.isInSlot(), this::roomMade, fatal);
-        this.copies = new OrderCopies(loop, this.log, medium, state, applier::applied, view::record, view::servesOutside);
+        this.copies = new OrderCopies(loop, clock, this.log, medium, state, applier::applied, view::record, view::servesOutside);
         copies.resume(log);
         this.held = new HeldRequest(loop, resources.deadlyRequests(), this.log, applier, medium, resources::otherServerIds,
                 this::goOn);
@@ -160,7 +166,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
 
     private Incarnation newIncarnation(Recovered found) {
         Position applied = applier.applied();
-        incarnation = new Incarnation(loop, resources.begin(found.withApplied(applied)), this, fatal);
+        incarnation = new Incarnation(loop, resources.begin(found.withApplied(applied)), clock, skewLog, this, fatal);
         settings.setCore(incarnation.core());
         settings.enter(found.decided());
         useInstalled(found.installed());
@@ -279,6 +285,16 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
     @Override
     public StateMachine state() {
         return state;
+    }
+
+    @Override
+    public long expiryTimeMillis() {
+        return clock.earliestMillis();
+    }
+
+    /** The time that all servers give to znodes. */
+    public EnsembleClock clock() {
+        return clock;
     }
 
     /** The view this server is a live member of, as far as it has begun here; null without one. */
@@ -527,10 +543,11 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             delivering = true;
             beforeDelivery.run();
             deliveryNanos = loop.nanoTime();
-            deliveryMillis = loop.timeMillis();
+            deliveryMillis = clock.timeMillis();
         }
         if (!applier.isInSlot()) {
             applier.begin(slot, isOwn ? own.delivered(slot) : null);
+            clock.onStamp(BatchReader.timeMillisOf(slot.payload()), deliveryMillis);
         }
         boolean whole = applier.goOn(turn);
         own.interrupted(applier.ownSlot());
@@ -636,7 +653,9 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         for (int i = 0; i < slots.size(); i++) {
             Slot slot = ((Effect.Secure) slots.get(i)).slot();
             if (!own.sent(slot)) {
-                metrics.stats.received(slot.payload(), loop.timeMillis());
+                long nowMillis = clock.timeMillis();
+                metrics.stats.received(slot.payload(), nowMillis);
+                clock.onStamp(BatchReader.timeMillisOf(slot.payload()), nowMillis); // its client may write here before it is applied
             }
         }
         freshReads.received(slots);

@@ -7,8 +7,8 @@ import org.lockstep.state.BatchReader;
 /**
  * Counts the requests that pass through the replicated log. Only the main event loop reads and writes it.
  *
- * <p>The age of a batch is measured from the wall clock reading that its sender put into it, as ZooKeeper does for
- * proposals. It therefore includes the skew between the two clocks.
+ * <p>The age of a batch is measured from the time that its sender put into it, as ZooKeeper does for proposals. Both
+ * servers use the ensemble's time, so a wrong wall clock does not distort it.
  */
 @NullMarked
 public final class ReplicaStats {

@@ -15,6 +15,9 @@ public interface RequestOrder {
     /** The state as far as it is applied here. */
     StateMachine state();
 
+    /** The time by which TTLs and unused containers expire. It is the ensemble's, and never later than that of the next request. */
+    long expiryTimeMillis();
+
     /**
      * Puts a request into the order. {@code pending} is called when it is applied; never, when this process is excluded from
      * the view before. What one server submits is applied in the order submitted, across changes of view too.

@@ -8,6 +8,7 @@ import com.codahale.metrics.MetricRegistry;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.state.BatchReader;
 import org.lockstep.wire.OpCode;
 
@@ -17,7 +18,7 @@ class OwnBatchesTest {
     private static final int IDS_BYTES = 16_000;
 
     private final OwnBatches own = new OwnBatches(new ThreadLoop("unused", (what, cause) -> {}),
-            new ReplicaMetrics(new MetricRegistry()));
+            new EnsembleClock(System::nanoTime, System::currentTimeMillis), new ReplicaMetrics(new MetricRegistry()));
 
     private void add(byte[] ids) {
         own.add(reply -> {}, OpCode.SYNC, 1, 0, 1, ids, BODY, 0, BODY.length);

@@ -46,6 +46,11 @@ final class LoneOrder implements RequestOrder, AppliedRequest {
     }
 
     @Override
+    public long expiryTimeMillis() {
+        return 0;
+    }
+
+    @Override
     public void submit(Pending pending, int opcode, long sessionId, int attach, int cxid, byte[] ids, byte[] body, int offset,
             int length) {
         writer.begin(TIME_MILLIS);

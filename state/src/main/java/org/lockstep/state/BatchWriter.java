@@ -33,7 +33,7 @@ public final class BatchWriter {
     /** The whole batch if its last body is large, and otherwise null. {@link #out} then lacks that body. */
     private byte[] finished;
 
-    /** Starts an empty batch. {@code timeMillis} is the sender's wall clock: the ctime and mtime of all that the batch does. */
+    /** Starts an empty batch. {@code timeMillis} is the ensemble's time at the sender: the ctime and mtime of all that the batch does. */
     public void begin(long timeMillis) {
         out.reset();
         out.writeLong(timeMillis);

@@ -2,6 +2,7 @@ package org.lockstep.compat.formats;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.lockstep.compat.formats.Samples.BALLOT;
 import static org.lockstep.compat.formats.Samples.FIRST;
 import static org.lockstep.compat.formats.Samples.FIRST_VIEW;
@@ -19,6 +20,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.codec.MessageCodec;
+import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.codec.RecordCodec;
 import org.lockstep.ensemble.codec.WireWriter;
 import org.lockstep.ensemble.core.AcceptorRecord;
@@ -96,11 +98,34 @@ class PeerFormatsTest {
         return messages;
     }
 
+    private static List<Message> clockMessages() {
+        return List.of(
+                new Message.ClockQuery(1000),
+                new Message.ClockReading(1000, 1_700_000_000_000L, 1_700_000_000_000_500L),
+                new Message.ClockReading(1000, 1_700_000_000_000L, Message.ClockReading.NOT_AGREED));
+    }
+
+    @Test
+    void messagesOfProtocolVersion4() throws Exception {
+        verify(GoldenFile.of("peer-messages", 4), clockMessages());
+    }
+
+    @Test
+    void eachMessageIsSentOnlyInVersionsThatHaveIt() {
+        for (Message message : clockMessages()) {
+            assertEquals(message, ProtocolVersions.translate(message, 4));
+            assertNull(ProtocolVersions.translate(message, 3));
+            assertNull(ProtocolVersions.translate(message, 2));
+        }
+        messagesOfLevel2().forEach(message -> assertEquals(message, ProtocolVersions.translate(message, 3)));
+    }
+
     @Test
     void everyKindOfMessageHasASample() {
         Set<Class<?>> missing = new HashSet<>(List.of(Message.class.getPermittedSubclasses()));
         messagesOfLevel1().forEach(message -> missing.remove(message.getClass()));
         messagesOfLevel2().forEach(message -> missing.remove(message.getClass()));
+        clockMessages().forEach(message -> missing.remove(message.getClass()));
         assertEquals(Set.of(), missing);
     }
 

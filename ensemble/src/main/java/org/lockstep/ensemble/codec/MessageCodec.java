@@ -79,7 +79,7 @@ public final class MessageCodec {
             out.putByte(DECIDED);
             Fields.writeView(out, decided.view());
         } else if (!encodeElection(message, out) && !encodeJoining(message, out) && !FollowingCodec.encode(message, out)
-                && !LagCodec.encode(message, out)) {
+                && !LagCodec.encode(message, out) && !ClockCodec.encode(message, out)) {
             throw new IllegalArgumentException("no encoding for " + message);
         }
     }
@@ -194,6 +194,8 @@ public final class MessageCodec {
             case LACKING -> new Message.Lacking(Fields.readViewId(in), Fields.readTrim(in), Fields.readTrim(in));
             case LagCodec.PING -> LagCodec.readPing(in);
             case LagCodec.LAG -> LagCodec.readLag(in);
+            case ClockCodec.QUERY -> ClockCodec.readQuery(in);
+            case ClockCodec.READING -> ClockCodec.readReading(in);
             default -> FollowingCodec.decode(type, in);
         };
         if (message == null) {

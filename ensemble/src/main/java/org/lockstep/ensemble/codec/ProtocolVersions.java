@@ -8,23 +8,33 @@ import org.lockstep.ensemble.core.ViewRecord;
 
 /**
  * The versions of the peer protocol that this build speaks, and what may be sent in each. Version 3 adds servers'
- * settings, views with settings, the duration of a lease, and the messages about standby voters.
+ * settings, views with settings, the duration of a lease, and the messages about standby voters. Version 4 adds
+ * clock readings, which no feature level requires.
  */
 @NullMarked
 public final class ProtocolVersions {
     public static final int OLDEST = 2;
-    public static final int NEWEST = 3;
+    public static final int NEWEST = 4;
+
+    private static final int WITH_SETTINGS = 3;
+    private static final int WITH_CLOCKS = 4;
 
     private ProtocolVersions() {}
 
     /** The oldest version in which a server can take part in an ensemble at this feature level. */
     public static int neededAt(int featureLevel) {
-        return featureLevel >= SharedSettings.LEVEL_REPLICATED ? NEWEST : OLDEST;
+        return featureLevel >= SharedSettings.LEVEL_REPLICATED ? WITH_SETTINGS : OLDEST;
     }
 
     /** What to send in place of {@code message} on a connection of this version; null if it has no equivalent there. */
     public static @Nullable Message translate(Message message, int version) {
-        if (version >= NEWEST) {
+        if (version >= WITH_CLOCKS) {
+            return message;
+        }
+        if (message instanceof Message.ClockQuery || message instanceof Message.ClockReading) {
+            return null;
+        }
+        if (version >= WITH_SETTINGS) {
             return message;
         }
         if (message instanceof Message.Lease lease) {

@@ -83,6 +83,20 @@ public sealed interface Message {
     /** Measures a round trip. The answer repeats {@code sentAt}, which is by the clock of who asked. */
     record Ping(long sentAt, boolean isAnswer) implements Message {}
 
+    /** Asks for the receiver's clocks. The driver handles this and the answer; the core never sees them. */
+    record ClockQuery(long sentAt) implements Message {}
+
+    /**
+     * The answer to a {@link ClockQuery}. Both times count from 1970.
+     *
+     * @param queriedAt repeats the query's {@code sentAt}
+     * @param wallMillis the sender's own wall clock
+     * @param agreedMicros the ensemble's time as the sender knows it, or {@link #NOT_AGREED}
+     */
+    record ClockReading(long queriedAt, long wallMillis, long agreedMicros) implements Message {
+        public static final long NOT_AGREED = Long.MIN_VALUE;
+    }
+
     /** The voters that the sender wants outside the view, by server id: {@code LagReports}. */
     record Lag(Map<Integer, StandbyReason> reasons) implements Message {
         public Lag {

@@ -171,6 +171,8 @@ final class Samples {
         all.add(new Message.Fenced(upTo(Long.MAX_VALUE)));
         all.add(new Message.Settings(settings()));
         all.add(new Message.Ping(-7, true));
+        all.add(new Message.ClockQuery(-7));
+        all.add(new Message.ClockReading(-7, 1_700_000_000_000L, Message.ClockReading.NOT_AGREED));
         all.add(new Message.Lag(Map.of(1, StandbyReason.STALLED, 3, StandbyReason.STOPPING)));
         return all;
     }

@@ -186,14 +186,14 @@ class RefusalTest {
     @Test
     void anotherVersionOfTheProtocolIsAnsweredInWordsItKnows() throws IOException, MalformedMessageException {
         byte[] future = new Hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), 1, null, null, null).encode();
-        future[9] = 4;
+        future[9] = 5;
         ByteBuffer.wrap(future).putInt(future.length - 4, crc(future));
         Hello answer = exchange(future);
 
         assertEquals(Hello.Kind.REFUSED, answer.kind());
         assertEquals(Refusal.OTHER_VERSION, answer.refusal());
-        assertEquals("it speaks version 4 of the protocol, this server versions 2 to 3", answer.text());
-        log.await("it speaks version 4 of the protocol, this server versions 2 to 3");
+        assertEquals("it speaks version 5 of the protocol, this server versions 2 to 4", answer.text());
+        log.await("it speaks version 5 of the protocol, this server versions 2 to 4");
     }
 
     private static int crc(byte[] hello) {

@@ -69,7 +69,6 @@ final class OrderPart {
             throw new RefusedException(410, "this server cannot tell whether the caller could read the log at that position: "
                     + "start a new backup");
         }
-        long timeMillis = System.currentTimeMillis();
         OrderCopies.Part part = read(after, bytesMax);
         if (part.range() == null) {
             throw new RefusedException(410, TOO_OLD);
@@ -79,7 +78,7 @@ final class OrderPart {
             Position last = part.range().last();
             readable.put(access, reader, new Range(after, last.compareTo(known.to()) > 0 ? last : known.to()));
         }
-        return new KeptOrder(timeMillis, part.zxid(), part.digest(), part.isWhole(), part.range());
+        return new KeptOrder(part.timeMillis(), part.zxid(), part.digest(), part.isWhole(), part.range());
     }
 
     /** Extends the caller's readable range to {@code after}; false if it has none that the log continues. */

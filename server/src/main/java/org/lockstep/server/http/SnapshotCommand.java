@@ -118,7 +118,8 @@ final class SnapshotCommand implements Command.Work {
         boolean isHeld = log.take(server -> server.backupSource().replica().copies()
                 .hold(Positions.ofMark(server.backupSource().state().mark())));
         LiveState copy = options == null || !isHeld ? null
-                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, access.ensembleId()));
+                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, access.ensembleId(),
+                        source.replica().clock()::timeMillis));
         if (copy == null) {
             log.release();
             return null;

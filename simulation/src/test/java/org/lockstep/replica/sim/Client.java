@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.lockstep.replica.sim.Operation.Kind;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -272,8 +273,10 @@ final class Client {
     private void write(String register, int version) {
         byte[] data = data();
         JuteWriter request = new JuteWriter().writeString(register).writeBuffer(data).writeInt(version);
+        LongConsumer checkMtime = simulation.wallClocks().writeBegins(simulation.machine(server));
         send(register, new Operation(Kind.SET, version, data, world.now()), OpCode.SET_DATA, request, (err, zxid, body) -> {
             if (err == ErrorCode.OK) {
+                checkMtime.accept(Stat.mtimeOf(body));
                 checker.written(register, zxid, Stat.read(new JuteReader(body)), version);
             } else if (err == ErrorCode.NO_NODE) {
                 checker.absent(register, -1);

@@ -55,7 +55,7 @@ final class Nemesis {
                 machine.disk().stick(true);
                 world.after(span(200, 4000), () -> machine.disk().stick(false));
             }
-            case CLOCK -> machine.setClock(span(-3000, 3000));
+            case CLOCK -> simulation.wallClocks().step(machine, span(-3000, 3000));
             case CLIENT_GONE -> simulation.replaceClient();
             default -> throw new IllegalArgumentException(fault.toString());
         }

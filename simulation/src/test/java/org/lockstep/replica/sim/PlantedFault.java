@@ -27,6 +27,9 @@ enum PlantedFault {
     REPLAY_ENDS_EARLY("Replay", "apply(part);\n            if (part.slots().isEmpty()) {",
             "apply(part.slots().size() > 1 ? part.first(part.slots().size() - 1) : part);\n if (true) {", "has another state at", 1),
     OWN_SETTINGS_DECIDE_RESULTS("StateViews", "settings == null ? null : optionsOf(settings)", "null", "has another state at", 1),
+    BATCH_WITH_THE_OWN_WALL_CLOCK("OwnBatches", "time.stamp()", "clock.timeMillis()", "has an mtime that is .* off", 1),
+    MEDIAN_OF_THE_REACHABLE_VOTERS("clock/EnsembleClock", "voters - walls.size()", "walls.isEmpty() ? 1 : 0",
+            "has an mtime that is .* off", 1),
     FAILED_FLUSH_TAKEN_FOR_DONE(true, "order/TailFile", "channel.force(false);",
             "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }", "keeps an I/O error to itself", 3),
     PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 20);

@@ -182,6 +182,6 @@ final class SimProcess implements MainLoop {
 
     @Override
     public long timeMillis() {
-        return 1_700_000_000_000L + (world.now() + machine.wallNanos()) / World.MILLI;
+        return WallClocks.EPOCH_MILLIS + (world.now() + spentNanos + machine.wallNanos()) / World.MILLI;
     }
 }

@@ -22,6 +22,7 @@ final class Simulation {
     private final Histories histories;
     private final Farewells farewells;
     private final Divergence divergence;
+    private final WallClocks wallClocks;
     private final Nemesis nemesis;
     private final SimSettings settings;
     private final Machine[] machines;
@@ -46,6 +47,7 @@ final class Simulation {
         this.divergence = new Divergence(this);
         this.farewells = new Farewells(checker);
         this.network = new Network(world, checker, config.servers(), config.delayNanos());
+        this.wallClocks = new WallClocks(this);
         this.nemesis = new Nemesis(this);
         this.settings = new SimSettings(this, config);
         this.machines = new Machine[config.servers() + 1];
@@ -80,6 +82,10 @@ final class Simulation {
 
     Farewells farewells() {
         return farewells;
+    }
+
+    WallClocks wallClocks() {
+        return wallClocks;
     }
 
     Nemesis nemesis() {
@@ -117,6 +123,7 @@ final class Simulation {
     }
 
     private Result runAll() {
+        wallClocks.start();
         for (int id = 1; id <= servers(); id++) {
             world.after(world.some(STARTS_NANOS), machines[id]::start);
         }
@@ -136,6 +143,7 @@ final class Simulation {
         clients.forEach(Client::fallSilent);
         require(world.runTo(this::isQuiet, MEND_NANOS), "sessions do not end, or the states differ%n%s", this);
         counted().forEach(machine -> checker.finalState(machine.serverId(), machine.state()));
+        wallClocks.requireOneTime(counted());
         histories.requireLinearizable(checker::isLost);
         divergence.runTies();
         return new Result(world.hash(), checker.acknowledged(), machines[1].replica().applied().viewId(), checker.barriers(),

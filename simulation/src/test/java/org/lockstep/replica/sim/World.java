@@ -126,7 +126,8 @@ final class World {
     /** As {@link #trace}, of what one server tells another; what they say all the time is left out. */
     void traceMessage(int from, int to, Message message) {
         boolean chatter = message instanceof Message.Status || message instanceof Message.RowUpdate || message instanceof Message.Lease
-                || message instanceof Message.Data || message instanceof Message.Feed || message instanceof Message.FeedAck;
+                || message instanceof Message.Data || message instanceof Message.Feed || message instanceof Message.FeedAck
+                || message instanceof Message.ClockQuery || message instanceof Message.ClockReading;
         if (trace != null && !chatter) {
             trace.printf("%12.3f ms  %d to %d: %s%n", now / 1e6, from, to, message);
         }

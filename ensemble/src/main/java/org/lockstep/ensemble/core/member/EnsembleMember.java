@@ -86,6 +86,11 @@ public final class EnsembleMember {
         return !observer && !context.electorate.isToVote(context.self.serverId()) && lifecycle.decided() != null;
     }
 
+    /** The voters among which majorities are counted; before the first view, the configured ones. */
+    public List<Integer> countedVoterIds() {
+        return context.electorate.countedIds();
+    }
+
     /** The servers outside the roster that are connected to this one, ascending. */
     public List<Integer> guestIds() {
         return context.peers.guestIds();
