@@ -9,10 +9,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
@@ -22,9 +29,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.backup.ContinuousBackup;
+import org.lockstep.backup.Verification;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.wire.door.FreePorts;
+import org.lockstep.zkfiles.io.Progress;
 
 /** Three voters and an observer, whose wall clocks are set through Debian's libfaketime. */
 @Tag("slow")
@@ -36,10 +47,14 @@ class WrongClockTest {
     /** Far above what a busy machine adds, and far below the skew. */
     private static final long TOLERANCE_MILLIS = 30_000;
 
+    private static final Pattern RANGE =
+            Pattern.compile("restorable from zxid \\w+ \\((.+?)\\) to zxid \\w+ \\((.+?)\\)");
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
     private final List<String> unexpired = new ArrayList<>();
+    private final int adminPort = FreePorts.next();
     private EnsembleProcesses ensemble;
 
     @Test
@@ -56,6 +71,7 @@ class WrongClockTest {
             setClock(OBSERVER, HOUR_SECONDS);
             servers.start();
             assertRightTimes(1, OBSERVER, 0, 2);
+            assertRightBackupTimes();
             awaitLog(1, "s behind the ensemble's time");
             awaitLog(OBSERVER, "s ahead of the ensemble's time");
 
@@ -93,6 +109,12 @@ class WrongClockTest {
                         "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                         "FAKETIME_FORCE_MONOTONIC_FIX", "0",
                         "NO_FAKE_STAT", "1"));
+        if (index == 1) {
+            options.set("admin.enableServer", "true")
+                    .set("admin.serverAddress", ServerProcess.HOST)
+                    .set("admin.serverPort", Integer.toString(adminPort))
+                    .set("admin.snapshot.enabled", "true");
+        }
     }
 
     private Path clockFile(int index) {
@@ -110,7 +132,8 @@ class WrongClockTest {
 
     private void awaitLog(int index, String text) throws Exception {
         ServerProcess server = ensemble.server(index);
-        Await.until("server " + (index + 1) + " logs: " + text, () -> server.log().contains(text));
+        Await.until(
+                "server " + (index + 1) + " logs: " + text, () -> server.log().contains(text));
     }
 
     /** Creates two TTL znodes through each server. The deletion of the short-lived one shows that the reaper has run. */
@@ -130,15 +153,52 @@ class WrongClockTest {
         }
     }
 
+    /** A restore to a point in time compares the times of the backup with those of the log. */
+    private void assertRightBackupTimes() throws Exception {
+        Path backups = directory.resolve("backups");
+        List<String> report = new ArrayList<>();
+        long before = System.currentTimeMillis();
+        Await.until("the admin server listens", () -> ensemble.server(1).log().contains(":" + adminPort));
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        AtomicBoolean done = new AtomicBoolean();
+        try {
+            Future<?> backup = thread.submit(() -> {
+                new ContinuousBackup(ServerProcess.HOST + ":" + adminPort, backups, Long.MAX_VALUE).run(done::get);
+                return null;
+            });
+            Await.until("the backup follows the log", () -> backup.isDone() || coversRange(backups, report));
+            done.set(true);
+            Await.value(backup);
+        } finally {
+            thread.shutdownNow();
+        }
+        Matcher range = RANGE.matcher(report.toString());
+        assertTrue(range.find(), report::toString);
+        assertSince(before, Instant.parse(range.group(1)).toEpochMilli(), "the start of the backup");
+        assertSince(before, Instant.parse(range.group(2)).toEpochMilli(), "the end of the backup");
+    }
+
+    private static boolean coversRange(Path backups, List<String> report) throws IOException {
+        report.clear();
+        if (Files.isDirectory(backups)) {
+            new Verification(Progress.lines(line -> {})).run(backups, report::add);
+        }
+        return RANGE.matcher(report.toString()).find();
+    }
+
+    private static void assertSince(long beforeMillis, long timeMillis, String what) {
+        assertTrue(
+                beforeMillis - TOLERANCE_MILLIS < timeMillis
+                        && timeMillis < System.currentTimeMillis() + TOLERANCE_MILLIS,
+                what + " is off by " + (timeMillis - beforeMillis) + " ms");
+    }
+
     private static String create(ZooKeeper client, long ttlMillis) throws Exception {
         Stat stat = new Stat();
         long before = System.currentTimeMillis();
         String path = client.create(
                 "/ttl-", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL, stat, ttlMillis);
-        long after = System.currentTimeMillis();
-        assertTrue(
-                before - TOLERANCE_MILLIS < stat.getCtime() && stat.getCtime() < after + TOLERANCE_MILLIS,
-                "the ctime of " + path + " is off by " + (stat.getCtime() - before) + " ms");
+        assertSince(before, stat.getCtime(), "the ctime of " + path);
         return path;
     }
 

@@ -34,7 +34,8 @@ public final class ClockExchange {
 
     private record Sample(EnsembleClock.Reading reading, long receivedAt) {}
 
-    public ClockExchange(EnsembleClock clock, SkewLog log, int selfId, Supplier<List<Integer>> voterIds, Sender sender) {
+    public ClockExchange(
+            EnsembleClock clock, SkewLog log, int selfId, Supplier<List<Integer>> voterIds, Sender sender) {
         this.clock = clock;
         this.log = log;
         this.selfId = selfId;
