@@ -136,7 +136,7 @@ class WrongClockTest {
                 "server " + (index + 1) + " logs: " + text, () -> server.log().contains(text));
     }
 
-    /** Creates two TTL znodes through each server. The deletion of the short-lived one shows that the reaper has run. */
+    /** Creates two TTL znodes through each server. When the short-lived one is gone, the reaper has run. */
     private void assertRightTimes(int... indexes) throws Exception {
         for (int index : indexes) {
             ZooKeeper client = connect(ensemble.server(index));

@@ -63,7 +63,7 @@ final class WallClocks {
         }
     }
 
-    /** Returns the check for the mtime of a write that a client sends now. A server that has to guess promises nothing. */
+    /** Returns the check for the mtime of a write that is sent now. A server that has to guess promises nothing. */
     LongConsumer writeBegins(Machine machine) {
         if (!machine.isUp() || !machine.replica().clock().isAgreed()) {
             return mtime -> {};
