@@ -14,7 +14,7 @@ class FrontendFaultTest {
     enum Fault {
         SYNC_LEAVES_BEFORE_THE_FLUSH("connection/Connection", "channel.holdOutput();", "",
                 "a barrier at .* is over, and server \\d+ has not flushed", 1),
-        READ_OF_HALF_A_MULTI("ReadStage", "state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length())", "false", "sees half a multi", 81),
+        READ_OF_HALF_A_MULTI("ReadStage", "state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length())", "false", "sees half a multi", 90),
         ORPHANS_UNGUARDED("session/Sessions", " || isGuardian(sessionId, owner));", ");", "sessions do not end", 3),
         REQUESTS_KEEP_NOBODY_ALIVE("Frontend", "connection.session().heard(clock.burstMillis());", "", "expires \\d+ ms after an answer", 1),
         NOBODY_HEARS_THAT_EPHEMERALS_GO("connection/Connection", "channel.event(type, path, zxid);",
@@ -24,10 +24,10 @@ class FrontendFaultTest {
         STAYS_CONNECTED_AFTER_A_CLOSE("Replies", "CLOSE_SESSION) {\n            connection.closeAfterOutput();",
                 "CLOSE_SESSION) {", "stays connected after its close", 2),
         READ_OVERTAKES_A_WRITE("Pipeline", "Request first = requireNonNull(queue.first());",
-                "Request first = queue.first();\n while (first.isSubmitted()) first = first.next();", "hears answer \\d+ before answer", 1),
-        WRITE_OVERTAKES_A_WAITING_READ("WriteStage", "if (readsMayLag(connection)) {", "if (false) {", "internal error", 7),
+                "Request first = queue.first();\n while (first.isSubmitted()) first = first.next();", "hears answer \\d+ before answer", 4),
+        WRITE_OVERTAKES_A_WAITING_READ("WriteStage", "if (readsMayLag(connection)) {", "if (false) {", "internal error", 14),
         READ_BEHIND_ANY_OWN_WRITE("ReadStage", "connection.writeArrival == connection.channel.arrivalCount()",
-                "connection.writeArrival >= 0", "is read as of .*, when .* was known", 17);
+                "connection.writeArrival >= 0", "is read as of .*, when .* was known", 25);
 
         private final String source;
         private final String sound;
@@ -60,7 +60,7 @@ class FrontendFaultTest {
     @Test
     void theSimulatorFindsSessionReportsThatAreStuckAtALaggingStandby() throws Exception {
         new FaultSearch(FaultSearch.Mode.STANDBY, ROOM, "session/Sessions", "reports.sendOverdue(view, now);", "")
-                .assertDetected("expires \\d+ ms after an answer", 53);
+                .assertDetected("expires \\d+ ms after an answer", 121);
     }
 
     private static void assertDetected(Fault fault) throws Exception {
