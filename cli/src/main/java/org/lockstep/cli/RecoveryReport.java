@@ -52,7 +52,7 @@ final class RecoveryReport {
     /** What may be lost, one sentence or two each. Empty if nothing can be. */
     static List<String> risks(Findings found) {
         List<String> risks = new ArrayList<>();
-        found.problems().forEach(problem -> risks.add("Damage: " + problem + "."));
+        found.problems().forEach(problem -> risks.add("Problem: " + problem + "."));
         switch (found.coverage()) {
             case COMPLETE -> {}
             case FSYNCED ->
@@ -63,7 +63,7 @@ final class RecoveryReport {
                 risks.add(
                         "This server was an observer or outside the view. Writes that it had not yet received are lost.");
             case DAMAGED ->
-                risks.add("The last checkpoint and the log up to the damage are usable. Later writes are lost.");
+                risks.add("The last checkpoint and any readable part of the log are usable. Later writes are lost.");
         }
         if (found.laterViewPossible()) {
             risks.add("The other servers may have formed a later view without this one. Its writes are not here.");

@@ -77,6 +77,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     /**
      * As {@link #open(Path, Path, StorageOptions)}, for a member of an ensemble, which has what it needs from the others: damage
      * is no reason to refuse. A missing state is made anew, empty; for lack of the log, the whole disk ({@link #replaceDisk}).
+     * A {@link MissingVolume} is refused all the same.
      */
     public static DataDirectory openMember(Path dataDir, Path dataLogDir, StorageOptions options) {
         return open(dataDir, dataLogDir, options, systemBootId(), true);
@@ -117,6 +118,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     }
 
     private static DataDirectory open(Path dataDir, Path dataLogDir, StorageOptions options, String bootId, boolean member) {
+        MissingVolume.refuse(dataDir, dataLogDir); // before the locks, which cannot be taken in a read-only mount point
         DirectoryLock lock = DirectoryLock.take("dataDir", dataDir);
         DirectoryLock logLock = lock;
         try {

@@ -5,8 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.lockstep.ensemble.core.SharedSettings;
-import org.lockstep.log.files.DataDirectoryException;
-import org.lockstep.log.files.DataDirectoryException.Kind;
 import org.lockstep.log.files.DataFiles;
 import org.lockstep.log.files.DirectoryFormat;
 import org.lockstep.log.files.DurableFiles;
@@ -115,8 +113,7 @@ final class DirectoryMaker {
         boolean isOwn = Files.isRegularFile(draft.resolve("FORMAT"))
                 && DirectoryFormat.read(draft).equals(DirectoryFormat.read(logDirectory));
         if (!isOwn) {
-            throw new DataDirectoryException(Kind.FOREIGN_FORMAT, logDirectory + " holds the log of another data directory, and "
-                    + held + " holds none: set dataDir to that log's directory, or dataLogDir to an empty one");
+            throw MissingVolume.ofState(held, logHeld);
         }
         DirectoryFormat.deleteDraft(logDirectory);
     }

@@ -14,12 +14,17 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.log.files.DataDirectoryException.Kind;
@@ -82,6 +87,7 @@ class SeparateLogTest {
 
     @Test
     void twoServersDoNotShareALogDirectory() {
+        DataDirectory.open(temp.resolve("data2"), SMALL).close();
         try (DataDirectory first = open()) {
             DataDirectoryException refusal = assertThrows(DataDirectoryException.class,
                     () -> DataDirectory.open(temp.resolve("data2"), logs, SMALL).close());
@@ -106,12 +112,68 @@ class SeparateLogTest {
         open().close();
     }
 
+    /** Both kinds of server refuse with this message, and leave every file where it is. */
+    private void assertLeftAlone(String message) throws IOException {
+        List<Path> before = files();
+        for (Executable open : List.<Executable>of(() -> open().close(), () -> DataDirectory.openMember(data, logs, SMALL).close())) {
+            DataDirectoryException refusal = assertThrows(DataDirectoryException.class, open);
+            assertFalse(refusal.isDamage(), refusal.getMessage());
+            assertTrue(refusal.getMessage().startsWith(message), refusal.getMessage());
+            assertEquals(before, files());
+        }
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.walk(temp)) {
+            return files.sorted().toList();
+        }
+    }
+
     @Test
-    void aLogThatIsGoneIsDamage() throws IOException {
+    void aMissingVolumeIsNotDamage() throws IOException {
         open().close();
-        Files.move(logs, temp.resolve("elsewhere"));
+        Path volume = Files.move(logs, temp.resolve("elsewhere"));
+        assertLeftAlone("dataLogDir " + logs + " holds no log");
+        Files.createDirectory(logs);
+        assertLeftAlone("dataLogDir " + logs + " holds no log");
+        Files.move(volume, logs, StandardCopyOption.REPLACE_EXISTING);
+
+        Files.move(data, volume);
+        assertLeftAlone("dataDir " + data + " holds no data");
+        Files.move(volume, data);
+        open().close();
+    }
+
+    @Test
+    void theWrongVolumeIsNotDamage() throws IOException {
+        open().close();
+        logs = temp.resolve("logs2");
+        DataDirectory.open(temp.resolve("data2"), logs, SMALL).close();
+        assertLeftAlone("dataLogDir " + logs + " holds the log of another data directory");
+    }
+
+    @Test
+    void aFileThatIsMissingFromAMountedVolumeIsDamage() throws IOException {
+        open().close();
+        Files.delete(logs.resolve("lockstep-3/log.mdb"));
         refused(logs, Kind.DAMAGED);
-        assertFalse(Files.exists(logs.resolve("lockstep-3")), "a new log was made in place of the lost one");
+        try (DataDirectory directory = DataDirectory.openMember(data, logs, SMALL)) {
+            assertTrue(directory.isReplacement());
+        }
+        // The quarantined log belongs to the former disk, and says nothing about this one.
+        Files.move(logs.resolve("lockstep-3"), temp.resolve("elsewhere"));
+        assertLeftAlone("dataLogDir " + logs + " holds no log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"damaged-20260101-000000/lockstep-3", "server-2-id"})
+    void aMemberThatCrashedAfterMovingItsLogAsideGoesOn(String folder) throws IOException {
+        open().close();
+        Files.createDirectories(logs.resolve(folder).getParent());
+        Files.move(logs.resolve("lockstep-3"), logs.resolve(folder));
+        try (DataDirectory directory = DataDirectory.openMember(data, logs, SMALL)) {
+            assertTrue(directory.isReplacement());
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.UUID;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Founding;
+import org.lockstep.log.MissingVolume;
 import org.lockstep.log.files.StorageOptions;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
@@ -40,6 +41,8 @@ final class ZooKeeperTakeover {
     static void run(ServerConfig config) throws StartException {
         try {
             if (ZooKeeperData.isIn(config.dataDir(), config.dataLogDir())) {
+                // After a takeover, ZooKeeper's files in one directory alone would look damaged, or be imported again.
+                MissingVolume.refuse(config.dataDir(), config.dataLogDir());
                 new ZooKeeperTakeover(config).run();
             }
         } catch (ZooKeeperDataException e) {

@@ -13,6 +13,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.lockstep.log.MissingVolume;
+import org.lockstep.log.files.DataDirectoryException;
 import org.lockstep.server.config.ServerConfig;
 
 /** Whether the directories can be written, what space they have, and how long a flush takes there. */
@@ -26,6 +28,11 @@ final class DiskCheck {
     private DiskCheck() {}
 
     static void run(ServerConfig config, Report report) {
+        try {
+            MissingVolume.refuse(config.dataDir(), config.dataLogDir());
+        } catch (DataDirectoryException e) {
+            report.fail("disk", e.getMessage());
+        }
         for (Path directory : new LinkedHashSet<>(List.of(config.dataDir(), config.dataLogDir()))) {
             try {
                 look(directory, directory.equals(config.dataLogDir()), report);

@@ -77,6 +77,13 @@ class DoctorTest {
     }
 
     @Test
+    void aMissingVolumeIsNamed() throws IOException {
+        DataDirectory.open(directory.resolve("data"), directory.resolve("elsewhere"), StorageOptions.DEFAULT).close();
+        assertSays(examine("dataLogDir=" + directory.resolve("log")), "FAIL +disk +dataLogDir .* holds no log, .*");
+        assertFalse(healthy);
+    }
+
+    @Test
     void allThatIsWrongWithAConfigurationIsNamed() throws IOException {
         String text = examine("reads=fast", "watchBytes=1");
         assertFalse(healthy);

@@ -110,7 +110,7 @@ public final class Recovery implements AutoCloseable {
             int serverId, @Nullable String serverLines, Survivor.Settings settings, Instant now) throws IOException {
         if (!hasData()) {
             throw new RecoveryException(directory.dataDir() + " contains no Lockstep data: run this on a server whose"
-                    + " disk survived, or use --join");
+                    + " disk survived, use --join, or mount the volume of dataDir");
         }
         try (Survivor survivor = Survivor.replay(directory, begin(), settings)) {
             Findings findings = survivor.findings();

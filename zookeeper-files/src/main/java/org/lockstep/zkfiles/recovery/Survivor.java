@@ -2,6 +2,7 @@ package org.lockstep.zkfiles.recovery;
 
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -119,6 +120,11 @@ public final class Survivor implements AutoCloseable {
     }
 
     private void replayLog() throws IOException {
+        if (Files.notExists(source.logPath())) {
+            damagedLog("dataLogDir " + source.dataLogDir() + " holds no log; if its volume still exists, mount it"
+                    + " instead of going on");
+            return;
+        }
         DataFiles copy = source.copyLog(scratch.resolve("log"), work.bootId());
         try (LogSalvage log = openLog(copy)) {
             if (log == null || found == null) {
