@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.FrontendRig.Server;
 import org.lockstep.frontend.config.SessionPasswords;
+import org.lockstep.state.DigestAuth;
+import org.lockstep.state.Identities;
+import org.lockstep.state.MigrationRequest;
 import org.lockstep.state.SessionOwner;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
@@ -207,6 +211,54 @@ class MovingSessionsTest {
             assertTrue(stray.hello(false).isClosedWithoutAWord());
         }
         assertEquals(ordered + 1, rig.orderedCount(), "alone, nobody needs to be asked");
+    }
+
+    private static RawClient fromAnotherEnsemble(Server server) throws Exception {
+        RawClient client = server.client();
+        client.sessionId = 77;
+        client.password = SessionPasswords.ZOOKEEPERS.of(client.sessionId);
+        client.lastZxid = 5L << Integer.SIZE;
+        return client;
+    }
+
+    @Test
+    void aClientThatIsAheadOfTheWholeEnsembleIsExpiredWhateverItsPassword() throws Exception {
+        try (RawClient old = fromAnotherEnsemble(one); RawClient otherSecret = fromAnotherEnsemble(two)) {
+            otherSecret.password = new byte[16];
+            assertEquals(0, old.hello(false).welcomed().timeoutMillis);
+            assertEquals(0, otherSecret.hello(false).welcomed().timeoutMillis);
+        }
+    }
+
+    @Test
+    void aLaggingObserverDoesNotExpireAClientThatIsAheadOfIt() throws Exception {
+        rig.beginView(List.of(two), one);
+        two.lag(true);
+        try (RawClient before = one.connect(); RawClient after = two.client()) {
+            assertEquals(ErrorCode.OK, before.create("/a", 0));
+            after.as(before).hello(false);
+            rig.awaitOrdered(3);
+            assertFalse(after.hasInput());
+            two.lag(false);
+            assertEquals(before.sessionId, after.welcomed().sessionId);
+            assertEquals(ErrorCode.OK, after.exists("/a"));
+        }
+    }
+
+    @Test
+    void clientsOfZooKeeperKeepTheirSessionsDuringALiveMigrationAndAfterItIsCancelled() throws Exception {
+        MigrationRequest request = new MigrationRequest();
+        byte[] superUser = new Identities(List.of(DigestAuth.SUPER)).encoded();
+        try (RawClient tool = one.connect()) {
+            for (byte[] step : List.of(request.begin(9, "zk"), request.cancel(), request.clear(9, 100))) {
+                rig.run(() -> one.submit(reply -> assertEquals(ErrorCode.OK, reply.err), OpCode.MIGRATE, tool.sessionId, 0, 0,
+                        superUser, step, 0, step.length));
+                try (RawClient client = fromAnotherEnsemble(two)) {
+                    assertTrue(client.hello(false).isClosedWithoutAWord());
+                }
+            }
+            rig.everywhere(state -> assertFalse(state.isFollower()));
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.Identities;
+import org.lockstep.state.MigrationStatus;
 import org.lockstep.state.Reply;
 import org.lockstep.state.StateMachine;
 import org.lockstep.wire.ErrorCode;
@@ -63,7 +64,7 @@ public final class Handshakes {
     public void connect(Connection connection, ConnectRequest request) {
         if (request.lastZxidSeen() <= state.lastZxid()) {
             admit(connection, request);
-        } else if (sessions.isAlone() && !returns(request)) {
+        } else if (sessions.isAlone() && !mayExpire(request)) {
             refuseAsBehind(connection, request);
         } else {
             // Another server may be ahead: wait until what was ordered before now is applied here, then there is no doubt.
@@ -78,12 +79,36 @@ public final class Handshakes {
         }
         if (request.lastZxidSeen() <= state.lastZxid()) {
             admit(connection, request);
-        } else if (returns(request) && !state.isFollower()) {
+        } else if (!mayExpire(request)) {
+            refuseAsBehind(connection, request);
+        } else if (returns(request)) {
             // The session is ours, and no server is ahead: the disks are older copies, and would give out that zxid again.
             expireAsLost(connection, request);
         } else {
-            refuseAsBehind(connection, request);
+            expireAsUnknown(connection, request);
         }
+    }
+
+    /**
+     * Whether a client that is ahead of the whole ensemble has a session to lose here. During a live migration, and after a
+     * cancelled one, its connect string may also list the ZooKeeper where that session is alive.
+     */
+    private boolean mayExpire(ConnectRequest request) {
+        if (request.sessionId() == 0 || state.isFollower()) {
+            return false;
+        }
+        MigrationStatus migration = state.migration();
+        return migration.copyId() == 0 || migration.phase() == MigrationStatus.Phase.TAKEN_OVER || returns(request);
+    }
+
+    /** No server will ever accept this client's zxid, and it keeps trying until it hears that its session has expired. */
+    private void expireAsUnknown(Connection connection, ConnectRequest request) {
+        LOG.info(connection.channel.refused(Refusal.CLIENT_AHEAD),
+                "Telling {} that session 0x{} has expired: it has seen zxid 0x{}, but the whole ensemble is at 0x{}. The data "
+                + "was wiped or restored, or the client comes from another ensemble",
+                connection.channel.remoteAddress(), Long.toHexString(request.sessionId()),
+                Long.toHexString(request.lastZxidSeen()), Long.toHexString(state.lastZxid()));
+        connection.channel.refuseSession();
     }
 
     private void refuseAsBehind(Connection connection, ConnectRequest request) {
