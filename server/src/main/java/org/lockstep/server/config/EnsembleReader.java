@@ -162,8 +162,8 @@ final class EnsembleReader {
         } catch (CharConversionException e) {
             throw new ConfigException(myIdFile + ": " + e.getMessage(), e);
         } catch (NoSuchFileException e) {
-            throw new ConfigException(myIdFile + ": no such file; it must contain the id of this server: write one of "
-                + ids() + " into it, or mount the volume of dataDir if it is missing", e);
+            throw new ConfigException(myIdFile + ": no such file; it must contain the id of this server: mount the volume of dataDir if "
+                + "it is missing, or write one of " + ids() + " into it", e);
         } catch (IOException e) {
             throw new ConfigException(myIdFile + ": cannot be read (" + e + "); make it a readable file with one of " + ids()
                 + " in it", e);

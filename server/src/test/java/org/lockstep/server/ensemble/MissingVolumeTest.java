@@ -48,7 +48,8 @@ class MissingVolumeTest {
 
     /** Returns where the volume's files are meanwhile. */
     private Path unmount(Path directory) throws IOException {
-        return Files.move(directory, Files.createTempDirectory(temp, "unmounted").resolve("volume"));
+        return Files.move(
+                directory, Files.createTempDirectory(temp, "unmounted").resolve("volume"));
     }
 
     private void mount(Path volume, Path directory) throws IOException {
