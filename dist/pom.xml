@@ -12,6 +12,8 @@
     <home>${project.build.directory}/lockstep-${project.version}</home>
     <!-- What only the command line needs. These go to lib/cli/, which is not on the server's class path. -->
     <cli.groupIds>org.apache.zookeeper,org.apache.yetus,org.jline,info.picocli,commons-cli,commons-io</cli.groupIds>
+    <!-- The RDMA bridge is compiled for this machine. The profiles cover the names that differ between Java and Debian. -->
+    <deb.architecture>${os.arch}</deb.architecture>
   </properties>
 
   <dependencies>
@@ -161,6 +163,7 @@
           <systemPropertyVariables>
             <lockstep.version>${project.version}</lockstep.version>
             <lockstep.commit>${lockstep.commit}</lockstep.commit>
+            <deb.architecture>${deb.architecture}</deb.architecture>
             <lockstep.localRepository>${settings.localRepository}</lockstep.localRepository>
           </systemPropertyVariables>
         </configuration>
@@ -193,7 +196,7 @@
             <phase>package</phase>
             <goals><goal>jdeb</goal></goals>
             <configuration>
-              <deb>${project.build.directory}/lockstep_${project.version}_all.deb</deb>
+              <deb>${project.build.directory}/lockstep_${project.version}_${deb.architecture}.deb</deb>
               <controlDir>${basedir}/src/deb/control</controlDir>
               <skipPOMs>false</skipPOMs>
               <snapshotExpand>false</snapshotExpand>
@@ -266,4 +269,22 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>deb-arm64</id>
+      <activation><os><arch>aarch64</arch></os></activation>
+      <properties><deb.architecture>arm64</deb.architecture></properties>
+    </profile>
+    <profile>
+      <id>deb-ppc64el</id>
+      <activation><os><arch>ppc64le</arch></os></activation>
+      <properties><deb.architecture>ppc64el</deb.architecture></properties>
+    </profile>
+    <profile>
+      <id>deb-amd64</id>
+      <activation><os><arch>x86_64</arch></os></activation>
+      <properties><deb.architecture>amd64</deb.architecture></properties>
+    </profile>
+  </profiles>
 </project>

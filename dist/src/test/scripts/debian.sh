@@ -4,6 +4,7 @@ command=$(readlink -f "$(command -v java)")
 export JAVA_HOME=${command%/bin/java}
 
 say install
+[[ $(dpkg-deb --field /tmp/given/*.deb Architecture) == "$(dpkg --print-architecture)" ]]
 # The JVM of this machine need not come from a Debian package.
 dpkg --force-depends -i /tmp/given/*.deb
 [[ $(stat -c %U:%a /var/lib/lockstep) == lockstep:750 ]]

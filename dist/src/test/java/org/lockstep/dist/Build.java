@@ -10,7 +10,8 @@ final class Build {
     static final Path DIST = Path.of(System.getProperty("basedir"));
     static final Path ROOT = DIST.getParent();
     static final Path TARBALL = DIST.resolve("target/lockstep-" + VERSION + ".tar.gz");
-    static final Path DEB = DIST.resolve("target/lockstep_" + VERSION + "_all.deb");
+    static final Path DEB =
+            DIST.resolve("target/lockstep_" + VERSION + "_" + System.getProperty("deb.architecture") + ".deb");
     static final Path SHADED_JAR = ROOT.resolve("testing/target/lockstep-testing-" + VERSION + ".jar");
     static final Path OLDEST_SLF4J = DIST.resolve("target/oldest/slf4j-api.jar");
 
