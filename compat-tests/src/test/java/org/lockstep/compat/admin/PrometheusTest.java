@@ -170,7 +170,7 @@ class PrometheusTest {
     void everyPanelHasAValue() throws Exception {
         List<String> queries = new ArrayList<>();
         for (JsonNode query : JSON.readTree(CONF.resolve("grafana-dashboard.json").toFile()).findValues("expr")) {
-            queries.add(query.textValue().replace("$__rate_interval", "20s").replace("$job", "zk"));
+            queries.add(query.textValue().replace("$__rate_interval", "20s").replace("$job", "zk").replace("$namespace", ""));
         }
         assertTrue(queries.size() > 30, queries.toString());
         for (String query : queries) {
