@@ -5,12 +5,13 @@ FROM eclipse-temurin:17-jre
 ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \
     ZOOCFGDIR=/conf PATH=$PATH:/lockstep/bin
 
-# For transport=rdma.
+# Probes and hooks use nc, wget and curl, as in the official image. The libraries are for transport=rdma.
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends librdmacm1 libibverbs1 ibverbs-providers \
+    && apt-get install -y --no-install-recommends netcat-openbsd wget curl ca-certificates \
+        librdmacm1 libibverbs1 ibverbs-providers \
     && rm -rf /var/lib/apt/lists/*
 
-COPY src/docker/docker-entrypoint.sh /
+COPY src/docker/docker-entrypoint.sh src/docker/wait-until-stoppable.sh /
 ADD target/lockstep-*.tar.gz /
 # The user has uid 1000, as in ZooKeeper's official image; Ubuntu's base image gives that number to a user of its own.
 # Group 0 may write too, because Docker and OpenShift put a user without a passwd entry in that group.
@@ -25,6 +26,8 @@ RUN mv /lockstep-* /lockstep \
 ARG COMMIT=unknown
 LABEL org.opencontainers.image.title=Lockstep org.opencontainers.image.version=0.4.0 org.opencontainers.image.revision=$COMMIT
 
+# Probes written for the official image run bin/zkServer.sh.
+WORKDIR /lockstep
 VOLUME ["/data", "/datalog", "/logs"]
 # client port, the two server ports, admin server
 EXPOSE 2181 2888 3888 8080

@@ -2,9 +2,7 @@
 # Clients connect to localhost:2181,localhost:2182,localhost:2183
 x-server: &server
   image: lockstep
-  build:
-    context: ../..
-    dockerfile: src/docker/Dockerfile
+  pull_policy: never
   restart: unless-stopped
   healthcheck: {test: [CMD, zkServer.sh, status], interval: 5s}
 x-environment: &environment
@@ -13,6 +11,10 @@ x-environment: &environment
 services:
   zoo1:
     <<: *server
+    # Builds the image for all three. Parallel builds of one tag would collide.
+    build:
+      context: ../..
+      dockerfile: src/docker/Dockerfile
     ports: ["2181:2181"]
     environment: {<<: *environment, ZOO_MY_ID: 1}
     volumes: ["data1:/data", "log1:/datalog"]

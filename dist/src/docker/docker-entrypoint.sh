@@ -4,7 +4,8 @@
 set -eu
 
 CONF=${ZOO_CONF_DIR:-/conf}
-export ZOOCFGDIR=$CONF
+# The image sets it to /conf. Another value is the user's own directory.
+[[ ${ZOOCFGDIR:-/conf} != /conf ]] || export ZOOCFGDIR=$CONF
 DATA=${ZOO_DATA_DIR:-/data}
 DATA_LOG=${ZOO_DATA_LOG_DIR:-/datalog}
 LOGS=${ZOO_LOG_DIR:-/logs}
@@ -48,8 +49,20 @@ join() {
     done
 }
 
+# Prints the words of ZOO_SERVERS and ZOO_CFG_EXTRA. As in the official image, either may hold any setting.
+listed_settings() {
+    local -a words
+    read -r -d '' -a words <<<"${ZOO_SERVERS:-} ${ZOO_CFG_EXTRA:-}" || :
+    ((${#words[@]} == 0)) || printf '%s\n' "${words[@]}"
+}
+
+# Whether one of those settings starts with this regular expression.
+lists() {
+    grep -Eiq "^($1)" <<<"$(listed_settings)"
+}
+
 print_config() {
-    local server setting
+    local standalone=${ZOO_STANDALONE_ENABLED:-true}
     cat <<CONFIG
 dataDir=$DATA
 dataLogDir=$DATA_LOG
@@ -59,18 +72,15 @@ syncLimit=${ZOO_SYNC_LIMIT:-2}
 autopurge.snapRetainCount=${ZOO_AUTOPURGE_SNAPRETAINCOUNT:-3}
 autopurge.purgeInterval=${ZOO_AUTOPURGE_PURGEINTERVAL:-0}
 maxClientCnxns=${ZOO_MAX_CLIENT_CNXNS:-60}
-standaloneEnabled=${ZOO_STANDALONE_ENABLED:-true}
+standaloneEnabled=$standalone
 admin.enableServer=${ZOO_ADMINSERVER_ENABLED:-true}
 CONFIG
-    if [[ -z ${ZOO_SERVERS:-} ]]; then
+    if ! lists 'server\.|dynamicConfigFile='; then
+        if [[ ${standalone,,} == false ]] || lists standaloneEnabled=false; then
+            echo "server.${ZOO_MY_ID:-1}=localhost:2888:3888"
+        fi
         echo clientPort=2181
     fi
-    # Lists of words, as in the official image.
-    for server in ${ZOO_SERVERS:-}; do
-        # The client port may be missing, as in files of ZooKeeper 3.4.
-        [[ $server == *';'* ]] || server+=';2181'
-        echo "$server"
-    done
     if [[ -n ${ZOO_4LW_COMMANDS_WHITELIST:-} ]]; then
         echo "4lw.commands.whitelist=$ZOO_4LW_COMMANDS_WHITELIST"
     fi
@@ -78,10 +88,12 @@ CONFIG
         echo "DigestAuthenticationProvider.superDigest=super:$(digest "super:$(head -n 1 "$ZOO_SUPER_PASSWORD_FILE")")"
         echo reconfigEnabled=true
     fi
-    set -f
-    for setting in ${ZOO_CFG_EXTRA:-}; do
-        echo "$setting"
-    done
+    if lists 'clientPort=|secureClientPort='; then
+        listed_settings
+    else
+        # Server lines may lack the client port, as in files of ZooKeeper 3.4.
+        listed_settings | sed '/^server\.[^;]*$/s/$/;2181/'
+    fi
 }
 
 if [[ -n ${ZOO_SELF:-} ]] && ! is_listed; then
@@ -105,6 +117,8 @@ if [[ ! -e $CONF/zoo.cfg ]]; then
     fi
     rm -f "$config"
     print_config >"$config"
+    # The command may edit the file. Some volumes do not let root change the owner.
+    ((EUID != 0)) || chown zookeeper:zookeeper "$config" 2>/dev/null || :
 fi
 [[ -e $DATA/myid || ! -w $DATA ]] || echo "${ZOO_MY_ID:-1}" >"$DATA/myid"
 

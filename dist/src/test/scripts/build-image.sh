@@ -16,9 +16,17 @@ while read -r instruction rest; do
             eval "export $rest"
             for assignment in $rest; do image_variables+=("${assignment%%=*}"); done
             ;;
-        'COPY src/docker/docker-entrypoint.sh /') cp /tmp/given/docker-entrypoint.sh / ;;
+        'COPY src/docker/'*' /')
+            for file in ${rest% /}; do cp "/tmp/given/${file##*/}" /; done
+            ;;
+        'WORKDIR '*) cd "$rest" || exit ;;
         'ADD target/lockstep-*.tar.gz /') tar -xzf /tmp/given/lockstep-*.tar.gz -C / ;;
-        'RUN apt-get '*) ;; # There is no network here.
+        'RUN apt-get '*)
+            # There is no network here, so this machine's programs stand in, but only for packages that the image installs.
+            for tool in netcat-openbsd:nc wget:wget curl:curl; do
+                [[ $rest == *" ${tool%:*} "* ]] || rm -f "/usr/bin/${tool#*:}"
+            done
+            ;;
         'RUN '*) sh -c "$rest" </dev/null ;;
         'FROM '* | 'ARG '* | 'LABEL '* | 'VOLUME '* | 'EXPOSE '* | 'ENTRYPOINT '* | 'CMD '* | ' ') ;;
         *)

@@ -23,9 +23,12 @@ until grep -q 'serves ZooKeeper clients' /tmp/server.log; do
     sleep 0.1
 done
 zkCli.sh get /hello 2>/dev/null | grep world
-exec 3<>/dev/tcp/127.0.0.1/2181
-printf conf >&3
-grep -E '^(tickTime|maxSessionTimeout|fsyncPolicy|dataDir)=' <&3
+echo conf | nc 127.0.0.1 2181 | grep -E '^(tickTime|maxSessionTimeout|fsyncPolicy|dataDir)='
+# Probes that were written for the official image.
+[[ $(echo ruok | nc -w 20 localhost 2181) == imok ]]
+wget -q --no-proxy -O - http://localhost:8080/commands/ruok | grep '"command"'
+curl -sf --noproxy '*' http://localhost:8080/commands/ruok | grep '"command"'
+bin/zkServer.sh status
 # What the manifests for Kubernetes ask.
 for path in live ready; do
     exec 4<>/dev/tcp/127.0.0.1/8080
@@ -34,11 +37,56 @@ for path in live ready; do
 done
 [[ $(</data/myid) == 2 ]]
 [[ $(stat -c %U:%u:%g /proc/$server) == zookeeper:1000:1000 ]]
-kill "$server"
+zkCli.sh create /last write 2>&1 | grep Created
+kill -9 "$server"
 wait "$server" || true
 
-say_servers() { rm /conf/zoo.cfg; ZOO_SERVERS=$1 /docker-entrypoint.sh grep ^server /conf/zoo.cfg; }
-say_servers 'server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888'
+# serve PORT [VARIABLE=VALUE]...: starts a server with a new zoo.cfg, and waits until it takes clients on that port.
+serve() {
+    rm -f /conf/zoo.cfg
+    env "${@:2}" /docker-entrypoint.sh zkServer.sh start-foreground >/tmp/server.log 2>&1 &
+    server=$!
+    until echo srvr | nc 127.0.0.1 "$1" | grep '^Mode:'; do
+        kill -0 "$server" || { cat /tmp/server.log; exit 1; }
+        sleep 0.1
+    done
+}
+
+# Only /data is a volume, and the killed container is replaced.
+mkdir /tmp/volume
+mv /datalog/* /tmp/volume
+/docker-entrypoint.sh zkServer.sh start-foreground || echo "without its log: exit code $?"
+/docker-entrypoint.sh zkServer.sh recover --dry-run | grep -A 1 'dataLogDir /datalog holds no log' | grep 'Later writes are lost'
+mv /tmp/volume/* /datalog
+serve 2181
+zkCli.sh get /last 2>/dev/null | grep -x write
+kill -9 "$server"
+wait "$server" || true
+
+rm -r /data/* /datalog/*
+serve 2181 ZOO_STANDALONE_ENABLED=false ZOO_CFG_EXTRA=bootstrap.wait=0
+kill -9 "$server"
+wait "$server" || true
+
+# expect LINES [VARIABLE=VALUE]...: the lines about servers and ports that these variables give.
+expect() {
+    rm /conf/zoo.cfg
+    found=$(env "${@:2}" /docker-entrypoint.sh grep -E '^server|Port=|^group|^dynamic' /conf/zoo.cfg | xargs)
+    [[ $found == "$1" ]] || { echo "${*:2} gives '$found' instead of '$1'"; exit 1; }
+}
+expect 'clientPort=2181'
+expect 'server.2=localhost:2888:3888 clientPort=2181' ZOO_STANDALONE_ENABLED=FALSE
+expect 'server.2=localhost:2888:3888 clientPort=2181' ZOO_CFG_EXTRA=standaloneEnabled=false
+expect 'server.1=a:1:2;3 server.2=[::1]:1:2;2181' ZOO_SERVERS=$'server.1=a:1:2;3\n server.2=[::1]:1:2'
+expect 'server.1=a:1:2;2181 group.1=1' ZOO_SERVERS='server.1=a:1:2 group.1=1'
+expect 'server.1=a:1:2 clientPort=2182' ZOO_SERVERS='server.1=a:1:2 clientPort=2182'
+expect 'server.1=a:1:2 clientPort=2182' ZOO_SERVERS=server.1=a:1:2 ZOO_CFG_EXTRA=clientPort=2182
+expect 'server.1=a:1:2 secureClientPort=2281' ZOO_SERVERS=server.1=a:1:2 ZOO_CFG_EXTRA=secureClientPort=2281
+expect 'server.1=a:1:2;2182' ZOO_CFG_EXTRA='server.1=a:1:2;2182'
+expect 'dynamicConfigFile=/d' ZOO_STANDALONE_ENABLED=false ZOO_CFG_EXTRA=dynamicConfigFile=/d
+/docker-entrypoint.sh test -w /conf/zoo.cfg
+[[ $(ZOOCFGDIR=/mine /docker-entrypoint.sh printenv ZOOCFGDIR) == /mine ]]
+[[ $(ZOO_CONF_DIR=/tmp/conf /docker-entrypoint.sh printenv ZOOCFGDIR) == /tmp/conf ]]
 
 # A server that the list lacks adds itself to the ensemble that runs.
 password=/tmp/password

@@ -36,6 +36,7 @@ final class Commands {
         all.add(Build.TARBALL);
         all.add(Build.DIST.resolve("src/docker/Dockerfile"));
         all.add(Build.DIST.resolve("src/docker/docker-entrypoint.sh"));
+        all.add(Build.DIST.resolve("src/docker/wait-until-stoppable.sh"));
         all.add(SCRIPTS.resolve("build-image.sh"));
         all.add(SCRIPTS.resolve("container.sh"));
         return onScratchMachine(script, directories, all.toArray(Path[]::new));

@@ -33,7 +33,7 @@ class PackagesTest {
         String said = Commands.withImage("image.sh", List.of());
         for (String line : List.of("Created /hello", "world", "dataDir=/data/lockstep-3", "tickTime=1500", "maxSessionTimeout=50000", "fsyncPolicy=no-sync",
                 "live: HTTP/1.1 200 OK", "ready: HTTP/1.1 200 OK",
-                "server.1=zoo1:2888:3888;2181", "server.2=zoo2:2888:3888;2181",
+                "without its log: exit code 3", "write", "Mode: leader",
                 "server.2=127.0.0.1:2988:3988:participant;0.0.0.0:2181", "one voter cannot be left: 17")) {
             assertTrue(said.lines().anyMatch(line::equals), line + " is not in:\n" + said);
         }
