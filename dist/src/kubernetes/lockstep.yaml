@@ -29,6 +29,18 @@ spec:
     - {name: server, port: 2888}
     - {name: election, port: 3888}
 ---
+# Lists the pods that are ready and not terminating, for the preStop hook.
+apiVersion: v1
+kind: Service
+metadata:
+  name: lockstep-ready
+  labels: {app: lockstep}
+spec:
+  clusterIP: None
+  selector: {app: lockstep}
+  ports:
+    - {name: server, port: 2888}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -53,7 +65,8 @@ spec:
     metadata:
       labels: {app: lockstep}
     spec:
-      terminationGracePeriodSeconds: 60
+      # How long a deleted pod keeps running while the ensemble has no quorum without it.
+      terminationGracePeriodSeconds: 86400
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -103,14 +116,20 @@ spec:
             - {name: server, containerPort: 2888}
             - {name: election, containerPort: 3888}
             - {name: admin, containerPort: 8080}
+          lifecycle:
+            preStop:
+              exec:
+                command: [/wait-until-stoppable.sh, http, lockstep-ready]
           startupProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 2
             failureThreshold: 300
+            terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 10
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 2

@@ -56,6 +56,9 @@ disruptionBudget:
   enabled: true
   maxUnavailable: 1
 
+# How long a deleted pod keeps running while the ensemble has no quorum without it.
+terminationGracePeriodSeconds: 86400
+
 # On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true

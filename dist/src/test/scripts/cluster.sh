@@ -8,6 +8,12 @@ echo 1 >/proc/sys/net/ipv4/ip_forward
 ip address add 10.42.0.1/32 dev lo
 ip route add blackhole 10.42.0.0/16
 
+# Each pod mounts its own directory there.
+mkdir /run/pod
+echo '127.0.0.1 localhost' >/run/pod/hosts
+ln -sf /run/pod/hosts /etc/hosts
+sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
+
 key=(-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2)
 openssl req -x509 "${key[@]}" -subj /CN=ca -keyout /tmp/ca.key -out /tmp/ca.crt 2>/dev/null
 for name in first renewed; do

@@ -31,3 +31,15 @@ spec:
     {{- if .Values.metrics.enabled }}
     - {name: metrics, port: 7000}
     {{- end }}
+---
+# Lists the pods that are ready and not terminating, for the preStop hook.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "lockstep.name" . }}-ready
+  labels: {{- include "lockstep.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  selector: {{- include "lockstep.selector" . | nindent 4 }}
+  ports:
+    - {name: server, port: 2888}

@@ -1,5 +1,6 @@
 {{- $name := include "lockstep.name" . }}
-{{- $scheme := eq (toString (get .Values.config "admin.forceHttps")) "true" | ternary ", scheme: HTTPS" "" }}
+{{- $https := eq (toString (get .Values.config "admin.forceHttps")) "true" }}
+{{- $scheme := $https | ternary ", scheme: HTTPS" "" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -22,7 +23,8 @@ spec:
         {{- end }}
     spec:
       {{- include "lockstep.pod" . | nindent 6 }}
-      terminationGracePeriodSeconds: 60
+      {{- /* With --reuse-values, a release of an earlier chart lacks the value. */}}
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 86400 | int }}
       {{- with .Values.topologySpreadConstraints }}
       topologySpreadConstraints: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -63,14 +65,20 @@ spec:
             {{- if .Values.metrics.enabled }}
             - {name: metrics, containerPort: 7000}
             {{- end }}
+          lifecycle:
+            preStop:
+              exec:
+                command: [/wait-until-stoppable.sh, {{ $https | ternary "https" "http" }}, {{ $name }}-ready.{{ include "lockstep.domain" . }}]
           startupProbe:
             httpGet: {path: /health/live, port: admin{{ $scheme }}}
             periodSeconds: 2
             failureThreshold: 300
+            terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet: {path: /health/live, port: admin{{ $scheme }}}
             periodSeconds: 10
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             httpGet: {path: /health/ready, port: admin{{ $scheme }}}
             periodSeconds: 2

@@ -1,5 +1,6 @@
 package org.lockstep.dist;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class ChartScenarios {
             switch (scenario) {
                 case "scaling" -> scaling();
                 case "rolling" -> rollingUpdateWithTls();
-                case "manifest" -> install("lockstep", "client", new ZKClientConfig());
+                case "manifest" -> plainManifest();
                 default -> throw new IllegalArgumentException("unknown scenario " + scenario);
             }
             clients.close();
@@ -62,8 +63,12 @@ final class ChartScenarios {
     private void rollingUpdateWithTls() throws Exception {
         Map<String, String> first = certificate("first");
         cluster.createSecret("certificate", first);
-        install("tls", "client-tls", tlsClient(first));
-        upgrade("tls-changed");
+        install("released", "client-tls", tlsClient(first));
+        crashFirstPod();
+        assertFalse(cluster.beginUpgrade(manifests("tls")), "These pods would stop at once");
+        cluster.replace(0);
+        upgrade("tls");
+        upgradeWhileAPodIsDown("tls-changed");
         upgrade("tls-one");
 
         Pod pod = cluster.readyPods().get(0);
@@ -80,16 +85,50 @@ final class ChartScenarios {
                         .equals(renewed.get("tls.key") + renewed.get("tls.crt")));
     }
 
+    private void plainManifest() throws Exception {
+        install("lockstep", "client", new ZKClientConfig());
+        upgradeWhileAPodIsDown("lockstep-changed");
+    }
+
+    private void crashFirstPod() throws Exception {
+        cluster.pod(0).crash();
+        cluster.await("the first pod is not ready", () -> !cluster.readyPods().contains(cluster.pod(0)));
+        clients.awaitProgress();
+        cluster.await("two pods are ready", () -> cluster.readyPods().size() == 2);
+    }
+
+    private void upgradeWhileAPodIsDown(String name) throws Exception {
+        crashFirstPod();
+        assertTrue(cluster.beginUpgrade(manifests(name)));
+        cluster.reconcile();
+        Pod last = cluster.pod(2);
+        assertTrue(last.isTerminating());
+        cluster.await(
+                "the last pod waits or stops",
+                () -> !last.isAlive() || last.log().stream().anyMatch(line -> line.startsWith("preStop: waiting")));
+        assertTrue(last.isAlive(), "The update has taken the quorum");
+        clients.awaitProgress();
+        assertFalse(cluster.reconcile());
+        assertTrue(last.isAlive() && !cluster.pod(1).isTerminating());
+        cluster.replace(0);
+        finishUpgrade(name);
+    }
+
     private void install(String name, String portName, ZKClientConfig config) throws Exception {
         cluster.install(manifests(name));
         clients = new Clients(cluster, portName, config);
     }
 
     private void upgrade(String name) throws Exception {
-        List<Node> manifests = manifests(name);
-        int replicas = Integer.parseInt(Node.ofKind(manifests, "StatefulSet").text("spec/replicas"));
+        assertTrue(cluster.beginUpgrade(manifests(name)), "The hook has failed");
+        finishUpgrade(name);
+    }
+
+    private void finishUpgrade(String name) throws Exception {
+        int replicas =
+                Integer.parseInt(Node.ofKind(manifests(name), "StatefulSet").text("spec/replicas"));
         long began = System.nanoTime();
-        cluster.upgrade(manifests, clients::awaitProgress);
+        cluster.finishUpgrade(clients::awaitProgress);
         cluster.await("there are " + replicas + " members", () -> clients.members() == replicas);
         cluster.await("all pods are ready", () -> cluster.readyPods().size() == replicas);
         clients.awaitProgress();

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +39,7 @@ final class Cluster {
     private final ScheduledExecutorService background = Executors.newScheduledThreadPool(2);
     private volatile List<Pod> ready = List.of();
     private volatile Node statefulSet;
+    private volatile List<Node> services = List.of();
 
     /** Something that the test waits for. */
     interface Step {
@@ -54,9 +54,13 @@ final class Cluster {
     }
 
     private void probe() {
+        List<Pod> before = ready;
         ready = pods.values().stream()
                 .filter(pod -> pod.passes("readinessProbe"))
                 .toList();
+        if (!ready.equals(before)) {
+            writeHosts();
+        }
     }
 
     /** The endpoints of the clients' Service. */
@@ -74,35 +78,85 @@ final class Cluster {
 
     void install(List<Node> manifests) throws Exception {
         apply(manifests);
+        reconcile();
         publishAll();
         for (Pod pod : pods.values()) {
             awaitReady(pod);
         }
     }
 
-    /** @param progress waits until clients have written again */
-    void upgrade(List<Node> manifests, Step progress) throws Exception {
-        runHook(Node.ofKind(manifests, "Job"));
-        apply(manifests);
-        // The controller does not wait for surplus pods to end before it starts the rolling update.
-        List<Pod> surplus = List.copyOf(pods.tailMap(replicas()).values());
-        surplus.forEach(Pod::terminate);
-        for (int ordinal = replicas() - 1; ordinal >= 0; ordinal--) {
-            if (!pods.get(ordinal).template.equals(statefulSet.at("spec/template"))) {
-                delete(pods.get(ordinal));
-                create(ordinal);
+    /** Runs Helm's hook, if there is one, and applies the objects. Returns false if the hook fails. */
+    boolean beginUpgrade(List<Node> manifests) throws Exception {
+        for (Node job : Node.allOfKind(manifests, "Job")) {
+            if (!runHook(job)) {
+                return false;
             }
-            if (dnsDelay.isZero() && pods.values().stream().noneMatch(this::resolves)) {
+        }
+        apply(manifests);
+        return true;
+    }
+
+    /** @param progress waits until clients have written again */
+    void finishUpgrade(Step progress) throws Exception {
+        await("the rolling update ends", () -> {
+            boolean done = reconcile();
+            if (dnsDelay.isZero() && pods.values().stream().noneMatch(this::resolves) && noPodIsBeingReplaced()) {
                 progress.await();
                 publishAll();
             }
-            awaitReady(pods.get(ordinal));
+            return done;
+        });
+        if (dnsDelay.isZero()) {
+            publishAll();
         }
-        for (Pod pod : surplus) {
-            delete(pod);
+        for (Pod pod : pods.values()) {
+            awaitReady(pod);
         }
-        pods.tailMap(replicas()).clear();
         await("all names resolve", () -> pods.values().stream().allMatch(this::resolves));
+    }
+
+    private boolean noPodIsBeingReplaced() {
+        return pods.headMap(replicas()).values().stream().noneMatch(Pod::isTerminating);
+    }
+
+    /**
+     * One pass of the StatefulSet controller, without the feature gate MaxUnavailableStatefulSet. It creates and
+     * removes pods without waiting. It then deletes the last outdated pod if all later ones are ready, whatever the
+     * state of the earlier ones, and without asking the disruption budget. Returns whether nothing is left to do.
+     */
+    boolean reconcile() throws Exception {
+        for (Map.Entry<Integer, Pod> entry : pods.entrySet()) {
+            if (entry.getValue().isTerminating() && !entry.getValue().isAlive()) {
+                pods.remove(entry.getKey()).releaseAddress();
+            }
+        }
+        for (int ordinal = 0; ordinal < replicas(); ordinal++) {
+            if (!pods.containsKey(ordinal)) {
+                create(ordinal);
+            }
+        }
+        pods.tailMap(replicas()).values().forEach(Pod::terminate);
+        for (Pod pod : pods.headMap(replicas(), false).descendingMap().values()) {
+            if (!pod.template.equals(statefulSet.at("spec/template"))) {
+                pod.terminate();
+            }
+            if (!readyPods().contains(pod)) {
+                return false;
+            }
+        }
+        return pods.size() == replicas();
+    }
+
+    Pod pod(int ordinal) {
+        return pods.get(ordinal);
+    }
+
+    /** Like 'kubectl delete pod'. The new pod has the newest template. */
+    void replace(int ordinal) throws Exception {
+        delete(pods.get(ordinal));
+        create(ordinal);
+        publish(pods.get(ordinal));
+        awaitReady(pods.get(ordinal));
     }
 
     private int replicas() {
@@ -123,22 +177,19 @@ final class Cluster {
             assertEquals((statefulSet == null ? next : statefulSet).at(immutable), next.at(immutable));
         }
         statefulSet = next;
-        for (int ordinal = pods.size(); ordinal < replicas(); ordinal++) {
-            create(ordinal);
-        }
+        services = Node.allOfKind(manifests, "Service");
+        writeHosts();
     }
 
-    private void runHook(Node job) throws Exception {
+    private boolean runHook(Node job) throws Exception {
         assertTrue(job.map("metadata/annotations").get("helm.sh/hook").contains("pre-upgrade"));
         Pod pod = new Pod(job.text("metadata/name"), job.at("spec/template"), directory);
-        String service = " " + serviceName() + "\n";
-        pod.setHosts(String.join(
-                "", readyPods().stream().map(server -> server.ip + service).toList()));
+        pod.setHosts(hosts(pod));
         pod.start(sources);
         allPods.add(pod);
         await(pod.name + " ends", () -> !pod.isAlive());
-        assertEquals(0, pod.exitCode());
         pod.releaseAddress();
+        return pod.exitCode() == 0;
     }
 
     private void create(int ordinal) throws Exception {
@@ -178,19 +229,32 @@ final class Cluster {
     }
 
     private synchronized void writeHosts() {
-        String service = "." + statefulSet.text("spec/serviceName");
         try {
             for (Pod pod : pods.values()) {
-                // The kubelet writes a pod's own name to its hosts file.
-                Map<String, String> visible = new HashMap<>(records);
-                visible.put(pod.name, pod.ip);
-                List<String> lines = new ArrayList<>();
-                visible.forEach((name, ip) -> lines.add(ip + " " + name + service + DOMAIN + " " + name + service));
-                pod.setHosts(String.join("\n", lines) + "\n");
+                pod.setHosts(hosts(pod));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The names that this pod can resolve. A Service's name stands for its ready pods. */
+    private synchronized String hosts(Pod pod) {
+        // The kubelet writes a pod's own name to its hosts file.
+        Map<String, String> visible = new HashMap<>(records);
+        visible.put(pod.name, pod.ip);
+        StringBuilder lines = new StringBuilder("10.42.0.1 kubernetes.default.svc\n");
+        visible.forEach((name, ip) -> lines.append(record(ip, name + "." + statefulSet.text("spec/serviceName"))));
+        for (Node service : services) {
+            if (!service.at("spec/publishNotReadyAddresses").exists()) {
+                readyPods().forEach(server -> lines.append(record(server.ip, service.text("metadata/name"))));
+            }
+        }
+        return lines.toString();
+    }
+
+    private static String record(String ip, String name) {
+        return ip + " " + name + DOMAIN + " " + name + "\n";
     }
 
     /** Fails at once if a server exits by itself. */
@@ -198,7 +262,7 @@ final class Cluster {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.call()) {
             for (Pod pod : pods.values()) {
-                assertTrue(pod.isAlive() || pod.isTerminating(), pod.name + " has exited");
+                assertTrue(pod.isAlive() || pod.isTerminating() || pod.hasCrashed(), pod.name + " has exited");
             }
             assertTrue(System.nanoTime() < deadline, "Timed out waiting until " + what);
             Thread.sleep(POLL_MILLIS / 5);
@@ -213,10 +277,13 @@ final class Cluster {
     }
 
     void uninstall() throws Exception {
-        background.shutdownNow();
+        // The first pod is gone before the others' hooks run, so those would have to wait for it.
+        delete(pods.firstEntry().getValue());
+        pods.remove(pods.firstKey());
         pods.values().forEach(Pod::terminate);
         for (Pod pod : pods.values()) {
             delete(pod);
         }
+        background.shutdownNow();
     }
 }

@@ -39,6 +39,7 @@ class HelmChartTest {
                 storage: {size: 1Ti, className: fast}, resources: {limits: {memory: 8Gi}},
                 config: {jute.maxbuffer: 10000000, admin.forceHttps: true, superUser: 'a b: "c" #$(d)'},
                 superUser: {existingSecret: mine}, disruptionBudget: {maxUnavailable: 2},
+                terminationGracePeriodSeconds: 1000000,
                 tls: {enabled: true, existingSecret: certificate, clientAuth: want, allowPlaintext: true},
                 metrics: {serviceMonitor: {enabled: true, interval: 1m, labels: {release: prometheus}}},
                 podSecurityContext: {runAsUser: null}, nodeSelector: {disk: ssd}, tolerations: [{operator: Exists}],
@@ -54,6 +55,7 @@ class HelmChartTest {
                         "PodDisruptionBudget",
                         "Service",
                         "Service",
+                        "Service",
                         "ServiceMonitor",
                         "StatefulSet"),
                 KubernetesSchema.check(text).stream().sorted().toList());
@@ -67,6 +69,8 @@ class HelmChartTest {
         assertEquals("8Gi", set.text(CONTAINER + "resources/limits/memory"));
         assertEquals("1Ti", set.text("spec/volumeClaimTemplates/0/spec/resources/requests/storage"));
         assertEquals("HTTPS", set.text(CONTAINER + "readinessProbe/httpGet/scheme"));
+        assertEquals("https", set.text(CONTAINER + "lifecycle/preStop/exec/command/1"));
+        assertEquals("1000000", set.text(POD + "terminationGracePeriodSeconds"));
         assertFalse(set.at(POD + "securityContext/runAsUser").exists());
         assertEquals("b", set.named(CONTAINER + "env", "A").text("value"));
         assertEquals("s", set.named(POD + "volumes", "jaas").text("secret/secretName"));
@@ -94,6 +98,7 @@ class HelmChartTest {
         for (Map<String, String> selector : List.of(
                 services.get(0).map("spec/selector"),
                 services.get(1).map("spec/selector"),
+                services.get(2).map("spec/selector"),
                 Node.ofKind(objects, "StatefulSet").map("spec/selector/matchLabels"),
                 Node.ofKind(objects, "PodDisruptionBudget").map("spec/selector/matchLabels"))) {
             assertTrue(selects(selector, server) && !selects(selector, hook), selector.toString());
@@ -112,6 +117,13 @@ class HelmChartTest {
 
     private static boolean selects(Map<String, String> selector, Map<String, String> labels) {
         return labels.entrySet().containsAll(selector.entrySet());
+    }
+
+    /** 'helm upgrade --reuse-values' uses the defaults of the installed chart, which lack the newer values. */
+    @Test
+    void theGracePeriodIsLongWithoutItsValue() throws Exception {
+        Node set = Node.ofKind(Node.parse(render("terminationGracePeriodSeconds: null")), "StatefulSet");
+        assertEquals("86400", set.text(POD + "terminationGracePeriodSeconds"));
     }
 
     @ParameterizedTest
@@ -184,6 +196,10 @@ class HelmChartTest {
         for (Map.Entry<String, String> release : releases.entrySet()) {
             files.add(Files.writeString(directory.resolve(release.getKey() + ".yaml"), render(release.getValue())));
         }
+        files.add(Files.writeString(directory.resolve("released.yaml"), renderReleasedChart(TLS)));
+        files.add(Files.writeString(
+                directory.resolve("lockstep-changed.yaml"),
+                Files.readString(MANIFEST).replace("value: \"1000\"", "value: \"900\"")));
         String scenarios = System.getProperty("chart.scenarios", "scaling,rolling,manifest");
         files.add(Files.write(
                 directory.resolve("arguments"),
@@ -208,8 +224,28 @@ class HelmChartTest {
         return result.output();
     }
 
+    /** Needs the git history. */
+    private String renderReleasedChart(String values) throws Exception {
+        Path archive = directory.resolve("released.tgz");
+        Commands.succeed(List.of(
+                "git",
+                "-C",
+                Build.ROOT.toString(),
+                "archive",
+                "--prefix=lockstep/",
+                "--output=" + archive,
+                "75ac7951:dist/src/helm/lockstep"));
+        Commands.Result result = template(archive.toString(), values);
+        assertEquals(0, result.exitCode(), result.output());
+        return result.output();
+    }
+
     private Commands.Result template(String values) throws Exception {
+        return template(CHART, values);
+    }
+
+    private Commands.Result template(String chart, String values) throws Exception {
         Path file = Files.writeString(directory.resolve("values"), "{" + values + "}");
-        return Commands.run(List.of("helm", "template", "zk", CHART, "--namespace=test", "--values=" + file));
+        return Commands.run(List.of("helm", "template", "zk", chart, "--namespace=test", "--values=" + file));
     }
 }

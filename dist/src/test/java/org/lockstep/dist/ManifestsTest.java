@@ -18,7 +18,7 @@ class ManifestsTest {
     @Test
     void kubernetesKnowsEveryField() throws IOException {
         String manifests = Files.readString(SOURCE.resolve("kubernetes/lockstep.yaml"));
-        assertEquals(List.of("Service", "Service", "PodDisruptionBudget", "StatefulSet"), check(manifests));
+        assertEquals(List.of("Service", "Service", "Service", "PodDisruptionBudget", "StatefulSet"), check(manifests));
         assertThrows(IllegalArgumentException.class, () -> check(manifests.replace("volumeMounts:", "volumesMounted:")));
     }
 
@@ -35,6 +35,14 @@ class ManifestsTest {
     void composeNamesThreeServers() throws IOException {
         Map<String, Map<String, ?>> compose = new Yaml().load(Files.readString(SOURCE.resolve("docker/compose.yaml")));
         assertEquals(List.of("zoo1", "zoo2", "zoo3"), List.copyOf(compose.get("services").keySet()));
+    }
+
+    @Test
+    void composeBuildsItsImageOnceAndNeverPullsIt() throws IOException {
+        Node compose = Node.parse(Files.readString(SOURCE.resolve("docker/compose.yaml"))).get(0);
+        List<Node> services = compose.map("services").keySet().stream().map(name -> compose.at("services/" + name)).toList();
+        assertEquals(1, services.stream().filter(service -> service.at("build").exists()).count());
+        services.forEach(service -> assertEquals("lockstep never", service.text("image") + " " + service.text("pull_policy")));
     }
 
     private static List<String> check(String manifests) throws IOException {

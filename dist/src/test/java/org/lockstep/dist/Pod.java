@@ -1,5 +1,6 @@
 package org.lockstep.dist;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,6 +34,8 @@ final class Pod {
     private final Path directory;
     private volatile Process process;
     private volatile boolean terminating;
+    private volatile boolean crashed;
+    private Map<String, String> variables;
 
     Pod(String name, Node template, Path parent) throws IOException {
         this.name = name;
@@ -62,19 +66,23 @@ final class Pod {
             String mode = mount.at("readOnly").exists() ? "ro" : "rw";
             command.add(prepareVolume(mount, sources) + ":" + mount.text("mountPath") + ":" + mode);
         }
+        command.add(directory + ":/run/pod:ro");
         command.add("--");
         ProcessBuilder builder = new ProcessBuilder();
-        Map<String, String> variables = builder.environment();
-        setVariables(variables);
+        variables = builder.environment();
+        setVariables();
         container.list("command").forEach(word -> command.add(expand(word.text(), variables)));
         container.list("args").forEach(word -> command.add(expand(word.text(), variables)));
+        // The container's user may open its standard output again.
+        File log = Files.createFile(directory.resolve("log")).toFile();
+        log.setWritable(true, false);
         process = builder.command(command)
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .start();
     }
 
-    private void setVariables(Map<String, String> variables) throws IOException {
+    private void setVariables() throws IOException {
         variables.clear();
         for (String line : Files.readAllLines(Path.of("/run/image.env"))) {
             variables.put(line.split("=", 2)[0], line.split("=", 2)[1]);
@@ -180,10 +188,49 @@ final class Pod {
         return process.exitValue();
     }
 
-    /** Sends SIGTERM to the container's first process. */
+    boolean hasCrashed() {
+        return crashed;
+    }
+
+    /** Kills the container, which then stays down. */
+    void crash() throws InterruptedException {
+        crashed = true;
+        process.children().forEach(ProcessHandle::destroyForcibly);
+        process.waitFor();
+    }
+
+    /** Returns at once. As the kubelet does, runs the preStop hook within the grace period, and then sends SIGTERM. */
     void terminate() {
-        terminating = true;
-        process.children().forEach(ProcessHandle::destroy);
+        if (!terminating) {
+            terminating = true;
+            process.children().forEach(first -> new Thread(() -> stop(first)).start());
+        }
+    }
+
+    private void stop(ProcessHandle first) {
+        List<Node> hook = container.list("lifecycle/preStop/exec/command");
+        try {
+            if (!hook.isEmpty()) {
+                long grace = Long.parseLong(template.text("spec/terminationGracePeriodSeconds"));
+                exec(first, hook).waitFor(grace, TimeUnit.SECONDS);
+            }
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError("Cannot run the preStop hook of " + name, e);
+        } finally {
+            first.destroy();
+        }
+    }
+
+    private Process exec(ProcessHandle first, List<Node> words) throws IOException {
+        List<String> command = new ArrayList<>(List.of("nsenter", "--target=" + first.pid()));
+        command.addAll(List.of("--mount", "--net", "--pid", "--uts", "--root", "--wd"));
+        command.add("--setuid=" + template.text("spec/securityContext/runAsUser"));
+        command.add("--setgid=" + template.text("spec/securityContext/runAsGroup"));
+        words.forEach(word -> command.add(word.text()));
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().clear();
+        builder.environment().putAll(variables);
+        return builder.start();
     }
 
     /** From now on, packets for its address vanish. */

@@ -3,14 +3,18 @@ package org.lockstep.server.http;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.EnsembleConfig;
 
 /**
  * For who starts and stops servers. Alive is a process whose main event loop goes round: to restart a server because it has no view
  * would only make it worse. Ready is one whose clients can write, which takes a view, and that the server has caught up with it.
+ * Stoppable is a ready one that gives the others no reason to keep it running.
  */
 final class HealthPages {
     static final String LIVE = "/health/live";
     static final String READY = "/health/ready";
+    static final String STOPPABLE = "/health/stoppable";
     /** Longer than any request takes, and than a disk that comes back; peers have long given this server up. */
     static final long STANDS_STILL_MILLIS_MAX = 60_000;
 
@@ -25,6 +29,7 @@ final class HealthPages {
         return switch (query.path()) {
             case LIVE -> live(facts.standsStillMillis());
             case READY -> ready(facts.ask(server -> server.isServing() ? server.mode() : "not serving"));
+            case STOPPABLE -> stoppable(facts.ask(HealthPages::stopAdvice));
             default -> null;
         };
     }
@@ -33,6 +38,22 @@ final class HealthPages {
         boolean live = standsStillMillis <= STANDS_STILL_MILLIS_MAX;
         return live ? Answer.json(200, Map.of("live", true))
                 : Answer.json(503, Map.of("live", false, "standsStillMillis", standsStillMillis));
+    }
+
+    /** Null unless the server is ready. */
+    private static RestartAdvice stopAdvice(ServerFacts server) {
+        if (!server.isServing() || server.mode().equals("read-only")) {
+            return null;
+        }
+        EnsembleConfig config = server.config().ensemble();
+        return RestartAdvice.beforeStop(server.ensemble(), config.voterIds().size(), config.minView());
+    }
+
+    private static Answer stoppable(RestartAdvice advice) {
+        if (advice == null) {
+            return Answer.json(503, RestartAdvice.NOT_SERVING.toMap());
+        }
+        return Answer.json(advice.answer() == RestartAdvice.Answer.NO ? 409 : 200, advice.toMap());
     }
 
     private static Answer ready(String mode) {

@@ -45,6 +45,21 @@ public record RestartAdvice(Answer answer, String why) {
         };
     }
 
+    /**
+     * As {@link #of}, for a stop that is already decided and can only be delayed. The answer is NO only if waiting can help,
+     * which it cannot if writes need every voter.
+     */
+    static RestartAdvice beforeStop(EnsembleStatus status, int voters, int minView) {
+        RestartAdvice advice = of(status, voters, minView);
+        return advice.answer() == Answer.NO && votersNeeded(voters, minView) >= voters
+                ? new RestartAdvice(Answer.PAUSE, "Writes need every voter, so clients wait until this server is back.")
+                : advice;
+    }
+
+    private static int votersNeeded(int voters, int minView) {
+        return Math.max(voters / 2 + 1, minView);
+    }
+
     private static RestartAdvice forStandby(int members, int voters) {
         return members > voters / 2
                 ? new RestartAdvice(Answer.YES, "Writes do not wait for this standby. Its clients will move to another server.")
@@ -79,7 +94,7 @@ public record RestartAdvice(Answer answer, String why) {
         if (!catchingUp.isEmpty()) {
             return new RestartAdvice(Answer.NO, named(catchingUp) + " catching up. Wait until the view includes all servers.");
         }
-        int needed = Math.max(voters / 2 + 1, minView);
+        int needed = votersNeeded(voters, minView);
         int others = serving - 1;
         return others >= needed
                 ? new RestartAdvice(Answer.YES, "The other " + others + " servers keep serving, and this server's clients will move to them.")

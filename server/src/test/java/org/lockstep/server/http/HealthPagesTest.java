@@ -36,6 +36,7 @@ class HealthPagesTest {
     void aServerThatStartsIsAliveAndNotReady() {
         assertEquals(200, status("/health/live"));
         assertEquals(503, status("/health/ready"));
+        assertEquals(503, status("/health/stoppable"));
     }
 
     @Test

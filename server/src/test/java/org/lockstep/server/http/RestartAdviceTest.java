@@ -20,6 +20,22 @@ class RestartAdviceTest {
         return RestartAdvice.of(new EnsembleStatus(4, role, 7, List.of(1, 2, 3), List.of(), List.of(), List.of(), 1), 3, 2).answer();
     }
 
+    private static Answer beforeStop(int voters, int minView, Integer... members) {
+        EnsembleStatus status = new EnsembleStatus(1, Role.MEMBER, 7, List.of(members), List.of(), List.of(), List.of(), -1);
+        return RestartAdvice.beforeStop(status, voters, minView).answer();
+    }
+
+    @Test
+    void aStopIsDelayedOnlyIfAReturningVoterWouldHelp() {
+        assertEquals(Answer.NO, beforeStop(3, 2, 1, 2));
+        assertEquals(Answer.NO, beforeStop(5, 3, 1, 2, 3));
+        assertEquals(Answer.YES, beforeStop(3, 2, 1, 2, 3));
+        assertEquals(Answer.YES, beforeStop(5, 3, 1, 2, 3, 4));
+        assertEquals(Answer.PAUSE, beforeStop(1, 1, 1));
+        assertEquals(Answer.PAUSE, beforeStop(2, 2, 1, 2));
+        assertEquals(Answer.PAUSE, beforeStop(3, 3, 1, 2, 3));
+    }
+
     @Test
     void aMemberMayGoWhenEnoughAreLeft() {
         assertEquals(Answer.YES, member(2, List.of(1, 2, 3), List.of(), List.of()).answer());
