@@ -63,6 +63,7 @@ import org.lockstep.wire.door.InputBudget;
 import org.lockstep.wire.door.Reception;
 import org.lockstep.wire.door.Refusal;
 import org.lockstep.wire.door.Refusals;
+import org.lockstep.wire.door.WordAnswer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +85,7 @@ public final class Frontend implements Reception, ViewListener {
     /** Answers four-letter words. */
     public interface AdminWords {
         /** Returns null for an unknown word. */
-        @Nullable String answer(String word);
+        @Nullable WordAnswer answer(String word);
     }
 
     private final EventLoop loop;
@@ -544,11 +545,11 @@ public final class Frontend implements Reception, ViewListener {
     }
 
     @Override
-    public @Nullable String onFourLetterWord(ClientConnection channel, String word) {
-        String answer = adminWords.answer(word);
+    public @Nullable WordAnswer onFourLetterWord(ClientConnection channel, String word) {
+        stats.received(); // first, because ZooKeeper's answer counts the word that asks for it
+        stats.pipeline().receivedBytes += word.length();
+        WordAnswer answer = adminWords.answer(word);
         if (answer != null) {
-            stats.received();
-            stats.pipeline().receivedBytes += word.length();
             stats.sent();
         }
         return answer;
@@ -639,7 +640,7 @@ public final class Frontend implements Reception, ViewListener {
     private void closeSilentConnections() {
         long deadline = clock.nowMillis() - options.handshakeTimeoutMillis();
         for (Connection connection : List.copyOf(connections)) {
-            if (!connection.hasSession() && connection.acceptedMillis < deadline) {
+            if (!connection.hasSession() && connection.acceptedMillis < deadline && !connection.channel.isAnsweringWord()) {
                 connection.close(Refusal.SILENT, "no session within nio.sessionlessCnxnTimeout");
             }
         }

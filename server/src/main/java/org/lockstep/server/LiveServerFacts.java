@@ -2,6 +2,8 @@ package org.lockstep.server;
 
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +29,7 @@ import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Following;
 import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.admin.SessionFacts;
 import org.lockstep.server.admin.SettingsStatus;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.Identities;
@@ -143,8 +146,16 @@ final class LiveServerFacts implements ServerFacts {
     }
 
     @Override
-    public void forEachSession(SessionConsumer consumer) {
-        desk.sessions().forEachExpiry(consumer::accept);
+    public List<SessionFacts> sessions() {
+        Map<Long, Long> knownExpiries = new HashMap<>();
+        desk.sessions().forEachExpiry(knownExpiries::put);
+        long now = System.currentTimeMillis();
+        List<SessionFacts> sessions = new ArrayList<>(state.sessionCount());
+        state.forEachSession(id -> {
+            int timeout = state.sessionTimeoutMillis(id);
+            sessions.add(new SessionFacts(id, timeout, knownExpiries.getOrDefault(id, now + timeout), !state.ephemeralsOf(id).isEmpty()));
+        });
+        return sessions;
     }
 
     @Override

@@ -31,6 +31,7 @@ import org.lockstep.state.HeapShare;
 import org.lockstep.wire.door.DoorOptions;
 import org.lockstep.wire.door.Doors;
 import org.lockstep.wire.door.Reception;
+import org.lockstep.wire.door.WordAnswer;
 
 /**
  * Everything that a client can send, from its first byte on, to a whole server without disk and without others. Taken is what ends
@@ -75,7 +76,7 @@ public final class ClientTarget implements Target {
         frontend.setAudit(AUDIT);
         frontend.offerSasl(() -> GuessedPasswords.begin(() -> failure = new AssertionError("a name is proven without its password")),
                 loop, loop);
-        frontend.setAdminWords(word -> word.equals("ruok") ? "imok" : null);
+        frontend.setAdminWords(word -> word.equals("ruok") ? new WordAnswer.Text("imok") : null);
         frontend.viewBegan(new EnsembleView(1, SELF, List.of(SELF)));
         channel.pipeline().addLast(Doors.connection(loop, new DoorOptions(ADDRESS, -1, FRAME_BYTES_MAX, false), watched(frontend)));
         channel.pipeline().fireChannelActive();

@@ -2,6 +2,7 @@ package org.lockstep.state;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -417,10 +418,10 @@ public final class StateMachine {
         store.forEachSession(visitor);
     }
 
-    /** A copy of the paths of a session's ephemerals; empty for an unknown session. */
+    /** A view of the paths of a session's ephemerals, valid until the next write; empty for an unknown session. */
     public Set<String> ephemeralsOf(long sessionId) {
         Session session = store.sessions.get(sessionId);
-        return session == null ? Set.of() : Set.copyOf(session.ephemerals());
+        return session == null ? Set.of() : Collections.unmodifiableSet(session.ephemerals());
     }
 
     /** Sets who hears of sessions that move and end; one listener at a time. */

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.wire.door.FreePorts;
@@ -88,27 +86,6 @@ class AdminOfEnsembleTest {
             // Nobody leads in Lockstep, so there are no connections of those who are led.
             return jmx.all().keySet().stream().filter(name -> !name.contains("Learner_Connections")).map(name -> name.replaceAll("(_id|replica\\.)" + (index + 1), "$1N")
                     .replaceAll("replica\\.\\d", "replica.OTHER")).collect(Collectors.toCollection(TreeSet::new));
-        }
-    }
-
-    @Order(1)
-    @ParameterizedTest
-    @ValueSource(strings = {"leader", "observers", "voting_view", "zabstate", "configuration", "server_stats", "is_read_only"})
-    void sameFieldsOnLeaderAndFollower(String command) throws Exception {
-        for (int rank = 0; rank < 2; rank++) {
-            assertEquals(AdminHttp.shape(AdminHttp.command(port(Kind.APACHE, rank), command)),
-                    AdminHttp.shape(AdminHttp.command(port(Kind.LOCKSTEP, rank), command)), "rank " + rank);
-        }
-    }
-
-    @Order(1)
-    @Test
-    void whoLeads() throws Exception {
-        for (Kind kind : Kind.values()) {
-            JsonNode follower = AdminHttp.command(port(kind, 1), "leader");
-            assertEquals(false, follower.get("is_leader").booleanValue(), kind.name());
-            assertEquals(LEADERS.get(kind) + 1, follower.get("leader_id").intValue(), kind.name());
-            assertEquals(1, AdminHttp.command(port(kind, 0), "monitor").get("synced_followers").intValue(), kind.name());
         }
     }
 

@@ -2,46 +2,60 @@ package org.lockstep.server.admin;
 
 import java.util.ArrayList;
 import java.util.Date;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
-/** {@code dump}: sessions, their ephemerals, and connections, by the time they expire. */
+/**
+ * {@code dump}: the sessions and ephemerals of the whole ensemble, and this server's connections. A session's ephemerals are
+ * read only when the output reaches them.
+ */
 final class DumpText {
     private DumpText() {}
 
-    static String dump(ServerFacts server) {
-        StringBuilder text = new StringBuilder("SessionTracker dump:\n");
-        TreeMap<Long, List<String>> sessions = new TreeMap<>();
-        TreeMap<Long, List<String>> ephemerals = new TreeMap<>();
-        server.forEachSession((id, expireAtMillis) -> {
-            sessions.computeIfAbsent(expireAtMillis, at -> new ArrayList<>()).add("0x" + Long.toHexString(id));
-            List<String> paths = server.ephemeralsOf(id);
-            if (!paths.isEmpty()) {
-                ephemerals.put(id, paths);
-            }
-        });
-        buckets(text.append("Session Sets "), sessions);
-        text.append("ephemeral nodes dump:\nSessions with Ephemerals (").append(ephemerals.size()).append("):\n");
-        AnswerRoom room = new AnswerRoom();
-        ephemerals.forEach((id, paths) -> {
-            text.append("0x").append(Long.toHexString(id)).append(":\n");
-            paths.stream().filter(room::takes).forEach(path -> text.append('\t').append(path).append('\n'));
-        });
-        text.append(room.rest());
-        TreeMap<Long, List<String>> connections = new TreeMap<>();
-        server.forEachConnection(connection -> connections.computeIfAbsent(connection.expireAtMillis(), at -> new ArrayList<>())
-            .add("ip: " + StatText.address(connection) + " sessionId: 0x" + Long.toHexString(connection.sessionId())));
-        buckets(text.append("Connections dump:\nConnections Sets "), connections);
-        return text.toString();
+    static Iterator<String> dump(ServerFacts server) {
+        List<SessionFacts> sessions = server.sessions();
+        return Lines.concat(List.of(
+            Lines.headed("SessionTracker dump:\n", sessions(server, sessions)),
+            Lines.headed("ephemeral nodes dump:\n", ephemerals(server, sessions)),
+            Lines.headed("Connections dump:\n", connections(server))));
     }
 
-    private static void buckets(StringBuilder text, Map<Long, List<String>> buckets) {
+    private static Iterator<String> sessions(ServerFacts server, List<SessionFacts> sessions) {
+        if (SessionFacts.showsExpiry(server)) {
+            return buckets("Session", SessionFacts.byExpiry(sessions), session -> hex(session.id()));
+        }
+        return Lines.headed("Global Sessions(" + sessions.size() + "):\n",
+            Lines.map(sessions, session -> hex(session.id()) + "\t" + session.timeoutMillis() + "ms\n"));
+    }
+
+    private static Iterator<String> ephemerals(ServerFacts server, List<SessionFacts> sessions) {
+        List<SessionFacts> owners = sessions.stream().filter(SessionFacts::hasEphemerals).toList();
+        return Lines.headed("Sessions with Ephemerals (" + owners.size() + "):\n", Lines.flatMap(owners,
+            owner -> Lines.headed(hex(owner.id()) + ":\n", Lines.map(server.ephemeralsOf(owner.id()), DumpText::indented))));
+    }
+
+    private static Iterator<String> connections(ServerFacts server) {
+        Map<Long, List<String>> connections = new TreeMap<>();
+        server.forEachConnection(connection -> connections.computeIfAbsent(connection.expireAtMillis(), at -> new ArrayList<>())
+            .add("ip: " + StatText.address(connection) + " sessionId: " + hex(connection.sessionId())));
+        return buckets("Connections", connections, line -> line);
+    }
+
+    private static <T> Iterator<String> buckets(String name, Map<Long, List<T>> buckets, Function<T, String> text) {
         int total = buckets.values().stream().mapToInt(List::size).sum();
-        text.append('(').append(buckets.size()).append(")/(").append(total).append("):\n");
-        buckets.forEach((atMillis, lines) -> {
-            text.append(lines.size()).append(" expire at ").append(new Date(atMillis)).append(":\n");
-            lines.forEach(line -> text.append('\t').append(line).append('\n'));
-        });
+        return Lines.headed(name + " Sets (" + buckets.size() + ")/(" + total + "):\n", Lines.flatMap(buckets.entrySet(),
+            bucket -> Lines.headed(bucket.getValue().size() + " expire at " + new Date(bucket.getKey()) + ":\n",
+                Lines.map(bucket.getValue(), text.andThen(DumpText::indented)))));
+    }
+
+    static String indented(String text) {
+        return "\t" + text + "\n";
+    }
+
+    static String hex(long sessionId) {
+        return "0x" + Long.toHexString(sessionId);
     }
 }

@@ -1,11 +1,13 @@
 package org.lockstep.server.admin;
 
+import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Function;
+import org.lockstep.wire.door.WordAnswer;
 
 /**
  * Answers ZooKeeper's four-letter words. Which ones may be asked is the operator's choice ({@code 4lw.commands.whitelist});
- * {@code srvr} always may. ZooKeeper's {@code hash} does not exist here: there is no tree digest history.
+ * {@code srvr} always may. The answer to {@code hash} is empty: there is no tree digest history.
  */
 public final class FourLetterWords {
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
@@ -21,12 +23,16 @@ public final class FourLetterWords {
         Map.entry("mntr", MntrText::mntr),
         Map.entry("conf", SettingsText::conf),
         Map.entry("dirs", SettingsText::dirs),
-        Map.entry("dump", DumpText::dump),
+        Map.entry("hash", server -> ""),
         Map.entry("wchs", WatchText::summary),
-        Map.entry("wchc", WatchText::bySession),
-        Map.entry("wchp", WatchText::byPath),
         Map.entry("crst", FourLetterWords::resetConnections),
         Map.entry("srst", FourLetterWords::resetServer));
+
+    /** Like {@link #WHEN_SERVING}, but with a line for each ephemeral or watch. */
+    private static final Map<String, Function<ServerFacts, Iterator<String>>> LISTINGS = Map.of(
+        "dump", DumpText::dump,
+        "wchc", WatchText::bySession,
+        "wchp", WatchText::byPath);
 
     private static final Map<String, Function<ServerFacts, String>> ALWAYS = Map.of(
         "ruok", server -> "imok",
@@ -38,19 +44,23 @@ public final class FourLetterWords {
     private FourLetterWords() {}
 
     /** The answer to {@code word}, to be sent before the connection is closed; null when there is no such word. */
-    public static String answer(ServerFacts server, String word) {
+    public static WordAnswer answer(ServerFacts server, String word) {
         Function<ServerFacts, String> always = ALWAYS.get(word);
         Function<ServerFacts, String> serving = WHEN_SERVING.get(word);
-        if (always == null && serving == null) {
+        Function<ServerFacts, Iterator<String>> listing = LISTINGS.get(word);
+        if (always == null && serving == null && listing == null) {
             return null;
         }
         if (!server.config().fourLetterWordEnabled(word)) {
-            return word + " is not executed because it is not in the whitelist.\n";
+            return new WordAnswer.Text(word + " is not executed because it is not in the whitelist.\n");
         }
         if (always != null) {
-            return always.apply(server);
+            return new WordAnswer.Text(always.apply(server));
         }
-        return server.isServing() ? serving.apply(server) : NOT_SERVING;
+        if (listing != null) {
+            return new WordAnswer.Listing(() -> server.isServing() ? listing.apply(server) : Lines.of(NOT_SERVING));
+        }
+        return new WordAnswer.Text(server.isServing() ? serving.apply(server) : NOT_SERVING);
     }
 
     private static String isReadOnly(ServerFacts server) {

@@ -62,13 +62,13 @@ public interface ServerFacts {
 
     long sessionCount();
 
-    /** Every live session, with the wall clock of its expiry. */
-    void forEachSession(SessionConsumer consumer);
+    /** Every session of the ensemble, in the order of their ids. */
+    List<SessionFacts> sessions();
 
     /** Paths of the ephemerals of a session, in any order; empty when it has none. */
     List<String> ephemeralsOf(long sessionId);
 
-    /** Every watch of the data table: ZooKeeper's {@code wch*} words show no others. */
+    /** Every watch of the data table, grouped by path: ZooKeeper's {@code wch*} words show no others. */
     void forEachDataWatch(WatchConsumer consumer);
 
     /** How many connections have a watch of the data table, on how many paths, and how many watches there are. */
@@ -155,11 +155,6 @@ public interface ServerFacts {
 
     /** Numbers of connections, paths and watches. */
     record WatchCounts(int connections, int paths, long watches) {}
-
-    /** Receives sessions. */
-    interface SessionConsumer {
-        void accept(long sessionId, long expireAtMillis);
-    }
 
     /** Receives watches. */
     interface WatchConsumer {

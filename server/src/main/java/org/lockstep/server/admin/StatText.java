@@ -1,5 +1,6 @@
 package org.lockstep.server.admin;
 
+import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -56,6 +57,11 @@ final class StatText {
         text.append("Zxid: 0x").append(Long.toHexString(server.lastZxid())).append('\n');
         text.append("Mode: ").append(server.mode()).append('\n');
         text.append("Node count: ").append(server.nodeCount()).append('\n');
+        if (server.mode().equals("leader")) {
+            ProposalSizes sizes = ProposalSizes.of(server);
+            text.append("Proposal sizes last/min/max: ").append(sizes.last()).append('/').append(sizes.min()).append('/')
+                .append(sizes.max()).append('\n');
+        }
         // What ZooKeeper does not have comes last: parsers that go by line number do not meet it.
         if (server.ensemble() != null) {
             ensemble(server.ensemble(), text);
@@ -138,8 +144,8 @@ final class StatText {
             .append(",avglat=").append(stats.averageLatencyMillis()).append(",maxlat=").append(stats.maxLatencyMillis);
     }
 
-    /** {@code /1.2.3.4:5}, as ZooKeeper prints a socket address. */
+    /** {@code /1.2.3.4:5} or {@code /[0:0:0:0:0:0:0:1]:5}, as ZooKeeper prints a socket address. */
     static String address(ConnectionFacts connection) {
-        return "/" + connection.remote().getAddress().getHostAddress() + ":" + connection.remote().getPort();
+        return "/" + NetUtil.toSocketAddressString(connection.remote().getAddress().getHostAddress(), connection.remote().getPort());
     }
 }

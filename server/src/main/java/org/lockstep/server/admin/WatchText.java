@@ -1,53 +1,31 @@
 package org.lockstep.server.admin;
 
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import static org.lockstep.server.admin.DumpText.hex;
+import static org.lockstep.server.admin.DumpText.indented;
+
+import java.util.Iterator;
+import java.util.List;
 
 /** {@code wchs}, {@code wchc} and {@code wchp}. They tell of the data table only, as in ZooKeeper. */
 final class WatchText {
     private WatchText() {}
 
     static String summary(ServerFacts server) {
-        Set<Long> sessions = new LinkedHashSet<>();
-        Set<String> paths = new LinkedHashSet<>();
-        long[] total = new long[1];
-        server.forEachDataWatch((path, sessionId) -> {
-            sessions.add(sessionId);
-            paths.add(path);
-            total[0]++;
-        });
-        return sessions.size() + " connections watching " + paths.size() + " paths\nTotal watches:" + total[0] + "\n";
+        ServerFacts.WatchCounts counts = server.dataWatchCounts();
+        return counts.connections() + " connections watching " + counts.paths() + " paths\nTotal watches:" + counts.watches() + "\n";
     }
 
-    static String bySession(ServerFacts server) {
-        return grouped(add -> server.forEachDataWatch((path, sessionId) -> add.accept(hex(sessionId), path)));
+    static Iterator<String> bySession(ServerFacts server) {
+        return ended(Lines.flatMap(SessionPath.bySession(SessionPath.dataWatches(server)).values(),
+            group -> Lines.headed(hex(group.get(0).sessionId()) + "\n", Lines.map(group, watch -> indented(watch.path())))));
     }
 
-    static String byPath(ServerFacts server) {
-        return grouped(add -> server.forEachDataWatch((path, sessionId) -> add.accept(path, hex(sessionId))));
+    static Iterator<String> byPath(ServerFacts server) {
+        return ended(Lines.flatMap(SessionPath.byPath(SessionPath.dataWatches(server)),
+            group -> Lines.headed(group.get(0).path() + "\n", Lines.map(group, watch -> indented(hex(watch.sessionId()))))));
     }
 
-    private static String grouped(Consumer<BiConsumer<String, String>> source) {
-        Map<String, Set<String>> groups = new LinkedHashMap<>();
-        AnswerRoom room = new AnswerRoom();
-        source.accept((head, line) -> {
-            if (room.takes(head.length() > line.length() ? head : line)) {
-                groups.computeIfAbsent(head, key -> new LinkedHashSet<>()).add(line);
-            }
-        });
-        StringBuilder text = new StringBuilder();
-        groups.forEach((head, lines) -> {
-            text.append(head).append('\n');
-            lines.forEach(line -> text.append('\t').append(line).append('\n'));
-        });
-        return text.append(room.rest()).append('\n').toString();
-    }
-
-    private static String hex(long sessionId) {
-        return "0x" + Long.toHexString(sessionId);
+    private static Iterator<String> ended(Iterator<String> lines) {
+        return Lines.concat(List.of(lines, Lines.of("\n")));
     }
 }

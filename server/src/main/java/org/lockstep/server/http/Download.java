@@ -9,6 +9,11 @@ interface Download extends AutoCloseable {
     /** Where a command puts it into its answer, which it then is; so are bytes that a command puts there. */
     String FIELD = "download";
 
+    /** Whether anybody may ask for it. Such listings have their own thread, so that they cannot delay a backup. */
+    default boolean isListing() {
+        return false;
+    }
+
     /** The HTTP status; asked after {@link #length}. */
     default int status() {
         return 200;

@@ -4,6 +4,7 @@ import static org.lockstep.server.http.Command.Need.ADMINISTRATOR;
 import static org.lockstep.server.http.Command.Need.NOTHING;
 import static org.lockstep.server.http.Command.Need.SERVING;
 
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +46,7 @@ final class EnsembleCommands {
         if (!status.members().isEmpty()) {
             int leader = status.members().get(0);
             EnsembleServer server = self.config().ensemble().server(leader);
-            data.put("leader_id", leader);
+            data.put("leader_id", server == null ? leader : server.configuredId());
             data.put("leader_ip", server == null ? "" : server.address().host());
         }
         return data;
@@ -59,7 +60,7 @@ final class EnsembleCommands {
                 Map<String, Object> observer = new LinkedHashMap<>();
                 EnsembleServer server = self.config().ensemble().server(id);
                 observer.put("remote_socket_address", server == null ? "" : endpoint(server.address(), Address::quorumPort));
-                observer.put("sid", id);
+                observer.put("sid", server == null ? id : server.configuredId());
                 observers.add(observer);
             }
         }
@@ -82,7 +83,7 @@ final class EnsembleCommands {
             voter.put("election_addresses", endpoints(server, Address::electionPort));
             voter.put("client_address", clientAddress(server, self));
             voter.put("learner_type", "participant");
-            data.put(Integer.toString(id), voter);
+            data.put(Long.toString(server.configuredId()), voter);
         }
         return data;
     }
@@ -91,14 +92,14 @@ final class EnsembleCommands {
     private static String clientAddress(EnsembleServer server, ServerFacts self) {
         if (server.id() == self.config().ensemble().myId()) {
             InetSocketAddress plain = self.config().bindAddress();
-            return plain == null ? "" : plain.getAddress().getHostAddress() + ":" + self.clientPort();
+            return plain == null ? "" : NetUtil.toSocketAddressString(plain.getAddress().getHostAddress(), self.clientPort());
         }
-        return server.clientPort() < 0 ? "" : (server.clientHost() == null ? "0.0.0.0" : server.clientHost()) + ":"
-                + server.clientPort();
+        return server.clientPort() < 0 ? ""
+                : NetUtil.toSocketAddressString(server.clientHost() == null ? "0.0.0.0" : server.clientHost(), server.clientPort());
     }
 
     private static String endpoint(Address address, ToIntFunction<Address> port) {
-        return address.host() + ":" + port.applyAsInt(address);
+        return NetUtil.toSocketAddressString(address.host(), port.applyAsInt(address));
     }
 
     private static List<String> endpoints(EnsembleServer server, ToIntFunction<Address> port) {
@@ -121,7 +122,7 @@ final class EnsembleCommands {
         boolean serving = self.isServing();
         long zxid = self.lastZxid();
         Map<String, Object> data = new LinkedHashMap<>();
-        data.put("myid", config.myId());
+        data.put("myid", self.config().configuredServerId());
         data.put("is_leader", serving && self.ensemble().rank() == 0);
         data.put("quorum_address", address(config.self(), Address::quorumPort));
         data.put("election_address", address(config.self(), Address::electionPort));

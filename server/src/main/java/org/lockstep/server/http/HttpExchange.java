@@ -57,7 +57,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
      * @param readiness where nobody else waits than who asks whether the server is ready
      * @param downloads where what is too large for memory is made
      */
-    record Workers(Executor answers, Executor readiness, Executor downloads) {
+    record Workers(Executor answers, Executor readiness, Executor listings, Executor downloads) {
         /** Probes decide whether a server is restarted: theirs must not wait for what others ask. */
         private Executor of(Query query) {
             return switch (query == null ? "" : query.path()) {
@@ -107,6 +107,13 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     /** On the thread of the sockets. Ends when the client has taken the answer. */
     private CompletableFuture<Void> send(ChannelHandlerContext context, Answer answer, boolean head, boolean ends) {
         Channel channel = context.channel();
+        if (answer.download() != null && answer.download().isListing()) {
+            return CompletableFuture.runAsync(() -> {
+                if (channel.isActive()) {
+                    send(channel, answer, head);
+                }
+            }, workers.listings());
+        }
         if (answer.download() != null) {
             connections.downloads(channel);
             return CompletableFuture.runAsync(() -> send(channel, answer, head), workers.downloads());
@@ -131,10 +138,10 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
             owesBytes = false;
             HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(download.status()));
             response.headers().set(HttpHeaderNames.CONTENT_TYPE, download.type()).set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-            if (length < 0) {
-                HttpUtil.setTransferEncodingChunked(response, true);
-            } else {
+            if (length >= 0) {
                 response.headers().set(HttpHeaderNames.CONTENT_LENGTH, length);
+            } else if (!download.isListing()) { // JSON shows where it ends, and scripts that use nc cannot decode chunks
+                HttpUtil.setTransferEncodingChunked(response, true);
             }
             download.headers().forEach(response.headers()::set);
             body.begin(response);

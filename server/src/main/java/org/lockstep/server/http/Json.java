@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,9 +20,13 @@ public final class Json {
 
     private Json() {}
 
+    static JsonGenerator generator(OutputStream out) throws IOException {
+        return FACTORY.createGenerator(out).useDefaultPrettyPrinter();
+    }
+
     static byte[] bytes(Object value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (JsonGenerator json = FACTORY.createGenerator(out).useDefaultPrettyPrinter()) {
+        try (JsonGenerator json = generator(out)) {
             write(json, value);
         } catch (IOException e) {
             throw new UncheckedIOException("unexpected I/O error on an in-memory buffer", e);

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.lockstep.frontend.stats.ServerStats;
-import org.lockstep.metrics.SummarySnapshot;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.Figures;
 import org.lockstep.server.admin.Figures.Reading;
 import org.lockstep.server.admin.MntrText;
+import org.lockstep.server.admin.ProposalSizes;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.admin.SettingsText;
 import org.lockstep.server.admin.Version;
@@ -52,7 +52,7 @@ final class ServerCommands {
                 command(NOTHING, (facts, query) -> new LinkedHashMap<>(SettingsText.environment()), "environment", "env", "envi"),
                 command(NOTHING, (facts, query) -> properties(), "system_properties", "sysp"),
                 command(NOTHING, (facts, query) -> Map.of("tracemask", TRACE_MASK), "get_trace_mask", "gtmk"),
-                command(NOTHING, (facts, query) -> Map.of("tracemask", TRACE_MASK), "set_trace_mask", "stmk"),
+                command(NOTHING, (facts, query) -> setTraceMask(query), "set_trace_mask", "stmk"),
                 command(ADMINISTRATOR, (facts, query) -> facts.ask(server -> {
                     server.stats().reset();
                     return Map.of();
@@ -107,6 +107,17 @@ final class ServerCommands {
         });
     }
 
+    /** Rejects what ZooKeeper rejects. The mask stays as it is. */
+    private static Map<String, Object> setTraceMask(Query query) {
+        String mask = query.parameters().get("traceMask");
+        try {
+            Long.parseLong(mask);
+            return Map.of("tracemask", TRACE_MASK);
+        } catch (NumberFormatException e) {
+            return Map.of("error", "setTraceMask requires long traceMask argument" + (mask == null ? "" : ", got " + mask));
+        }
+    }
+
     private static Map<String, Object> properties() {
         Map<String, Object> data = new TreeMap<>();
         System.getProperties().stringPropertyNames().forEach(name -> data.put(name, Secrets.isSecret(name) ? Secrets.MASK
@@ -126,7 +137,8 @@ final class ServerCommands {
             data.put("client_response", replies);
             EnsembleStatus status = server.ensemble();
             if (status != null && status.rank() == 0) {
-                data.put("proposal_stats", proposals(server));
+                ProposalSizes proposals = ProposalSizes.of(server);
+                data.put("proposal_stats", sizes(proposals.last(), proposals.min(), proposals.max()));
             }
             data.put("node_count", server.nodeCount());
             if (server.following() != null) {
@@ -163,13 +175,6 @@ final class ServerCommands {
         data.put("non_mtlslocal_conn_count", 0);
         data.put("uptime", server.uptimeMillis());
         return data;
-    }
-
-    /** ZooKeeper's proposals are the batches of requests that go to the other members. */
-    private static Map<String, Object> proposals(ServerFacts server) {
-        var batches = server.metrics().getHistograms().get("write.batch_bytes");
-        return batches != null && batches.getSnapshot() instanceof SummarySnapshot bytes && bytes.count() > 0
-                ? sizes(bytes.last(), bytes.lowest(), bytes.highest()) : sizes(-1, -1, -1);
     }
 
     private static Map<String, Object> sizes(long last, long min, long max) {

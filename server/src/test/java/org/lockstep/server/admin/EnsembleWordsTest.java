@@ -46,7 +46,7 @@ class EnsembleWordsTest {
     }
 
     private String ask(String word) {
-        return FourLetterWords.answer(server, word);
+        return server.ask(word);
     }
 
     private String end(String word) {
@@ -58,8 +58,9 @@ class EnsembleWordsTest {
     void rankZeroIsCalledLeader() {
         assertEquals("Mode: follower\nNode count: 5\nView: 7 (members 1,2,3; rank 1)\n", end("srvr"));
         member(2, 1, 3);
-        assertEquals("Mode: leader\nNode count: 5\nView: 7 (members 2,1,3; rank 0)\n", end("srvr"));
-        assertEquals("Mode: leader\nNode count: 5\nView: 7 (members 2,1,3; rank 0)\n", end("stat"));
+        String expected = "Mode: leader\nNode count: 5\nProposal sizes last/min/max: -1/-1/-1\nView: 7 (members 2,1,3; rank 0)\n";
+        assertEquals(expected, end("srvr"));
+        assertEquals(expected, end("stat"));
         assertEquals("rw", ask("isro"));
     }
 

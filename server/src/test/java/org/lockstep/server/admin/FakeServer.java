@@ -20,6 +20,7 @@ import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.door.Refusal;
 import org.lockstep.wire.door.TlsHandshakeCounts;
+import org.lockstep.wire.door.WordAnswer;
 
 /** A server that only exists as the numbers a test gives it. */
 public final class FakeServer implements ServerFacts {
@@ -40,6 +41,17 @@ public final class FakeServer implements ServerFacts {
         settings.setProperty("dataDir", "/nowhere");
         settings.setProperty("clientPort", "2181");
         settings.setProperty("4lw.commands.whitelist", "*");
+    }
+
+    /** The whole answer to a four-letter word; null for an unknown one. */
+    String ask(String word) {
+        WordAnswer answer = FourLetterWords.answer(this, word);
+        if (answer instanceof WordAnswer.Listing listing) {
+            StringBuilder text = new StringBuilder();
+            listing.lines().get().forEachRemaining(text::append);
+            return text.toString();
+        }
+        return answer instanceof WordAnswer.Text whole ? whole.text() : null;
     }
 
     @Override
@@ -107,8 +119,9 @@ public final class FakeServer implements ServerFacts {
     }
 
     @Override
-    public void forEachSession(SessionConsumer consumer) {
-        sessions.forEach(consumer::accept);
+    public List<SessionFacts> sessions() {
+        return sessions.entrySet().stream()
+            .map(session -> new SessionFacts(session.getKey(), 30_000, session.getValue(), ephemerals.containsKey(session.getKey()))).toList();
     }
 
     @Override
@@ -128,7 +141,8 @@ public final class FakeServer implements ServerFacts {
 
     @Override
     public WatchCounts dataWatchCounts() {
-        return new WatchCounts(0, 0, watches.size());
+        return new WatchCounts((int) watches.stream().map(Map.Entry::getValue).distinct().count(),
+            (int) watches.stream().map(Map.Entry::getKey).distinct().count(), watches.size());
     }
 
     @Override

@@ -30,7 +30,7 @@ class FourLetterWordsTest {
     private final FakeServer server = new FakeServer();
 
     private String ask(String word) {
-        return FourLetterWords.answer(server, word);
+        return server.ask(word);
     }
 
     private ConnectionFacts connect(int port, long sessionId) {
@@ -115,6 +115,13 @@ class FourLetterWordsTest {
     }
 
     @Test
+    void ipv6AddressesAreInBrackets() {
+        InetSocketAddress remote = new InetSocketAddress("::1", 39558);
+        server.connections.add(new ConnectionFacts(remote, 0, 0, 0, true, false, new ConnectionStats(0)));
+        assertEquals(" " + remote + "[1](queued=0,recved=0,sent=0)\n\n", ask("cons")); // ZooKeeper prints toString()
+    }
+
+    @Test
     void srstZeroesTheServersCounters() {
         server.stats.received();
         server.stats.answered(9, true);
@@ -157,8 +164,8 @@ class FourLetterWordsTest {
         assertEquals("0 connections watching 0 paths\nTotal watches:0\n", ask("wchs"));
         assertEquals("\n", ask("wchc"));
         server.watches.add(Map.entry("/p", SID));
-        server.watches.add(Map.entry("/e", SID));
         server.watches.add(Map.entry("/p", SID + 1));
+        server.watches.add(Map.entry("/e", SID));
         assertEquals("2 connections watching 2 paths\nTotal watches:3\n", ask("wchs"));
         assertEquals("0x10000256f860000\n\t/p\n\t/e\n0x10000256f860001\n\t/p\n\n", ask("wchc"));
         assertEquals("/p\n\t0x10000256f860000\n\t0x10000256f860001\n/e\n\t0x10000256f860000\n\n", ask("wchp"));

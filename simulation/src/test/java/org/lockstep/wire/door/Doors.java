@@ -10,6 +10,6 @@ public final class Doors {
     /** One client's end of the server. */
     public static ChannelHandler connection(EventLoop loop, DoorOptions options, Reception reception) {
         return new ClientConnection(reception, options, new FrameScratch(), new TimeSlices(loop),
-                reception.inputBudget());
+                reception.inputBudget(), new WordListings());
     }
 }

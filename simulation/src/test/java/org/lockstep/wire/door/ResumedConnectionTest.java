@@ -86,7 +86,7 @@ class ResumedConnectionTest {
         }
 
         @Override
-        public String onFourLetterWord(ClientConnection connection, String word) {
+        public WordAnswer onFourLetterWord(ClientConnection connection, String word) {
             return null;
         }
 

@@ -10,6 +10,7 @@ public final class SimDoor {
     private static final DoorOptions OPTIONS = new DoorOptions(new InetSocketAddress(0), 1, BYTES_MAX, false);
 
     private final FrameScratch scratch = new FrameScratch();
+    private final WordListings listings = new WordListings();
     private final InputBudget budget;
     private final TimeSlices slices;
     private final Reception reception;
@@ -21,6 +22,6 @@ public final class SimDoor {
     }
 
     public ChannelHandler newConnection() {
-        return new ClientConnection(reception, OPTIONS, scratch, slices, budget);
+        return new ClientConnection(reception, OPTIONS, scratch, slices, budget, listings);
     }
 }

@@ -87,6 +87,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private final FrameScratch scratch;
     private final TimeSlices slices;
     private final InputBudget budget;
+    private final WordListings listings;
     private final ConnectionStats stats = new ConnectionStats(System.currentTimeMillis());
     private ChannelHandlerContext context;
     /** Null for a socket on an I/O thread. */
@@ -120,8 +121,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private Certificate[] certificates;
 
     ClientConnection(Reception reception, DoorOptions options, FrameScratch scratch, TimeSlices slices,
-            InputBudget budget) {
+            InputBudget budget, WordListings listings) {
         this.budget = budget;
+        this.listings = listings;
         this.slices = slices;
         this.reception = reception;
         this.options = options;
@@ -192,7 +194,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     /** False while any {@link Pause} is in force; that for a time slice is over in a moment and does not count. */
     public boolean isReading() {
-        return (pauses & ~(1 << Pause.SLICE.ordinal())) == 0;
+        return (pauses & ~(1 << Pause.SLICE.ordinal())) == 0 && !answersWord;
+    }
+
+    /** Whether the client sent a four-letter word. Such a connection closes itself when the answer is sent, or stalls. */
+    public boolean isAnsweringWord() {
+        return answersWord;
     }
 
     /** True while reading is paused for this reason, whatever others there are. */
@@ -704,16 +711,26 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     private boolean answeredFourLetterWord(int letters) {
         String word = FourLetters.text(letters);
-        String answer = word == null ? null : reception.onFourLetterWord(this, word);
+        if (word == null) {
+            return false;
+        }
+        // The answer may describe this connection.
+        answersWord = true;
+        stats.receivedCount++;
+        WordAnswer answer = reception.onFourLetterWord(this, word);
         if (answer == null) {
             return false;
         }
         // Its sender may close its half of the socket before a long answer has left.
         context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        answersWord = true;
-        byte[] text = answer.getBytes(StandardCharsets.UTF_8);
-        output(text.length).writeBytes(text);
-        closeAfterFlush();
+        if (answer instanceof WordAnswer.Listing listing) {
+            phase = Phase.CLOSING;
+            listings.add(this, context, listing);
+        } else {
+            byte[] text = ((WordAnswer.Text) answer).text().getBytes(StandardCharsets.UTF_8);
+            output(text.length).writeBytes(text);
+            closeAfterFlush();
+        }
         return true;
     }
 
@@ -776,6 +793,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (output != null) {
             output.release();
             output = null;
+        }
+        if (answersWord) {
+            listings.closed(this);
         }
         if (accepted) {
             accepted = false;

@@ -52,12 +52,13 @@ public final class ClientDoor implements AutoCloseable {
     private ClientDoor(EventLoop loop, DoorOptions options, Reception reception) {
         FrameScratch scratch = new FrameScratch();
         TimeSlices slices = new TimeSlices(loop);
+        WordListings listings = new WordListings();
         this.loop = loop;
         this.options = options;
         this.surplus = new SurplusSockets(reception.refusals());
         this.refusals = reception.refusals();
         this.budget = reception.inputBudget();
-        this.connections = () -> new ClientConnection(reception, options, scratch, slices, budget);
+        this.connections = () -> new ClientConnection(reception, options, scratch, slices, budget, listings);
     }
 
     /**

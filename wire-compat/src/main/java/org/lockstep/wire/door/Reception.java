@@ -40,9 +40,9 @@ public interface Reception {
     /**
      * A four-letter word arrived instead of a handshake.
      *
-     * @return the text to answer, or null when there is no such word (the bytes are then read as a frame length)
+     * @return the answer, or null when there is no such word (the bytes are then read as a frame length)
      */
-    String onFourLetterWord(ClientConnection connection, String word);
+    WordAnswer onFourLetterWord(ClientConnection connection, String word);
 
     /** The connection can be written again after its buffers had been full, or not any more. */
     void onWritabilityChanged(ClientConnection connection);

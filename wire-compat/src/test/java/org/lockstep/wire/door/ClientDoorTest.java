@@ -20,6 +20,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
@@ -28,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,8 +128,14 @@ class ClientDoorTest {
         }
 
         @Override
-        public String onFourLetterWord(ClientConnection connection, String word) {
-            return word.equals("ruok") ? "imok" : null;
+        public WordAnswer onFourLetterWord(ClientConnection connection, String word) {
+            return switch (word) {
+                case "ruok" -> new WordAnswer.Text("imok");
+                case "long" -> new WordAnswer.Listing(() -> Collections.nCopies(100_000, "line\n").iterator());
+                case "ever" -> new WordAnswer.Listing(() -> Stream.generate(() -> "line\n").iterator());
+                case "fail" -> new WordAnswer.Listing(() -> Stream.of("x").map(text -> text.substring(2)).iterator());
+                default -> null;
+            };
         }
 
         @Override
@@ -345,6 +353,24 @@ class ClientDoorTest {
             client.out.write("ruok\n".getBytes(StandardCharsets.US_ASCII));
             assertEquals("imok", new String(client.in.readAllBytes(), StandardCharsets.US_ASCII));
         }
+    }
+
+    @Test
+    void aListingIsProducedAsItIsReadAndDelaysOnlyOtherListings() throws Exception {
+        try (Client next = new Client(); Client probe = new Client(); Client failing = new Client()) {
+            try (Client endless = new Client()) {
+                endless.out.writeBytes("ever");
+                assertEquals('l', endless.in.read());
+                failing.out.writeBytes("fail");
+                next.out.writeBytes("long");
+                next.socket.shutdownOutput();
+                probe.out.writeBytes("ruok");
+                assertEquals("imok", new String(probe.in.readAllBytes(), StandardCharsets.US_ASCII));
+            }
+            failing.assertClosed();
+            assertEquals("line\n".repeat(100_000), new String(next.in.readAllBytes(), StandardCharsets.US_ASCII));
+        }
+        assertEquals(List.of(), List.copyOf(failures));
     }
 
     @Test
