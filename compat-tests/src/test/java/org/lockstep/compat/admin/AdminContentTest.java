@@ -49,8 +49,8 @@ import org.lockstep.compat.admin.ObservedEnsemble.Client;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 
 /**
- * Compares the content of the four-letter words and admin commands with ZooKeeper's, at every server of an ensemble of three.
- * Every line must be equal, apart from {@link #MEASUREMENTS} and the {@link #ACCEPTED} differences.
+ * Compares the content of the four-letter words and admin commands with ZooKeeper's, at every server of an ensemble of
+ * three. Every line must be equal, apart from {@link #MEASUREMENTS} and the {@link #ACCEPTED} differences.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
@@ -93,8 +93,9 @@ class AdminContentTest {
             "()\\d+ expire at .*: (?=>)");
 
     /** Which sessions share an expiry time depends on timing, and ZooKeeper keeps times that have become empty. */
-    private static final Predicate<String> EXPIRY_HEADING =
-            Pattern.compile("\\d+ expire at .*:|expiry_time_to_session_ids\\.\\d+=\\[]").asMatchPredicate();
+    private static final Predicate<String> EXPIRY_HEADING = Pattern.compile(
+                    "\\d+ expire at .*:|expiry_time_to_session_ids\\.\\d+=\\[]")
+            .asMatchPredicate();
 
     /** Of the answers that mostly describe a server's internals, only these lines are compared. */
     private static final Predicate<String> SHARED_METRICS = Pattern.compile(
@@ -162,7 +163,10 @@ class AdminContentTest {
             compare(rank, List.of("cons", "/connections", "/server_stats"));
         }
         assertEquals("", String.join("\n", unexpected));
-        assertEquals(List.of(), ACCEPTED.stream().filter(each -> !occurred.contains(each)).toList(), "no longer differs");
+        assertEquals(
+                List.of(),
+                ACCEPTED.stream().filter(each -> !occurred.contains(each)).toList(),
+                "no longer differs");
     }
 
     @Order(2)
@@ -173,14 +177,16 @@ class AdminContentTest {
             Matcher expiry = Pattern.compile("ids\\.(\\d+)\\[]=SESSION" + rank).matcher(dump);
             assertTrue(expiry.find(), dump);
             long heardMillis = Long.parseLong(expiry.group(1)) - TIMEOUT_MILLIS;
-            assertTrue(heardMillis >= populatedMillis && heardMillis < System.currentTimeMillis() + 2 * TICK_MILLIS, dump);
+            assertTrue(
+                    heardMillis >= populatedMillis && heardMillis < System.currentTimeMillis() + 2 * TICK_MILLIS, dump);
         }
     }
 
     @Order(3)
     @Test
     void longListingsAreCompleteAndMasked() throws Exception {
-        List<String> paths = IntStream.range(0, MANY).mapToObj(i -> "/many/n" + i).toList();
+        List<String> paths =
+                IntStream.range(0, MANY).mapToObj(i -> "/many/n" + i).toList();
         for (ObservedEnsemble ensemble : List.of(zookeeper, lockstep)) {
             create(ensemble.client(0), "/many", CreateMode.PERSISTENT);
             for (int from = 0; from < MANY; from += 1000) {
@@ -199,12 +205,18 @@ class AdminContentTest {
         lockstep.client(1).call(OpCode.setACL, new SetACLRequest("/many", unlistable, -1));
         for (String command : List.of("/dump", "/watches", "/watches_by_path")) {
             List<String> lines = lockstep.ask(1, command);
-            assertEquals(MANY, lines.stream().filter(line -> line.contains("/many/***")).count(), command);
-            assertEquals(0, lines.stream().filter(line -> line.contains("/many/n")).count(), command);
+            assertEquals(
+                    MANY,
+                    lines.stream().filter(line -> line.contains("/many/***")).count(),
+                    command);
+            assertEquals(
+                    0, lines.stream().filter(line -> line.contains("/many/n")).count(), command);
         }
     }
 
-    /** Asks again while lines differ, because a server may not have noticed yet that an earlier connection has closed. */
+    /**
+     * Asks again while lines differ, because a server may not have noticed yet that an earlier connection has closed.
+     */
     private void compare(int rank, List<String> questions) throws Exception {
         long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
         for (String question : questions) {
@@ -269,13 +281,16 @@ class AdminContentTest {
             create(client, own + "/container", CreateMode.CONTAINER);
             create(client, "/shared/lock-", CreateMode.EPHEMERAL_SEQUENTIAL);
             client.call(OpCode.getData, new GetDataRequest("/shared", true));
-            client.call(OpCode.exists, new ExistsRequest(own + "/absent", true), KeeperException.Code.NONODE.intValue());
+            client.call(
+                    OpCode.exists, new ExistsRequest(own + "/absent", true), KeeperException.Code.NONODE.intValue());
             client.call(OpCode.getChildren, new GetChildrenRequest(own + "/container", true));
             client.call(OpCode.getData, new GetDataRequest(own, true));
             client.call(OpCode.addWatch, new AddWatchRequest(own, AddWatchMode.PERSISTENT.getMode()));
             client.call(OpCode.addWatch, new AddWatchRequest(own, AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
             client.call(OpCode.addWatch, new AddWatchRequest(own + "/persistent", AddWatchMode.PERSISTENT.getMode()));
-            client.call(OpCode.addWatch, new AddWatchRequest(own + "/recursive", AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
+            client.call(
+                    OpCode.addWatch,
+                    new AddWatchRequest(own + "/recursive", AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
             client.call(OpCode.getData, new GetDataRequest(own + "/ephemeral", true));
             client.call(OpCode.setData, new SetDataRequest(own + "/ephemeral", new byte[7], -1));
 

@@ -35,8 +35,8 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
 /**
- * Three servers of one kind, whose admin output is returned as lines that can be compared with another ensemble's. Servers are
- * addressed by rank, the leader first. Ports, server ids, session ids and zxids are replaced with names.
+ * Three servers of one kind, whose admin output is returned as lines that can be compared with another ensemble's.
+ * Servers are addressed by rank, the leader first. Ports, server ids, session ids and zxids are replaced with names.
  */
 final class ObservedEnsemble implements AutoCloseable {
     static final int SIZE = 3;
@@ -225,7 +225,8 @@ final class ObservedEnsemble implements AutoCloseable {
 
         private <T extends Record> T receive(T record) throws IOException {
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            record.deserialize(BinaryInputArchive.getArchive(new ByteArrayInputStream(in.readNBytes(in.readInt()))), "");
+            record.deserialize(
+                    BinaryInputArchive.getArchive(new ByteArrayInputStream(in.readNBytes(in.readInt()))), "");
             return record;
         }
     }

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
-/** Builds iterators that format a line only when it is read. A stream's iterator would buffer all that a flatMap yields. */
+/**
+ * Builds iterators that format a line only when it is read. A stream's iterator would buffer all that a flatMap yields.
+ */
 @NullMarked
 final class Lines {
     private Lines() {}

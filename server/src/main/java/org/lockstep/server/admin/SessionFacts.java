@@ -9,8 +9,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A session of the ensemble, as {@code dump} shows it.
  *
- * @param expireAtMillis wall clock. Only the server that times a session knows when it last heard from the client; the others
- *     assume that it just has.
+ * @param expireAtMillis wall clock. Only the server that times a session knows when it last heard from the client; the
+ *     others assume that it just has.
  */
 @NullMarked
 public record SessionFacts(long id, int timeoutMillis, long expireAtMillis, boolean hasEphemerals) {

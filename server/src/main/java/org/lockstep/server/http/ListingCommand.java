@@ -46,7 +46,9 @@ final class ListingCommand {
             return Map.of("Cache-Control", "no-store", "X-Content-Type-Options", "nosniff");
         }
 
-        /** The generator is not closed: after a failure, that would complete the JSON and hide that entries are missing. */
+        /**
+         * The generator is not closed: after a failure, that would complete the JSON and hide that entries are missing.
+         */
         @Override
         public void writeTo(OutputStream out) throws IOException {
             JsonGenerator json = Json.generator(out);

@@ -27,7 +27,8 @@ final class PathListings {
         List<SessionFacts> sessions = answered(facts.ask(server -> server.isServing() ? server.sessions() : null));
         json.writeObjectFieldStart("expiry_time_to_session_ids");
         if (answered(facts.ask(server -> server.isServing() ? SessionFacts.showsExpiry(server) : null))) {
-            for (Map.Entry<Long, List<SessionFacts>> bucket : SessionFacts.byExpiry(sessions).entrySet()) {
+            for (Map.Entry<Long, List<SessionFacts>> bucket :
+                    SessionFacts.byExpiry(sessions).entrySet()) {
                 json.writeArrayFieldStart(bucket.getKey().toString());
                 for (SessionFacts session : bucket.getValue()) {
                     json.writeNumber(session.id());
@@ -37,7 +38,8 @@ final class PathListings {
         }
         json.writeEndObject();
         json.writeObjectFieldStart("session_id_to_ephemeral_paths");
-        Iterator<SessionFacts> owners = sessions.stream().filter(SessionFacts::hasEphemerals).iterator();
+        Iterator<SessionFacts> owners =
+                sessions.stream().filter(SessionFacts::hasEphemerals).iterator();
         while (owners.hasNext()) {
             List<SessionPath> ephemerals = answered(facts.ask(server -> nextEphemerals(server, owners)));
             writeBySession(mask(facts, query, ephemerals), json);
@@ -69,7 +71,8 @@ final class PathListings {
         Map<String, List<SessionPath>> masked = new LinkedHashMap<>();
         for (List<SessionPath> group : SessionPath.byPath(maskedWatches(facts, query))) {
             if (group.get(0).path().endsWith(Secrets.MASK)) {
-                masked.computeIfAbsent(group.get(0).path(), path -> new ArrayList<>()).addAll(group);
+                masked.computeIfAbsent(group.get(0).path(), path -> new ArrayList<>())
+                        .addAll(group);
             } else {
                 writeWatchers(group, json);
             }
@@ -85,14 +88,14 @@ final class PathListings {
     }
 
     /**
-     * Masks the list in place, before any of it is sent. Otherwise a client could stop reading until a protected znode is
-     * deleted, and would then see the names that were below it.
+     * Masks the list in place, before any of it is sent. Otherwise a client could stop reading until a protected znode
+     * is deleted, and would then see the names that were below it.
      */
     private static List<SessionPath> mask(Facts facts, Query query, List<SessionPath> paths) throws IOException {
         for (int from = 0; from < paths.size(); from += BATCH) {
             List<SessionPath> batch = paths.subList(from, Math.min(paths.size(), from + BATCH));
-            UnaryOperator<String> mask =
-                    answered(MaskedPaths.of(facts, query, batch.stream().map(SessionPath::path).toList()));
+            UnaryOperator<String> mask = answered(MaskedPaths.of(
+                    facts, query, batch.stream().map(SessionPath::path).toList()));
             batch.replaceAll(entry -> new SessionPath(mask.apply(entry.path()), entry.sessionId()));
         }
         return paths;

@@ -11,7 +11,8 @@ public sealed interface WordAnswer {
     record Text(String text) implements WordAnswer {}
 
     /**
-     * An answer that may be too large for memory. It waits for earlier listings, and is produced as fast as the client reads.
+     * An answer that may be too large for memory. It waits for earlier listings, and is produced as fast as the client
+     * reads.
      *
      * @param lines called on the event loop when the listing's turn has come. The lines include their line feeds.
      */

@@ -61,7 +61,9 @@ final class WordListings {
             this.listing = listing;
         }
 
-        /** Unlike a task that is submitted with {@code execute}, a scheduled one lets the loop poll its sockets first. */
+        /**
+         * Unlike a task that is submitted with {@code execute}, a scheduled one lets the loop poll its sockets first.
+         */
         void sendLater() {
             context.executor().schedule(this::sendPart, 0, TimeUnit.MILLISECONDS);
         }
