@@ -4,8 +4,8 @@
 # Environment (as in ZooKeeper): ZOOCFGDIR, ZOOCFG, ZOO_LOG_DIR, JAVA_HOME, JVMFLAGS, SERVER_JVMFLAGS, CLIENT_JVMFLAGS,
 # ZK_SERVER_HEAP, ZK_CLIENT_HEAP (MB); and LOCKSTEP_SERVER_JAR, to run another build. zookeeper-env.sh and java.env in the
 # configuration directory are sourced when they exist.
-# Sets, besides: ZOOCFG (the whole path), ZOOMAIN, CLASSPATH, JAVA, LC_ALL. The other scripts here have taken a --config DIR
-# off their command line and put it into ZOOCFGDIR.
+# Sets ZOOBINDIR, ZOOKEEPER_PREFIX, ZOOCFG (the whole path), ZOOMAIN and JAVA. Exports CLASSPATH, LC_ALL, and SERVER_JVMFLAGS and
+# CLIENT_JVMFLAGS with the heap size in front. Takes a leading --config DIR off the caller's arguments.
 
 # A JVM takes the encoding of file names from the locale, and systemd and containers set none. Prefers a locale that sorts and
 # formats like C. zookeeper-env.sh may choose another.
@@ -22,28 +22,41 @@ LC_ALL=$(utf8_locale)
 export LC_ALL
 
 LOCKSTEP_HOME=${LOCKSTEP_HOME:-$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)}
-if [[ -z ${ZOOCFGDIR:-} ]]; then
-    if [[ ! -d $LOCKSTEP_HOME/conf && -d $LOCKSTEP_HOME/etc/zookeeper ]]; then
-        ZOOCFGDIR=$LOCKSTEP_HOME/etc/zookeeper
-    else
-        ZOOCFGDIR=$LOCKSTEP_HOME/conf
-    fi
+ZOOBINDIR=${ZOOBINDIR:-$LOCKSTEP_HOME/bin}
+# shellcheck disable=SC2034
+ZOOKEEPER_PREFIX=$ZOOBINDIR/..
+if (($# > 1)) && [[ $1 == --config ]]; then
+    ZOOCFGDIR=$2
+    shift 2
+elif [[ -z ${ZOOCFGDIR:-} ]]; then
+    ZOOCFGDIR=$LOCKSTEP_HOME/conf
+    [[ -d $ZOOCFGDIR || ! -d $LOCKSTEP_HOME/etc/zookeeper ]] || ZOOCFGDIR=$LOCKSTEP_HOME/etc/zookeeper
 fi
-if [[ -f $ZOOCFGDIR/zookeeper-env.sh ]]; then
-    # shellcheck disable=SC1091
-    . "$ZOOCFGDIR/zookeeper-env.sh"
-fi
-if [[ -f $ZOOCFGDIR/java.env ]]; then
-    # shellcheck disable=SC1091
-    . "$ZOOCFGDIR/java.env"
-fi
-ZOO_LOG_DIR=${ZOO_LOG_DIR:-$LOCKSTEP_HOME/logs}
 
+# Users' files are written for ZooKeeper's scripts, which tolerate unset variables and failing commands. They are not sourced in
+# a function, where 'declare' would make their variables local.
+CALLERS_OPTIONS=:$SHELLOPTS:
+set +eu +o pipefail
+# shellcheck disable=SC1091
+[[ ! -f $ZOOCFGDIR/zookeeper-env.sh ]] || . "$ZOOCFGDIR/zookeeper-env.sh"
 # The image's entry point writes the configuration there if the configuration directory is read-only.
 if [[ -z ${ZOOCFG:-} && ! -e $ZOOCFGDIR/zoo.cfg && -n ${ZOO_DATA_DIR:-} && -f $ZOO_DATA_DIR/zoo.generated.cfg ]]; then
     ZOOCFG=$ZOO_DATA_DIR/zoo.generated.cfg
 fi
-[[ ${ZOOCFG:-} == /* ]] || ZOOCFG=$ZOOCFGDIR/${ZOOCFG:-zoo.cfg}
+[[ ${ZOOCFG:-} == /* || ${ZOOCFG:-} == "$ZOOCFGDIR"/* ]] || ZOOCFG=$ZOOCFGDIR/${ZOOCFG:-zoo.cfg}
+# shellcheck disable=SC1091
+[[ ! -f $ZOOCFGDIR/java.env ]] || . "$ZOOCFGDIR/java.env"
+set +eu +o pipefail
+[[ $CALLERS_OPTIONS != *:errexit:* ]] || set -e
+[[ $CALLERS_OPTIONS != *:nounset:* ]] || set -u
+[[ $CALLERS_OPTIONS != *:pipefail:* ]] || set -o pipefail
+
+# Earlier releases took a bare name in java.env as a file in the configuration directory.
+[[ ${ZOOCFG:-} == */* ]] || ZOOCFG=$ZOOCFGDIR/${ZOOCFG:-zoo.cfg}
+ZOO_LOG_DIR=${ZOO_LOG_DIR:-$LOCKSTEP_HOME/logs}
+ZK_SERVER_HEAP=${ZK_SERVER_HEAP:-1000}
+ZK_CLIENT_HEAP=${ZK_CLIENT_HEAP:-256}
+export SERVER_JVMFLAGS="-Xmx${ZK_SERVER_HEAP}m ${SERVER_JVMFLAGS:-}" CLIENT_JVMFLAGS="-Xmx${ZK_CLIENT_HEAP}m ${CLIENT_JVMFLAGS:-}"
 
 if [[ -f $LOCKSTEP_HOME/lib/lockstep-server.jar ]]; then
     # Installed from a package: all jars lie together, the command line's own ones below them.
@@ -60,16 +73,18 @@ SERVER_CLASSPATH=$SERVER_JAR
 if [[ -z ${LOCKSTEP_SERVER_JAR:-} && $SERVER_LIB == */lib ]]; then
     SERVER_CLASSPATH+=":$SERVER_LIB/*"
 fi
-JAVA=${JAVA_HOME:+$JAVA_HOME/bin/}java
+JAVA=${JAVA_HOME:-}/bin/java
+[[ -n ${JAVA_HOME:-} && -x $JAVA ]] || JAVA=java
 
 # The name that pgrep and jps are asked for where ZooKeeper ran. ZooKeeper's jar has a class of that name too: ours comes first.
 # shellcheck disable=SC2034
 ZOOMAIN=org.apache.zookeeper.server.quorum.QuorumPeerMain
-# What the caller has put on the class path: this file may have been sourced before.
+# The configuration directory, where Logback finds logback.xml, then the user's entries. This file may have been sourced before.
 USERS_CLASSPATH=${CLASSPATH:-}
-USERS_CLASSPATH=${USERS_CLASSPATH#"$SERVER_CLASSPATH"}
+USERS_CLASSPATH=${USERS_CLASSPATH#"$SERVER_CLASSPATH:$ZOOCFGDIR"}
 USERS_CLASSPATH=${USERS_CLASSPATH#:}
-export CLASSPATH=$SERVER_CLASSPATH${USERS_CLASSPATH:+:$USERS_CLASSPATH}
+USERS_CLASSPATH=$ZOOCFGDIR${USERS_CLASSPATH:+:$USERS_CLASSPATH}
+export CLASSPATH=$SERVER_CLASSPATH:$USERS_CLASSPATH
 
 # Prints one line for the operator and ends the script.
 die() {
@@ -101,16 +116,10 @@ unknown() {
     die 1 "Error: unknown $kind $word.${closest:+ Did you mean $closest?} See ${0##*/} --help."
 }
 
-# Sets JAVA. Exit code 1 as ZooKeeper's scripts have it when there is no JVM.
+# Sets JAVA to a whole path, and checks its version.
 find_java() {
-    if [[ -n ${JAVA_HOME:-} ]]; then
-        JAVA=$JAVA_HOME/bin/java
-        [[ -x $JAVA ]] || die 1 "Error: JAVA_HOME=$JAVA_HOME has no executable bin/java; point it at a JDK 17 or later."
-    elif JAVA=$(command -v java); then
-        :
-    else
-        die 1 "Error: JAVA_HOME is not set and java could not be found in PATH; install a JDK 17 or later."
-    fi
+    JAVA=$(command -v "$JAVA") || die 1 "Error: JAVA_HOME is not set and java could not be found in PATH." \
+        "Install a JDK 17 or later${JAVA_HOME:+: $JAVA_HOME has no bin/java}."
     java_major
     ((JAVA_MAJOR >= 17)) || die 1 "Error: $JAVA is Java $JAVA_MAJOR; Lockstep needs 17 or later."
 }
@@ -185,9 +194,10 @@ require_server() {
     find_opens
 }
 
-# Builds the command line if it is missing, and sets JAVA.
+# Builds the command line if it is missing, and sets JAVA and TOOLS_CLASSPATH. LOCKSTEP_CLI_CLASSPATH names other classes for it.
 require_cli() {
-    [[ -f $CLI_JAR || $SERVER_LIB == */lib ]] || build "the command line" -pl server,cli -am
+    [[ -n ${LOCKSTEP_CLI_CLASSPATH:-} || -f $CLI_JAR || $SERVER_LIB == */lib ]] || build "the command line" -pl server,cli -am
+    TOOLS_CLASSPATH=${LOCKSTEP_CLI_CLASSPATH:-$CLI_JAR:$SERVER_LIB/lockstep-server.jar:$CLI_CLASSPATH}
     find_java
 }
 
@@ -197,75 +207,50 @@ print_version() {
     exec "$JAVA" -cp "$SERVER_CLASSPATH" org.lockstep.server.admin.Version
 }
 
-# ask_tls HOST PORT WORD: prints the answer to a four-letter word of a server that takes TLS there. CLIENT_JVMFLAGS says whom to
-# trust, as for zkCli.sh. Needs require_cli.
-ask_tls() {
-    # shellcheck disable=SC2206
-    local -a users=(${CLIENT_JVMFLAGS:-} ${JVMFLAGS:-})
-    "$JAVA" -Xmx64m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Dlogback.configurationFile=$LOCKSTEP_HOME/conf/logback-cli.xml" \
-        "${users[@]}" -cp "$CLI_CLASSPATH" org.apache.zookeeper.client.FourLetterWordMain "$1" "$2" "$3" true 2>/dev/null
+# usable_cpus ROOT: prints how many CPUs this process may use, counting the limits of its cgroup (v1 or v2) and of those above.
+usable_cpus() {
+    local root=${1%/} cpus controllers group directory quota period
+    cpus=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
+    while IFS=: read -r _ controllers group; do
+        [[ -z $controllers || ,$controllers, == *,cpu,* ]] || continue
+        group=${group%/}/
+        while [[ $group == */* ]]; do
+            group=${group%/*}
+            directory=$root/sys/fs/cgroup${controllers:+/cpu}$group
+            read -rd '' quota period < <(cat "$directory"/cpu.{max,cfs_quota_us,cfs_period_us} 2>/dev/null) || :
+            if [[ $quota =~ ^[0-9]+$ ]] && ((quota < cpus * period)); then
+                cpus=$(((quota + period - 1) / period))
+            fi
+        done
+    done < <(cat "$root/proc/self/cgroup" 2>/dev/null)
+    echo "$cpus"
 }
+
+# system_properties FLAGS: sets PROPERTIES to the -D flags among them. A heap size, an agent or a JMX port is meant for other JVMs.
+system_properties() {
+    local flag flags
+    PROPERTIES=()
+    read -rd '' -a flags <<<"$1" || :
+    for flag in "${flags[@]}"; do
+        [[ $flag != -D* || $flag == -Dcom.sun.management.* ]] || PROPERTIES+=("$flag")
+    done
+}
+
+# run_java [FLAG...] CLASS ARGUMENT...: runs a short-lived class of the tools. An agent meant for the server would fail on its port.
+run_java() (
+    require_cli
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    exec "$JAVA" -Xmx64m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "-Dlockstep.home=$LOCKSTEP_HOME" \
+        -cp "$TOOLS_CLASSPATH:$USERS_CLASSPATH" "$@"
+)
 
 # cfg_value KEY FILE: prints the value of a key in zoo.cfg as the server reads it; empty when absent. Fails with a message if the
 # server would reject the file's encoding, or if a data directory is ambiguous.
 cfg_value() {
-    [[ -r $2 && ! -d $2 ]] || return 0
-    cfg_plain "$1" "$2" || cfg_query value "$2" "$1"
-}
-
-# cfg_servers FILE: prints the server.N=... lines of zoo.cfg or of a dynamic configuration file as the server reads them.
-cfg_servers() {
-    [[ -r $1 && ! -d $1 ]] || return 0
-    cfg_plain server. "$1" || cfg_query servers "$1"
+    [[ ! -r $2 || -d $2 ]] || run_java org.lockstep.server.config.ConfigQuery value "$2" "$1"
 }
 
 # cfg_directory KEY FILE: like cfg_value, but makes a relative path absolute as the server does.
 cfg_directory() {
-    local directory
-    directory=$(cfg_value "$1" "$2") || return 1
-    [[ -z $directory || $directory == /* ]] || directory=$LOCKSTEP_HOME/${directory#./}
-    printf '%s\n' "$directory"
+    [[ ! -r $2 || -d $2 ]] || run_java org.lockstep.server.config.ConfigQuery directory "$2" "$1"
 }
-
-# read_myid DATA_DIR: prints the server id in myid; nothing if there is no valid one.
-read_myid() {
-    local id number='^[[:space:]]*(-?)([0-9]{1,19})[[:space:]]*$'
-    [[ -f $1/myid && -r $1/myid ]] || return 0
-    id=$(LC_ALL=C tr '\0' '?' <"$1/myid")
-    [[ $id =~ $number ]] || id=$(cfg_query myid "$1/myid") || return 1
-    [[ ! $id =~ $number ]] || echo "${BASH_REMATCH[1]}$((10#${BASH_REMATCH[2]}))"
-}
-
-# cfg_plain KEY FILE: the common case, without a JVM. A KEY that ends in a dot selects all lines with that prefix. Prints nothing
-# and fails unless the answer is certain: the file is in an ASCII-based encoding, and the lines asked for have the exact key and
-# a value in printable ASCII without quotes, escapes or comments.
-cfg_plain() {
-    LC_ALL=C tr '\0' '\1' <"$2" | LC_ALL=C awk -v want="$1" '
-        BEGIN { prefix = want ~ /\.$/ }
-        { sub(/\r$/, ""); sub(/^[ \t]+/, ""); sub(/[ \t]+$/, "") }
-        /[\001-\010\013-\037]/ { unsure = 1 }
-        $0 == "" || /^[#!]/ { next }
-        {
-            key = value = $0
-            sub(/[=: \t].*/, "", key)
-            sub(/^[^=: \t]*[ \t]*[=:]?[ \t]*/, "", value)
-            if (key ~ /[^!-~]|\\/ || /\\$/) unsure = 1
-            start = prefix ? substr(key, 1, length(want)) : key
-            if (tolower(start) != tolower(want)) next
-            if (start != want || value ~ /[^ -~]|[\\"\047#]|^;| ;/) unsure = 1
-            if (prefix && (key in found)) unsure = 1
-            found[key] = value
-            if (prefix) lines = lines key "=" value "\n"
-        }
-        END {
-            if (unsure) exit 1
-            if (prefix) printf "%s", lines; else print found[want]
-        }'
-}
-
-# Runs the server's own reader (ConfigQuery) for everything that cfg_plain leaves open.
-cfg_query() (
-    require_server
-    exec "$JAVA" -Xmx32m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Dlockstep.home=$LOCKSTEP_HOME" -cp "$SERVER_CLASSPATH" \
-        org.lockstep.server.config.ConfigQuery "$@"
-)

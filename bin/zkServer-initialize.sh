@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prepares an empty data directory, as ZooKeeper's script of that name does.
-# zkServer-initialize.sh [--configfile=FILE] [--myid=N] [--force]
+# zkServer-initialize.sh [--config DIR] [--configfile=FILE] [--myid=N] [--force]
 set -u
 
 LOCKSTEP_HOME=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
@@ -48,13 +48,18 @@ parse_arguments() {
 }
 
 parse_arguments "$@"
+# The lines on standard output are ZooKeeper's, because playbooks match on them.
+[[ -e $ZOOCFG ]] || echo "Unable to find config file at $ZOOCFG"
 [[ -r $ZOOCFG ]] || die 1 "Error: $ZOOCFG cannot be read; give another file with --configfile=FILE."
 data=$(cfg_directory dataDir "$ZOOCFG") || exit 1
+[[ -n $data ]] || echo "Unable to determine dataDir from $ZOOCFG"
 [[ -n $data ]] || die 1 "Error: $ZOOCFG does not set dataDir; add dataDir=/path."
 log=$(cfg_directory dataLogDir "$ZOOCFG") || exit 1
 for directory in "$data" "${log:-$data}"; do
     for old in "$directory/lockstep-3" "$directory/version-2"; do
         [[ -e $old ]] || continue
+        [[ -n $FORCE ]] || echo "ZooKeeper $([[ $directory == "$data" ]] && echo data || echo txnlog) directory already exists at" \
+            "$directory (or use --force to force re-initialization)"
         # What ZooKeeper has written is never deleted here: it may be the only copy of what is to be taken over.
         [[ -n $FORCE && $old != */version-2 ]] || die 1 "Error: data already exists in $old; choose another directory, or" \
             "$([[ $old == */version-2 ]] && echo 'move it away' || echo 'use --force to delete it')."
@@ -62,6 +67,7 @@ for directory in "$data" "${log:-$data}"; do
 done
 if [[ -n $FORCE ]]; then
     ! find_user_of "$data" || die 1 "Error: a server is using $data as process $PID; stop it first."
+    echo "Force enabled, data/txnlog directories will be re-initialized"
     rm -rf "$data/lockstep-3" "${log:-$data}/lockstep-3" || die 1 "Error: cannot delete the old data in $data."
 fi
 # Otherwise the empty server would wait for the ensemble that it remembers.
@@ -69,7 +75,7 @@ rm -f "$ZOOCFG.members" || echo "Warning: cannot delete $ZOOCFG.members; the ser
 mkdir -p "$data" "${log:-$data}" || die 1 "Error: cannot create the directories that $ZOOCFG names."
 if [[ -n $MYID ]]; then
     echo "$MYID" >"$data/myid" || die 1 "Error: cannot write $data/myid."
-    echo "Wrote server id $MYID to $data/myid"
+    echo "Using myid of $MYID"
 else
-    echo "No --myid given: a server in an ensemble needs its id in $data/myid"
+    echo "No myid provided, be sure to specify it in $data/myid if using non-standalone"
 fi

@@ -4,20 +4,16 @@
 set -u
 
 LOCKSTEP_HOME=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
-if (($# > 1)) && [[ $1 == --config ]]; then
-    [[ -d $2 ]] || { echo "Error: --config $2 is not a directory" >&2; exit 1; }
-    ZOOCFGDIR=$2
-    shift 2
-fi
+[[ ${1:-} != --config || -d ${2:-.} ]] || { echo "Error: --config $2 is not a directory" >&2; exit 1; }
 # shellcheck source=bin/zkEnv.sh
 . "$LOCKSTEP_HOME/bin/zkEnv.sh"
 
-readonly SEEN_MILLIS=1000    # as ZooKeeper's script: a server that lives so long counts as started
-readonly START_TENTHS=300    # but wait up to this long for it to answer
-readonly PREPARE_SECONDS=10
+readonly START_TENTHS=300
 readonly STOP_TENTHS=300
 readonly FEW_CPUS=4
 readonly RELOAD_TENTHS=600
+readonly LOG_NAME=zookeeper-${USER:-}-server-$HOSTNAME
+readonly OUT=$ZOO_LOG_DIR/$LOG_NAME.out
 
 readonly COMMANDS=(start start-foreground stop restart reload status doctor recover prepare version print-cmd print-classpath)
 
@@ -49,6 +45,22 @@ zoo.cfg is a path, or a file name in the configuration directory. See docs/opera
 TEXT
 }
 
+# Sets JMX_FLAGS. Without a port, local tools attach on demand, so ZooKeeper's flags for that are not needed.
+find_jmx() {
+    local prefix=-Dcom.sun.management.jmxremote
+    JMX_FLAGS=()
+    if [[ ${JMXDISABLE:-false} != false ]]; then
+        echo "JMX disabled by user request"
+        return
+    fi
+    echo "ZooKeeper JMX enabled by default"
+    [[ -n ${JMXPORT:-} ]] || return 0
+    printf 'ZooKeeper remote JMX %s set to %s\n' Port "$JMXPORT" authenticate "${JMXAUTH:=false}" ssl "${JMXSSL:=false}" \
+        log4j "${JMXLOG4J:-true}" ${JMXHOSTNAME:+Hostname "$JMXHOSTNAME"}
+    JMX_FLAGS=("$prefix.port=$JMXPORT" "$prefix.authenticate=$JMXAUTH" "$prefix.ssl=$JMXSSL" "$prefix.local.only=${JMXLOCALONLY:-false}"
+        ${JMXHOSTNAME:+"-Djava.rmi.server.hostname=$JMXHOSTNAME"})
+} >&2
+
 # Sets CFG. Without any zoo.cfg the sample is used, so that a fresh clone starts.
 find_config() {
     local given=${1:-}
@@ -71,31 +83,24 @@ require_config() {
     [[ -r $CFG && ! -d $CFG ]] || die 1 "Error: $CFG cannot be read; give the path of a zoo.cfg, or the name of one in $ZOOCFGDIR."
 }
 
-# Sets DATA_DIR, absolute, from CFG; empty when it has none.
+# Sets DATA_DIR, absolute.
 find_data_dir() {
-    DATA_DIR=$(cfg_directory dataDir "$CFG")
+    require_config
+    DATA_DIR=$(cfg_directory dataDir "$CFG") || exit 1
+    [[ -n $DATA_DIR ]] || die 1 "Error: $CFG does not set dataDir; add dataDir=/path."
 }
 
 # Sets PID_FILE.
 find_pid_file() {
-    if [[ -n ${ZOOPIDFILE:-} ]]; then
-        find_data_dir 2>/dev/null
-        PID_FILE=$ZOOPIDFILE
-    else
-        require_config
-        find_data_dir || exit 1
-        [[ -n $DATA_DIR ]] || die 1 "Error: $CFG does not set dataDir, which holds the pid file; add dataDir=/path."
-        PID_FILE=$DATA_DIR/zookeeper_server.pid
-    fi
+    [[ -n ${ZOOPIDFILE:-} ]] || find_data_dir
+    PID_FILE=${ZOOPIDFILE:-$DATA_DIR/zookeeper_server.pid}
 }
 
 # True when PID_FILE names a process that is a Lockstep server, which alone is told its home: after a reboot its number may be
 # somebody else's, and in a directory that was ZooKeeper's it may be ZooKeeper.
 is_running() {
-    [[ -f $PID_FILE ]] || return 1
-    PID=$(<"$PID_FILE")
-    [[ $PID =~ ^[0-9]+$ ]] && kill -0 "$PID" 2>/dev/null || return 1
-    [[ ! -r /proc/$PID/cmdline ]] || tr '\0' ' ' <"/proc/$PID/cmdline" | grep -q -e '-Dlockstep\.home='
+    [[ -f $PID_FILE ]] && PID=$(<"$PID_FILE") && [[ $PID =~ ^[0-9]+$ ]] || return 1
+    if [[ -r /proc/$PID/cmdline ]]; then grep -qsa -e '-Dlockstep\.home=' "/proc/$PID/cmdline"; else kill -0 "$PID" 2>/dev/null; fi
 }
 
 # True when the process PID has ended, also where nobody has waited for it, as in a container without an init: it keeps its number.
@@ -103,27 +108,13 @@ has_ended() {
     ! kill -0 "$PID" 2>/dev/null || [[ $(cut -d ' ' -f 3 "/proc/$PID/stat" 2>/dev/null) == Z ]]
 }
 
-# Prints how many CPUs this process may use, counting a container's CPU limit.
-usable_cpus() {
-    local cpus quota period
-    cpus=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
-    if { read -r quota period </sys/fs/cgroup/cpu.max; } 2>/dev/null && [[ $quota != max ]] && ((quota < cpus * period)); then
-        cpus=$(((quota + period - 1) / period))
-    fi
-    echo "$cpus"
-}
-
-# A container's user may have only a number.
-user_name() {
-    echo "${USER:-$(id -un 2>/dev/null)}"
-}
-
 # Sets CMD, the server's whole command line.
 build_command() {
-    local log_file=zookeeper-$(user_name)-server-${HOSTNAME:-$(uname -n)}.log
-    local -a flags=("${OPENS[@]}" "-Xmx${ZK_SERVER_HEAP:-1000}m" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR"
-        "-XX:OnOutOfMemoryError=kill -9 %p" "-Dlockstep.home=$LOCKSTEP_HOME" "-Dzookeeper.log.dir=$ZOO_LOG_DIR"
-        "-Dzookeeper.log.file=$log_file")
+    local -a flags=("${OPENS[@]}" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR" "-XX:OnOutOfMemoryError=kill -9 %p"
+        "-Dlockstep.home=$LOCKSTEP_HOME" "-Dzookeeper.log.dir=$ZOO_LOG_DIR" "-Dzookeeper.log.file=$LOG_NAME.log")
+    # Nothing inside a container can kill its process 1. These flags exit with code 1. ExitOnOutOfMemoryError would exit with 3,
+    # which stands for an unusable data directory.
+    (($$ != 1)) || flags+=(-XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$ZOO_LOG_DIR/hs_err_pid%p.log")
     # The script of release be3bb47 recognizes a server by this class name, and would report it stopped without stopping it.
     flags+=(-Dlockstep.main=org.lockstep.server.Main)
     # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
@@ -137,7 +128,7 @@ build_command() {
     fi
     # On few CPUs, the optimizing compiler would delay a member's writes for a minute after each start. Less inlining cuts its
     # work, and costs some peak throughput.
-    if (($(usable_cpus) <= FEW_CPUS)) && grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
+    if (($(usable_cpus /) <= FEW_CPUS)) && grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
         flags+=(-XX:+IgnoreUnrecognizedVMOptions -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5)
     fi
     if [[ -f $ZOOCFGDIR/logback.xml ]]; then
@@ -146,16 +137,10 @@ build_command() {
     if [[ ${ZOO_DATADIR_AUTOCREATE_DISABLE:-} ]]; then
         flags+=(-Dzookeeper.datadir.autocreate=false)
     fi
-    if [[ -n ${JMXPORT:-} ]]; then
-        flags+=("-Dcom.sun.management.jmxremote.port=$JMXPORT" "-Dcom.sun.management.jmxremote.authenticate=${JMXAUTH:-false}"
-            "-Dcom.sun.management.jmxremote.ssl=${JMXSSL:-false}"
-            "-Dcom.sun.management.jmxremote.local.only=${JMXLOCALONLY:-false}")
-        [[ -z ${JMXHOSTNAME:-} ]] || flags+=("-Djava.rmi.server.hostname=$JMXHOSTNAME")
-    fi
     # The user's flags are split at blanks, as in ZooKeeper, and come last: the JVM takes the last of two that contradict.
     # shellcheck disable=SC2206
-    local -a users=(${SERVER_JVMFLAGS:-} ${JVMFLAGS:-})
-    CMD=("$JAVA" "${flags[@]}" "${users[@]}" -cp "$CLASSPATH" "$ZOOMAIN" "$CFG")
+    local -a users=($SERVER_JVMFLAGS ${JVMFLAGS:-})
+    CMD=("$JAVA" "${flags[@]}" "${JMX_FLAGS[@]}" -cp "$CLASSPATH" "${users[@]}" "$ZOOMAIN" "$CFG")
 }
 
 ready_server() {
@@ -210,27 +195,30 @@ make_archive() {
     find_archive
 }
 
-# The first start does not wait for that file: it is made for the next one, when this server has had time to begin.
-prepare_later() {
-    [[ -z $ARCHIVE && -z ${LOCKSTEP_SERVER_JAR:-} && -w $SERVER_LIB ]] || return 0
-    (
-        sleep "$PREPARE_SECONDS"
-        exec nice -n 19 "$LOCKSTEP_HOME/bin/zkServer.sh" prepare
-    ) >/dev/null 2>&1 </dev/null &
-}
-
 # On a full disk the file stays empty until the server has released the space of lockstep.reserve.
 write_pid() {
     local tenth
     for ((tenth = 0; tenth < START_TENTHS; tenth++)); do
-        ! echo "$PID" 2>/dev/null >"$PID_FILE" || return 0
+        ! echo -n "$PID" 2>/dev/null >"$PID_FILE" || return 0
         [[ -f $PID_FILE && -w $PID_FILE ]] && ! has_ended || break
         sleep 0.1
     done
-    echo "$PID" >"$PID_FILE"
+    echo -n "$PID" >"$PID_FILE"
+}
+
+# With ZOO_DATADIR_AUTOCREATE_DISABLE, a missing directory means a missing volume.
+require_directories() {
+    [[ -n ${ZOO_DATADIR_AUTOCREATE_DISABLE:-} ]] || return 0
+    local log
+    find_data_dir
+    log=$(cfg_directory dataLogDir "$CFG") || exit 1
+    [[ -d $DATA_DIR ]] || die 1 "ZooKeeper data directory is missing at $DATA_DIR fix the path or run initialize" 2>&1
+    [[ -d ${log:-$DATA_DIR} ]] || die 1 "ZooKeeper txnlog directory is missing at $log fix the path or run initialize" 2>&1
 }
 
 start() {
+    local note
+    require_directories
     find_pid_file
     if is_running; then
         echo "Starting zookeeper ... already running as process $PID."
@@ -239,57 +227,30 @@ start() {
     ready_server
     build_command
     mkdir -p "$ZOO_LOG_DIR" || die 1 "Error: cannot create $ZOO_LOG_DIR; set ZOO_LOG_DIR to a writable directory."
-    if [[ ! ${ZOO_DATADIR_AUTOCREATE_DISABLE:-} ]]; then
-        mkdir -p "$(dirname "$PID_FILE")" || die 1 "FAILED TO WRITE PID"
-    fi
-    local out=$ZOO_LOG_DIR/zookeeper-$(user_name)-server-${HOSTNAME:-$(uname -n)}.out
+    mkdir -p "$(dirname "$PID_FILE")" || die 1 "FAILED TO WRITE PID"
     # The last words of the run before are often the reason for this one.
-    [[ ! -s $out ]] || mv "$out" "$out.1"
+    [[ ! -s $OUT ]] || mv "$OUT" "$OUT.1"
     echo -n "Starting zookeeper ... "
     # A session of its own, so that the terminal's end is not its end. Not nohup: SIGHUP tells the server to read CFG again, also
     # when whoever calls this ignores it.
     local -a heed=()
     ! env --default-signal=HUP true 2>/dev/null || heed=(env --default-signal=HUP)
-    setsid "${heed[@]}" "${CMD[@]}" >"$out" 2>&1 </dev/null &
+    setsid "${heed[@]}" "${CMD[@]}" >"$OUT" 2>&1 </dev/null &
     PID=$!
-    write_pid || { kill "$PID"; die 1 "FAILED TO WRITE PID"; }
-    if await_start; then
-        prepare_later
-        echo STARTED
-        exit 0
+    write_pid || { kill "$PID"; die 1 "FAILED TO WRITE PID" 2>&1; }
+    note=$(run_java org.lockstep.cli.local.StartWait "$CFG" "$PID")
+    if has_ended; then
+        rm -f "$PID_FILE"
+        echo "FAILED TO START"
+        tail -n 5 "$OUT" >&2
+        exit 1
     fi
-    rm -f "$PID_FILE"
-    echo "FAILED TO START"
-    tail -n 5 "$out" >&2
-    exit 1
-}
-
-# To ask by TLS would need a certificate to trust: there it is enough that somebody listens.
-answers() {
-    if [[ $CLIENT_SSL == true ]]; then
-        (exec 3<>"/dev/tcp/$CLIENT_HOST/$CLIENT_PORT") 2>/dev/null
-    else
-        srvr >/dev/null
-    fi
-}
-
-# Waits until the server answers; false when its process ends first.
-await_start() {
-    local tenth
-    find_client_port 2>/dev/null || CLIENT_PORT=0
-    for ((tenth = 0; tenth < START_TENTHS; tenth++)); do
-        sleep 0.1
-        kill -0 "$PID" 2>/dev/null || return 1
-        ((tenth * 100 >= SEEN_MILLIS)) || continue
-        # Port 0 means any free one: there is nobody to ask.
-        if ((10#$CLIENT_PORT == 0)) || answers; then
-            return 0
-        fi
-    done
-    return 0
+    echo STARTED
+    [[ -z $note ]] || echo "$note" >&2
 }
 
 stop() {
+    local tenth PID=''
     find_pid_file
     echo -n "Stopping zookeeper ... "
     if [[ ! -f $PID_FILE ]]; then
@@ -298,11 +259,10 @@ stop() {
     fi
     if ! is_running; then
         rm -f "$PID_FILE"
-        echo "STOPPED (no such process any more)"
+        if has_ended; then echo STOPPED; else echo "STOPPED (process $PID is not a Lockstep server, and was left running)"; fi
         return 0
     fi
-    kill "$PID"
-    local tenth
+    kill "$PID" || die 1 "Error: cannot stop process $PID; run this as the user who started it."
     for ((tenth = 0; tenth < STOP_TENTHS; tenth++)); do
         if has_ended; then
             rm -f "$PID_FILE"
@@ -317,19 +277,20 @@ stop() {
 
 # Makes the server read CFG again, and prints what its log says to that where the log is the one that start has opened.
 reload() {
-    local out=$ZOO_LOG_DIR/zookeeper-$(user_name)-server-${HOSTNAME:-$(uname -n)}.out lines=0 tenths=$RELOAD_TENTHS said
+    local lines=0 tenths=$RELOAD_TENTHS said
     find_pid_file
     if ! is_running; then
         # systemd and containers run it by start-foreground: there is no pid file, and they have the log.
+        [[ -z ${ZOOPIDFILE:-} ]] || find_data_dir
         find_user_of "$DATA_DIR" || die 1 "Error contacting service. It is probably not running."
         tenths=0
     fi
-    [[ ! -r $out ]] || lines=$(wc -l <"$out")
+    [[ ! -r $OUT ]] || lines=$(wc -l <"$OUT")
     kill -HUP "$PID" || exit 1
     for (( ; tenths > 0; tenths--)); do
         sleep 0.1
         ! has_ended || die 1 "process $PID has exited; see its log"
-        said=$(tail -n +"$((lines + 1))" "$out" 2>/dev/null)
+        said=$(tail -n +"$((lines + 1))" "$OUT" 2>/dev/null)
         if [[ $said == *'Configuration read again'* || $said == *'Configuration refused'* ]]; then
             echo "$said"
             [[ $said != *'Configuration refused'* ]]
@@ -339,74 +300,11 @@ reload() {
     echo "process $PID was told to read $CFG again; see its log for the result"
 }
 
-# Prints what follows the first semicolon in this server's line: that of myid, or the only one. Nothing when there is none.
-own_client_address() {
-    local id lines line
-    lines=$(cfg_servers "$CFG" && cfg_servers "$(cfg_value dynamicConfigFile "$CFG")") || return 1
-    [[ $lines == *';'* ]] || return 0
-    find_data_dir && id=$(read_myid "$DATA_DIR") || return 1
-    line=$(grep -E -m 1 "^server\.0*${id:-none}=" <<<"$lines" || grep -m 1 ';' <<<"$lines")
-    [[ $line == *';'* ]] || return 0
-    line=${line#*;}
-    line=${line%%;*}
-    echo "${line// /}"
-}
-
-# Sets CLIENT_PORT, CLIENT_HOST and CLIENT_SSL from CFG; false when it has no clientPort, no client port in the server line, and
-# no secureClientPort.
-find_client_port() {
-    local line
-    line=$(own_client_address) || return 1
-    CLIENT_PORT=$(cfg_value clientPort "$CFG")
-    CLIENT_HOST=$(cfg_value clientPortAddress "$CFG")
-    CLIENT_PORT=${CLIENT_PORT:-${line##*:}}
-    CLIENT_SSL=false
-    if [[ -z $CLIENT_PORT ]]; then
-        CLIENT_PORT=$(cfg_value secureClientPort "$CFG")
-        CLIENT_HOST=$(cfg_value secureClientPortAddress "$CFG")
-        CLIENT_SSL=true
-    elif [[ -z $CLIENT_HOST && $line == *:* ]]; then
-        CLIENT_HOST=${line%:*}
-    fi
-    CLIENT_HOST=${CLIENT_HOST#[}
-    CLIENT_HOST=${CLIENT_HOST%]}
-    case $CLIENT_HOST in
-        '' | 0.0.0.0 | ::) CLIENT_HOST=localhost ;;
-    esac
-    [[ $CLIENT_PORT =~ ^[0-9]+$ ]]
-}
-
-# Prints the answer to the four-letter word srvr; false without one.
-srvr() {
-    local answer
-    answer=$(
-        if [[ $CLIENT_SSL == true ]]; then
-            ask_tls "$CLIENT_HOST" "$CLIENT_PORT" srvr
-            exit
-        fi
-        exec 2>/dev/null
-        exec 3<>"/dev/tcp/$CLIENT_HOST/$CLIENT_PORT" || exit 1
-        printf srvr >&3
-        while IFS= read -r -t 5 -u 3 answer_line; do echo "$answer_line"; done
-    )
-    [[ $answer == *Mode:* ]] && echo "$answer"
-}
-
 status() {
-    local answer
     require_config
-    find_client_port || die 1 "Client port not found in $CFG. Terminating."
-    echo "Client port found: $CLIENT_PORT. Client address: $CLIENT_HOST. Client SSL: $CLIENT_SSL."
-    [[ $CLIENT_SSL == false ]] || require_cli
-    if ! answer=$(srvr); then
-        echo "Error contacting service. It is probably not running."
-        [[ $CLIENT_SSL == false ]] || echo "The server accepts only TLS: set a trust store in CLIENT_JVMFLAGS (see docs/security.md)." >&2
-        exit 1
-    fi
-    grep Mode <<<"$answer"
-    # Who is there, and whether acknowledged writes may be forgotten, is what one looks for.
-    grep -iE '^(view|fsync policy):' <<<"$answer"
-    exit 0
+    # For TLS. As in ZooKeeper, the server's flags count too.
+    system_properties "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $SERVER_JVMFLAGS $CLIENT_JVMFLAGS ${JVMFLAGS:-}"
+    run_java "${PROPERTIES[@]}" -Dlogback.configurationFile=logback-tools.xml org.lockstep.cli.local.LocalStatus "$CFG" "${ZOOPIDFILE:-}"
 }
 
 # Looks at what the server would start with, by the same JVM flags but those that open a port or watch the process.
@@ -432,7 +330,10 @@ case ${2:-} in
     -*) [[ -e $2 || -e $ZOOCFGDIR/$2 ]] || unknown option "$2" --help --version ;;
 esac
 case $command in
-    start | start-foreground | stop | restart | reload | status | doctor | print-cmd) find_config "${2:-}" ;;
+    start | start-foreground | stop | restart | reload | status | doctor | print-cmd)
+        find_jmx
+        find_config "${2:-}"
+        ;;
     prepare | print-classpath) ;;
     version | --version) print_version ;;
     -h | --help | help)
@@ -453,7 +354,6 @@ case $command in
         ready_server
         build_command
         mkdir -p "$ZOO_LOG_DIR" 2>/dev/null
-        prepare_later
         if [[ -n ${ZOO_NOEXEC:-} ]]; then
             "${CMD[@]}"
             exit $?
@@ -474,7 +374,7 @@ case $command in
         find_archive
         build_command
         printf '%q ' "${CMD[@]}"
-        echo
+        printf '> %q 2>&1 < /dev/null\n' "$OUT"
         ;;
     prepare)
         ready_server

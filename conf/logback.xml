@@ -9,11 +9,11 @@
 
   <!--
   <appender name="ROLLINGFILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
-    <file>${zookeeper.log.dir}/${zookeeper.log.file}</file>
+    <file>${zookeeper.log.dir:-.}/${zookeeper.log.file:-zookeeper.log}</file>
     <encoder><charset>UTF-8</charset><pattern>${line}</pattern></encoder>
     <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">
       <maxIndex>10</maxIndex>
-      <fileNamePattern>${zookeeper.log.dir}/${zookeeper.log.file}.%i</fileNamePattern>
+      <fileNamePattern>${zookeeper.log.dir:-.}/${zookeeper.log.file:-zookeeper.log}.%i</fileNamePattern>
     </rollingPolicy>
     <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy">
       <maxFileSize>10MB</maxFileSize>
@@ -26,11 +26,11 @@
     <discriminator><key>auditLog</key><defaultValue>zookeeper_audit.log</defaultValue></discriminator>
     <sift>
       <appender name="AUDITFILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
-        <file>${zookeeper.log.dir}/${auditLog}</file>
+        <file>${zookeeper.log.dir:-.}/${auditLog}</file>
         <encoder><charset>UTF-8</charset><pattern>%d{ISO8601} %p %c{1}: %m%n</pattern></encoder>
         <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">
           <maxIndex>10</maxIndex>
-          <fileNamePattern>${zookeeper.log.dir}/${auditLog}.%i</fileNamePattern>
+          <fileNamePattern>${zookeeper.log.dir:-.}/${auditLog}.%i</fileNamePattern>
         </rollingPolicy>
         <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy">
           <maxFileSize>10MB</maxFileSize>

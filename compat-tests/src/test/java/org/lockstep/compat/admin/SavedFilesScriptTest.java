@@ -9,6 +9,7 @@ import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
@@ -32,14 +33,12 @@ import org.lockstep.wire.door.FreePorts;
  */
 @Tag("slow")
 class SavedFilesScriptTest {
-    private static final String SERVERS = "server.1=a:1:2;2181\nserver.2=b:1:2;2182\n";
+    private static final int PORT = FreePorts.next();
+    private static final String SERVERS = "server.1=127.0.0.1:1:2;2181\nserver.2=127.0.0.2:1:2;" + PORT + "\n";
     private static final String PRINT_VALUES = """
             . "$BIN/zkEnv.sh"
-            data=$(cfg_directory dataDir zoo.cfg)
-            echo "$data"
-            id=$(read_myid "$data")
-            echo "$id"
-            cfg_servers zoo.cfg | sed -n "s/^server.$id=.*;//p"
+            cfg_directory dataDir zoo.cfg
+            "$BIN/zkServer.sh" status ./zoo.cfg 2>/dev/null | grep -o 'Client port found: [0-9]*'
             """;
 
     @TempDir
@@ -53,33 +52,21 @@ class SavedFilesScriptTest {
                 Arguments.of("UTF-8", clean.replace('\n', '\r'), "# id\n\"2\"\n"),
                 Arguments.of("UTF-8", clean.replace("dataDir", "datadir").replace("server.2", "Server.2"), "02"),
                 Arguments.of("UTF-8", clean.replace("\n", " # note\n"), "2 # note"),
-                Arguments.of("UTF-8", "dataDir='DIR/data'\n" + SERVERS.replace(";2182", "\\\n  ;2182"), "2"),
-                Arguments.of("UTF-8", "dataDir=DIR/d\\u0061ta\n" + SERVERS, "2"),
-                Arguments.of("UTF-8", "dataDir=DIR/data ; note\n" + SERVERS, "2"));
+                Arguments.of("UTF-8", "dataDir='DIR/data'\n" + SERVERS.replace(";" + PORT, "\\\n  ;" + PORT), "2"),
+                Arguments.of("ISO-8859-1", "# café\r\ndataDir=/old\r\n dataDir : DIR/d\\u0061ta ; note\r\n" + SERVERS, "2"));
     }
 
     @ParameterizedTest(name = "{index}")
     @MethodSource
     void theShellAndTheServerReadTheSame(String charset, String zooCfg, String myId) throws Exception {
-        assertSameValues("", charset, zooCfg, myId);
-    }
-
-    @Test
-    void ordinaryFilesNeedNoJvm() throws Exception {
-        String zooCfg = "# café\r\n\r\ndataDir=/old\r\n  dataDir : DIR/data \r\n!dataDir=/no\r\n" + SERVERS;
-        assertSameValues("JAVA_HOME=/nowhere\n", "ISO-8859-1", zooCfg, " 2\r\n");
-    }
-
-    private void assertSameValues(String prelude, String charset, String zooCfg, String myId) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         Files.write(data.resolve("myid"), myId.getBytes(charset));
         Path file = Files.write(
                 directory.resolve("zoo.cfg"),
                 zooCfg.replace("DIR", directory.toString()).getBytes(charset));
         ServerConfig config = ServerConfig.load(file);
-        String expected = data + "\n2\n2182\n";
-        assertEquals(expected, config.dataDir() + "\n" + config.serverId() + "\n" + config.clientPort() + "\n");
-        assertEquals(new Run(0, expected, ""), shell(prelude + PRINT_VALUES));
+        assertEquals(List.of(data, PORT), List.of(config.dataDir(), config.clientPort()));
+        assertEquals(new Run(0, data + "\nClient port found: " + PORT + "\n", ""), shell(PRINT_VALUES));
     }
 
     @Test

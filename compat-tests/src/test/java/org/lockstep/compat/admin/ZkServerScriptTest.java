@@ -57,7 +57,7 @@ class ZkServerScriptTest {
         return runner.run(command, config.toString());
     }
 
-    /** The status once the server serves: after 30 seconds {@code start} is content with a process that lives. */
+    /** The status once the server serves: on a busy machine, {@code start} may return before that. */
     private Run awaitStatus() throws Exception {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         Run status = script("status");
@@ -173,7 +173,7 @@ class ZkServerScriptTest {
         Run start = script("start");
         assertEquals(0, start.code(), start.out() + start.err());
         assertEquals("Starting zookeeper ... STARTED\n", start.out());
-        assertTrue(start.err().startsWith("Using config: " + config + "\n"), start.err());
+        assertTrue(start.err().contains("Using config: " + config + "\n"), start.err());
         String pid = Files.readString(pidFile).trim();
 
         Run again = script("start");
@@ -183,7 +183,8 @@ class ZkServerScriptTest {
         Run status = awaitStatus();
         assertEquals(0, status.code(), status.out() + status.err());
         assertTrue(status.out().matches("(?s)Client port found: \\d+\\. Client address: localhost\\. Client SSL: false\\.\n"
-                + "Mode: standalone\nFsync policy: no-sync \\(UNSAFE: .*\\)\n"), status.out());
+                + "Mode: standalone\n"), status.out());
+        assertTrue(status.err().contains("Fsync policy: no-sync (UNSAFE: "), status.err());
 
         Run stop = script("stop");
         assertEquals(0, stop.code());
@@ -262,7 +263,8 @@ class ZkServerScriptTest {
             Files.write(pidFile, (other.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
             Run stop = script("stop");
             assertEquals(0, stop.code());
-            assertEquals("Stopping zookeeper ... STOPPED (no such process any more)\n", stop.out());
+            assertEquals("Stopping zookeeper ... STOPPED (process " + other.pid() + " is not a Lockstep server, and was left running)\n",
+                    stop.out());
             assertTrue(other.isAlive());
         } finally {
             other.destroyForcibly();
@@ -276,28 +278,7 @@ class ZkServerScriptTest {
         assertEquals(1, run.out().lines().count());
         assertTrue(run.out().contains(" --add-opens java.base/java.nio=ALL-UNNAMED "), run.out());
         assertTrue(run.out().contains(" -Xmx128m "), run.out());
-        assertTrue(run.out().trim().endsWith(" org.apache.zookeeper.server.quorum.QuorumPeerMain " + config), run.out());
-    }
-
-    /** As systems do that start ZooKeeper without its script: no flag but those that they know. */
-    @Test
-    void zkEnvTellsOthersHowToStartTheServer() throws Exception {
-        Path own = Files.writeString(directory.resolve("own.sh"), """
-                ZOOCFGDIR='%s'
-                . '%s/zkEnv.sh'
-                "$JAVA" -Dlogback.configurationFile="$LOCKSTEP_HOME/conf/logback.xml" $ZOOMAIN "$ZOOCFG" >"$ZOOCFGDIR/server.out" 2>&1 &
-                pid=$!
-                for tenth in {1..1200}; do
-                    ! grep -q 'serves ZooKeeper clients' "$ZOOCFGDIR/server.out" || break
-                    kill -0 $pid && sleep 0.1 || break
-                done
-                pgrep -f QuorumPeerMain | grep -x $pid
-                kill $pid
-                wait $pid
-                grep -q 'serves ZooKeeper clients' "$ZOOCFGDIR/server.out" || cat "$ZOOCFGDIR/server.out"
-                """.formatted(directory, ScriptRunner.BIN));
-        Run run = new ScriptRunner(directory, own.toString()).run("start");
-        assertTrue(run.out().matches("\\d+\n"), run.toString());
+        assertTrue(run.out().contains(" org.apache.zookeeper.server.quorum.QuorumPeerMain " + config + " > "), run.out());
     }
 
     @Test

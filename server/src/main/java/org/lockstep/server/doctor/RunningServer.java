@@ -1,6 +1,7 @@
 package org.lockstep.server.doctor;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The server process that uses a data directory, if there is one, and the ports it listens on. */
 @NullMarked
-final class RunningServer {
+public final class RunningServer {
     // Columns and a value of /proc/net/tcp.
     private static final int LOCAL_ADDRESS = 1;
     private static final int STATE = 3;
@@ -27,6 +28,8 @@ final class RunningServer {
         UNKNOWN
     }
 
+    private static final RunningServer NONE = new RunningServer(Set.of(), Owner.OTHER);
+
     private final Set<Integer> ports;
     private final Owner ownerOfOtherPorts;
 
@@ -37,17 +40,16 @@ final class RunningServer {
 
     /** Follows the pid in the directory's lock file. Does not try the lock, which could make a starting server fail. */
     static RunningServer of(Path dataDir) {
-        RunningServer none = new RunningServer(Set.of(), Owner.OTHER);
         Path lock;
         long pid;
         try {
             lock = dataDir.resolve("lockstep.lock").toRealPath();
             pid = Long.parseLong(Files.readString(lock).trim());
         } catch (IOException | NumberFormatException neverStarted) {
-            return none;
+            return NONE;
         }
         if (ProcessHandle.of(pid).isEmpty()) {
-            return none;
+            return NONE;
         }
         Path process = Path.of("/proc", Long.toString(pid));
         try {
@@ -55,10 +57,22 @@ final class RunningServer {
             // The file outlives the server, and another process may have its pid by now.
             return open.contains(lock.toString())
                     ? new RunningServer(listeningPorts(process, open), Owner.OTHER)
-                    : none;
+                    : NONE;
         } catch (IOException notPermittedOrNotLinux) {
             return new RunningServer(Set.of(), Owner.UNKNOWN);
         }
+    }
+
+    /** False if no server uses the directory, or if this user may not find out. */
+    public static boolean isUsing(Path dataDir) {
+        RunningServer server = of(dataDir);
+        return server != NONE && server.ownerOfOtherPorts != Owner.UNKNOWN;
+    }
+
+    /** The TCP ports that a process listens on. Fails unless this is Linux and the process may be inspected. */
+    public static Set<Integer> listeningPorts(long pid) throws IOException {
+        Path process = Path.of("/proc", Long.toString(pid));
+        return listeningPorts(process, openFiles(process));
     }
 
     Owner ownerOf(int port) {
@@ -75,6 +89,8 @@ final class RunningServer {
                     // Not a listening socket, then.
                 }
             }
+        } catch (DirectoryIteratorException exitedMeanwhile) {
+            throw new IOException(exitedMeanwhile);
         }
         return targets;
     }

@@ -1,0 +1,132 @@
+package org.lockstep.server.config;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Properties;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a zoo.cfg puts its server: data directory, client address and peers. It uses the server's parsers, but checks
+ * no other setting, so a running server can still be found after a bad edit, or by a user who cannot read its keys.
+ */
+@NullMarked
+public final class ConfigOutline {
+    private static final int PORT_MAX = 65_535;
+
+    private final ConfigFile zooCfg;
+    private final @Nullable Path dataDir;
+    private final List<EnsembleServer> servers;
+    private final @Nullable EnsembleServer self;
+
+    /**
+     * The address at which clients reach the server.
+     *
+     * @param host as written, so it may be a wildcard; localhost if none is written
+     */
+    public record ClientAddress(String host, int port, boolean tls) {}
+
+    private ConfigOutline(ConfigFile zooCfg) throws ConfigException {
+        this.zooCfg = zooCfg;
+        String directory = ConfigQuery.directory(zooCfg, "dataDir");
+        dataDir = directory.isEmpty() ? null : Path.of(directory);
+        ConfigFile listing = hasDynamicFile() ? ConfigQuery.read(text(Setting.DYNAMIC_CONFIG_FILE)) : zooCfg;
+        servers = servers(listing.name(), listing.values());
+        OptionalLong myId = readMyId(dataDir);
+        self = servers.stream()
+                .filter(server -> servers.size() == 1 || myId.equals(OptionalLong.of(server.configuredId())))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public static ConfigOutline read(String zooCfg) throws ConfigException {
+        return new ConfigOutline(ConfigQuery.read(zooCfg));
+    }
+
+    /**
+     * Parses the {@code server.N} keys of {@code settings}, in the order of their ids. The list as a whole is not
+     * checked, so it may be ZooKeeper's, with more voters than Lockstep allows.
+     *
+     * @param name where the settings come from, for messages
+     */
+    public static List<EnsembleServer> servers(String name, Properties settings) throws ConfigException {
+        ConfigSource source = new ConfigSource(name, settings, new Properties());
+        List<EnsembleServer> servers = new ArrayList<>();
+        for (String key : settings.stringPropertyNames()) {
+            if (ServerLines.isServerKey(key)) {
+                servers.add(ServerLines.parse(source, key, settings.getProperty(key, "").trim()));
+            }
+        }
+        servers.sort(Comparator.comparingLong(EnsembleServer::configuredId));
+        return List.copyOf(servers);
+    }
+
+    public Optional<Path> dataDir() {
+        return Optional.ofNullable(dataDir);
+    }
+
+    public List<EnsembleServer> voters() {
+        return servers.stream().filter(server -> !server.observer()).toList();
+    }
+
+    /** This server's line. Empty if there is none, or if myid cannot be read. */
+    public Optional<EnsembleServer> self() {
+        return Optional.ofNullable(self);
+    }
+
+    public boolean hasDynamicFile() {
+        return !text(Setting.DYNAMIC_CONFIG_FILE).isEmpty();
+    }
+
+    /** Empty unless zoo.cfg sets it to a number from 0 to 65535. */
+    public OptionalInt number(Setting setting) {
+        String text = text(setting);
+        return text.matches("\\+?[0-9]{1,9}") && Integer.parseInt(text) <= PORT_MAX
+                ? OptionalInt.of(Integer.parseInt(text))
+                : OptionalInt.empty();
+    }
+
+    /** Prefers the plain port to the one for TLS. Empty if the configuration has neither. */
+    public Optional<ClientAddress> clientAddress() {
+        // Without myid, the best guess is that all servers use the same port.
+        EnsembleServer line = self != null || servers.isEmpty() ? self : servers.get(0);
+        Optional<ClientAddress> plain = address(
+                number(Setting.CLIENT_PORT).orElse(line == null ? -1 : line.clientPort()),
+                Setting.CLIENT_PORT_ADDRESS,
+                self == null ? null : self.clientHost(),
+                false);
+        Optional<ClientAddress> secure = address(
+                number(Setting.SECURE_CLIENT_PORT).orElse(line == null ? -1 : line.securePort()),
+                Setting.SECURE_CLIENT_PORT_ADDRESS,
+                self == null ? null : self.secureHost(),
+                true);
+        return plain.filter(address -> address.port() != 0).or(() -> secure).or(() -> plain);
+    }
+
+    private Optional<ClientAddress> address(int port, Setting hostSetting, @Nullable String lineHost, boolean tls) {
+        String host = lineHost == null ? text(hostSetting) : lineHost;
+        return port < 0
+                ? Optional.empty()
+                : Optional.of(new ClientAddress(host.isEmpty() ? "localhost" : host, port, tls));
+    }
+
+    private String text(Setting setting) {
+        return zooCfg.values().getProperty(setting.key, "").trim();
+    }
+
+    private static OptionalLong readMyId(@Nullable Path dataDir) {
+        try {
+            return dataDir == null
+                    ? OptionalLong.empty()
+                    : ServerIds.parse(EnsembleReader.readMyId(dataDir.resolve("myid")));
+        } catch (IOException missingOrNotPermitted) {
+            return OptionalLong.empty();
+        }
+    }
+}
