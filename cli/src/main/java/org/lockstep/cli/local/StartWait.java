@@ -19,7 +19,7 @@ import org.lockstep.server.doctor.RunningServer;
  */
 @NullMarked
 public final class StartWait {
-    private static final int POLL_MILLIS = 50;
+    private static final int POLL_MILLIS = 100;
     private static final int LIMIT_MILLIS = 30_000;
     /** ZooKeeper's rule, for a process whose ports are unknown: it counts as started if it lives this long. */
     private static final int BLIND_MILLIS = 1_000;

@@ -36,8 +36,7 @@ public final class ConfigOutline {
         this.zooCfg = zooCfg;
         String directory = ConfigQuery.directory(zooCfg, "dataDir");
         dataDir = directory.isEmpty() ? null : Path.of(directory);
-        ConfigFile listing = hasDynamicFile() ? ConfigQuery.read(text(Setting.DYNAMIC_CONFIG_FILE)) : zooCfg;
-        servers = servers(listing.name(), listing.values());
+        servers = readServers();
         OptionalLong myId = readMyId(dataDir);
         self = servers.stream()
                 .filter(server -> servers.size() == 1 || myId.equals(OptionalLong.of(server.configuredId())))
@@ -97,23 +96,36 @@ public final class ConfigOutline {
         // Without myid, the best guess is that all servers use the same port.
         EnsembleServer line = self != null || servers.isEmpty() ? self : servers.get(0);
         Optional<ClientAddress> plain = address(
-                number(Setting.CLIENT_PORT).orElse(line == null ? -1 : line.clientPort()),
+                Setting.CLIENT_PORT, line == null ? -1 : line.clientPort(),
                 Setting.CLIENT_PORT_ADDRESS,
-                self == null ? null : self.clientHost(),
-                false);
+                self == null ? null : self.clientHost());
         Optional<ClientAddress> secure = address(
-                number(Setting.SECURE_CLIENT_PORT).orElse(line == null ? -1 : line.securePort()),
+                Setting.SECURE_CLIENT_PORT, line == null ? -1 : line.securePort(),
                 Setting.SECURE_CLIENT_PORT_ADDRESS,
-                self == null ? null : self.secureHost(),
-                true);
+                self == null ? null : self.secureHost());
         return plain.filter(address -> address.port() != 0).or(() -> secure).or(() -> plain);
     }
 
-    private Optional<ClientAddress> address(int port, Setting hostSetting, @Nullable String lineHost, boolean tls) {
-        String host = lineHost == null ? text(hostSetting) : lineHost;
+    private Optional<ClientAddress> address(Setting portSetting, int linePort, Setting hostSetting, @Nullable String lineHost) {
+        boolean lineAddsNothing = "0.0.0.0".equals(lineHost) && number(portSetting).isPresent();
+        String host = lineHost == null || lineAddsNothing ? text(hostSetting) : lineHost;
+        int port = number(portSetting).orElse(linePort);
         return port < 0
                 ? Optional.empty()
-                : Optional.of(new ClientAddress(host.isEmpty() ? "localhost" : host, port, tls));
+                : Optional.of(new ClientAddress(host.isEmpty() ? "localhost" : host, port, portSetting == Setting.SECURE_CLIENT_PORT));
+    }
+
+    /** Unreadable server lines are an error only if the client port has to come from them. */
+    private List<EnsembleServer> readServers() throws ConfigException {
+        try {
+            ConfigFile listing = hasDynamicFile() ? ConfigQuery.read(text(Setting.DYNAMIC_CONFIG_FILE)) : zooCfg;
+            return servers(listing.name(), listing.values());
+        } catch (ConfigException e) {
+            if (number(Setting.CLIENT_PORT).isEmpty() && number(Setting.SECURE_CLIENT_PORT).isEmpty()) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     private String text(Setting setting) {
