@@ -48,24 +48,6 @@ public final class ConfigOutline {
         return new ConfigOutline(ConfigQuery.read(zooCfg));
     }
 
-    /**
-     * Parses the {@code server.N} keys of {@code settings}, in the order of their ids. The list as a whole is not
-     * checked, so it may be ZooKeeper's, with more voters than Lockstep allows.
-     *
-     * @param name where the settings come from, for messages
-     */
-    public static List<EnsembleServer> servers(String name, Properties settings) throws ConfigException {
-        ConfigSource source = new ConfigSource(name, settings, new Properties());
-        List<EnsembleServer> servers = new ArrayList<>();
-        for (String key : settings.stringPropertyNames()) {
-            if (ServerLines.isServerKey(key)) {
-                servers.add(ServerLines.parse(source, key, settings.getProperty(key, "").trim()));
-            }
-        }
-        servers.sort(Comparator.comparingLong(EnsembleServer::configuredId));
-        return List.copyOf(servers);
-    }
-
     public Optional<Path> dataDir() {
         return Optional.ofNullable(dataDir);
     }
@@ -119,13 +101,25 @@ public final class ConfigOutline {
     private List<EnsembleServer> readServers() throws ConfigException {
         try {
             ConfigFile listing = hasDynamicFile() ? ConfigQuery.read(text(Setting.DYNAMIC_CONFIG_FILE)) : zooCfg;
-            return servers(listing.name(), listing.values());
+            return parse(listing.name(), listing.values());
         } catch (ConfigException e) {
             if (number(Setting.CLIENT_PORT).isEmpty() && number(Setting.SECURE_CLIENT_PORT).isEmpty()) {
                 throw e;
             }
             return List.of();
         }
+    }
+
+    private static List<EnsembleServer> parse(String name, Properties settings) throws ConfigException {
+        ConfigSource source = new ConfigSource(name, settings, new Properties());
+        List<EnsembleServer> servers = new ArrayList<>();
+        for (String key : settings.stringPropertyNames()) {
+            if (ServerLines.isServerKey(key)) {
+                servers.add(ServerLines.parse(source, key, settings.getProperty(key, "").trim()));
+            }
+        }
+        servers.sort(Comparator.comparingLong(EnsembleServer::configuredId));
+        return List.copyOf(servers);
     }
 
     private String text(Setting setting) {
