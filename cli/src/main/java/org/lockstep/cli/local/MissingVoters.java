@@ -46,8 +46,8 @@ record MissingVoters(ConfigOutline config, List<EnsembleServer> servers) {
             return start + "All voters are reachable, and it waits to join them. If this lasts, see its log.";
         }
         String names = servers.stream()
-                .map(server -> "server." + server.configuredId() + " (" + server.address().host() + ":"
-                        + server.address().quorumPort() + ")")
+                .map(server -> "server." + server.configuredId() + " ("
+                        + server.address().host() + ":" + server.address().quorumPort() + ")")
                 .collect(Collectors.joining(", "));
         return start + "It waits for other voters, and cannot reach " + names + ".\nAn existing ensemble needs "
                 + (voters / 2 + 1) + " of its " + voters + " voters. A new one needs "
@@ -56,7 +56,8 @@ record MissingVoters(ConfigOutline config, List<EnsembleServer> servers) {
 
     private static boolean isReachable(EnsembleServer server) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(server.address().host(), server.address().quorumPort()));
+            socket.connect(new InetSocketAddress(
+                    server.address().host(), server.address().quorumPort()));
             return true;
         } catch (IOException unreachable) {
             return false;

@@ -91,8 +91,11 @@ class DebianScriptsTest {
                     .setExecutable(true));
         }
         // Debian's zkEnv.sh is a link to a configuration file with these variables.
-        String zooKeeperJar =
-                ZooKeeper.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+        String zooKeeperJar = ZooKeeper.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .getPath();
         Files.write(
                 bin.resolve("zkEnv.sh"),
                 List.of(

@@ -53,7 +53,8 @@ class SavedFilesScriptTest {
                 Arguments.of("UTF-8", clean.replace("dataDir", "datadir").replace("server.2", "Server.2"), "02"),
                 Arguments.of("UTF-8", clean.replace("\n", " # note\n"), "2 # note"),
                 Arguments.of("UTF-8", "dataDir='DIR/data'\n" + SERVERS.replace(";" + PORT, "\\\n  ;" + PORT), "2"),
-                Arguments.of("ISO-8859-1", "# café\r\ndataDir=/old\r\n dataDir : DIR/d\\u0061ta ; note\r\n" + SERVERS, "2"));
+                Arguments.of(
+                        "ISO-8859-1", "# café\r\ndataDir=/old\r\n dataDir : DIR/d\\u0061ta ; note\r\n" + SERVERS, "2"));
     }
 
     @ParameterizedTest(name = "{index}")

@@ -82,7 +82,8 @@ class ScriptHabitsTest {
                 pid=$(cat data/zookeeper_server.pid)
                 grep -lsxz "MARK=$PWD" /proc/[0-9]*/environ | sed "s,/proc/$pid/environ,the server,"
                 tr '\\0' '\\n' </proc/$pid/cmdline | grep -e -Xmx | tail -n 1
-                LOCKSTEP_CLI_CLASSPATH=$TEST_CLASSPATH home/bin/zkCli.sh -server 127.0.0.1:%d ls / | grep -Fx '[zookeeper]'
+                LOCKSTEP_CLI_CLASSPATH=$TEST_CLASSPATH home/bin/zkCli.sh -server 127.0.0.1:%d ls / |
+                    grep -Fx '[zookeeper]'
                 JAVA_TOOL_OPTIONS=-javaagent:only-for-the-server.jar home/bin/zkServer.sh stop
                 """.formatted(port));
         assertEquals(

@@ -78,23 +78,28 @@ public final class ConfigOutline {
         // Without myid, the best guess is that all servers use the same port.
         EnsembleServer line = self != null || servers.isEmpty() ? self : servers.get(0);
         Optional<ClientAddress> plain = address(
-                Setting.CLIENT_PORT, line == null ? -1 : line.clientPort(),
+                Setting.CLIENT_PORT,
+                line == null ? -1 : line.clientPort(),
                 Setting.CLIENT_PORT_ADDRESS,
                 self == null ? null : self.clientHost());
         Optional<ClientAddress> secure = address(
-                Setting.SECURE_CLIENT_PORT, line == null ? -1 : line.securePort(),
+                Setting.SECURE_CLIENT_PORT,
+                line == null ? -1 : line.securePort(),
                 Setting.SECURE_CLIENT_PORT_ADDRESS,
                 self == null ? null : self.secureHost());
         return plain.filter(address -> address.port() != 0).or(() -> secure).or(() -> plain);
     }
 
-    private Optional<ClientAddress> address(Setting portSetting, int linePort, Setting hostSetting, @Nullable String lineHost) {
-        boolean lineAddsNothing = "0.0.0.0".equals(lineHost) && number(portSetting).isPresent();
+    private Optional<ClientAddress> address(
+            Setting portSetting, int linePort, Setting hostSetting, @Nullable String lineHost) {
+        boolean lineAddsNothing =
+                "0.0.0.0".equals(lineHost) && number(portSetting).isPresent();
         String host = lineHost == null || lineAddsNothing ? text(hostSetting) : lineHost;
         int port = number(portSetting).orElse(linePort);
         return port < 0
                 ? Optional.empty()
-                : Optional.of(new ClientAddress(host.isEmpty() ? "localhost" : host, port, portSetting == Setting.SECURE_CLIENT_PORT));
+                : Optional.of(new ClientAddress(
+                        host.isEmpty() ? "localhost" : host, port, portSetting == Setting.SECURE_CLIENT_PORT));
     }
 
     /** Unreadable server lines are an error only if the client port has to come from them. */
@@ -103,7 +108,8 @@ public final class ConfigOutline {
             ConfigFile listing = hasDynamicFile() ? ConfigQuery.read(text(Setting.DYNAMIC_CONFIG_FILE)) : zooCfg;
             return parse(listing.name(), listing.values());
         } catch (ConfigException e) {
-            if (number(Setting.CLIENT_PORT).isEmpty() && number(Setting.SECURE_CLIENT_PORT).isEmpty()) {
+            if (number(Setting.CLIENT_PORT).isEmpty()
+                    && number(Setting.SECURE_CLIENT_PORT).isEmpty()) {
                 throw e;
             }
             return List.of();
@@ -115,7 +121,8 @@ public final class ConfigOutline {
         List<EnsembleServer> servers = new ArrayList<>();
         for (String key : settings.stringPropertyNames()) {
             if (ServerLines.isServerKey(key)) {
-                servers.add(ServerLines.parse(source, key, settings.getProperty(key, "").trim()));
+                servers.add(ServerLines.parse(
+                        source, key, settings.getProperty(key, "").trim()));
             }
         }
         servers.sort(Comparator.comparingLong(EnsembleServer::configuredId));

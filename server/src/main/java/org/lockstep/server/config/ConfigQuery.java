@@ -44,7 +44,10 @@ public final class ConfigQuery {
             return value;
         }
         Path home = ConfigReader.home(System.getProperties());
-        return home.resolve(ConfigReader.path(value)).toAbsolutePath().normalize().toString();
+        return home.resolve(ConfigReader.path(value))
+                .toAbsolutePath()
+                .normalize()
+                .toString();
     }
 
     static String value(ConfigFile file, String key) throws ConfigException {

@@ -30,7 +30,8 @@ class ConfigOutlineTest {
             clientPort=0 secureClientPort=6 secureClientPortAddress=s, s,        6, true
             """)
     void findsTheClientAddress(String lines, String host, int port, boolean tls) throws Exception {
-        assertEquals(Optional.of(new ClientAddress(host, port, tls)), read(lines).clientAddress());
+        assertEquals(
+                Optional.of(new ClientAddress(host, port, tls)), read(lines).clientAddress());
     }
 
     @Test
@@ -42,6 +43,7 @@ class ConfigOutlineTest {
     private ConfigOutline read(String lines) throws Exception {
         Files.writeString(directory.resolve("myid"), "2");
         String text = "dataDir=" + directory + "\n" + lines.replace(' ', '\n');
-        return ConfigOutline.read(Files.writeString(directory.resolve("zoo.cfg"), text).toString());
+        return ConfigOutline.read(
+                Files.writeString(directory.resolve("zoo.cfg"), text).toString());
     }
 }
