@@ -22,7 +22,6 @@ final class BarrierCost {
     private static final int INSIDE_PERCENT = 1;
     private static final int INSIDE_CONNECTIONS = 9;
     private static final int DEPTH = 16;
-    private static final double SETTLE_SECONDS = 0.5;
     private static final int TIMEOUT_MILLIS = 10_000;
 
     private final ComparisonOptions options;
@@ -31,6 +30,9 @@ final class BarrierCost {
     private final Score outside = new Score("set outside barrierPaths", "ops/s", Target.ratioAtLeast(0.8));
     private final Score share = new Score("share of writes inside", "%", Target.none());
     private final Score latency = new Score("set inside barrierPaths, p50", "us", Target.none());
+
+    /** The results of the writes outside and inside {@link #PATH}. */
+    record Result(BenchResult outside, BenchResult inside) {}
 
     BarrierCost(ComparisonOptions options, Path directory, PrintStream progress) {
         this.options = options;
@@ -49,11 +51,16 @@ final class BarrierCost {
         return List.of(outside, share, latency);
     }
 
-    private void measure(boolean isBaseline, int round, Service service) throws IOException {
-        BenchOptions load = BenchOptions.of(service.addresses(), Op.SET)
-                .withShape(options.servers() == 1 ? 16 : 15, DEPTH)
+    /** The saturating set load, without times. */
+    static BenchOptions sets(Service service) {
+        return BenchOptions.of(service.addresses(), Op.SET)
+                .withShape(service.addresses().size() == 1 ? 16 : 15, DEPTH)
                 .withKeys(LoadRunner.KEYS, LoadRunner.VALUE_BYTES)
-                .withTimes(options.seconds(), round == 0 ? options.warmupSeconds() : SETTLE_SECONDS);
+                .withQuiet(true);
+    }
+
+    /** Runs this load together with the clients that write to {@link #PATH}. */
+    static Result runLoad(BenchOptions load) throws IOException {
         MinorityLoad inside =
                 new MinorityLoad(prepare(load.withPrefix(PATH)), meter(load), INSIDE_CONNECTIONS, INSIDE_PERCENT);
         BenchResult others = new LoadLoop(load, prepare(load), meter(load), inside).run();
@@ -62,6 +69,14 @@ final class BarrierCost {
             throw new IOException(NAME + ": the servers sent error replies " + others.errorsByCode() + " and "
                     + barriers.errorsByCode());
         }
+        return new Result(others, barriers);
+    }
+
+    private void measure(boolean isBaseline, int round, Service service) throws IOException {
+        double warmup = round == 0 ? options.warmupSeconds() : LoadRunner.SETTLE_SECONDS;
+        Result result = runLoad(sets(service).withTimes(options.seconds(), warmup));
+        BenchResult others = result.outside();
+        BenchResult barriers = result.inside();
         outside.add(isBaseline, others.operationsPerSecond());
         share.add(isBaseline, 100.0 * barriers.requests() / Math.max(1, barriers.requests() + others.requests()));
         latency.add(isBaseline, barriers.percentileMicros(50));

@@ -92,6 +92,13 @@ public final class BenchClient implements Closeable {
         }
     }
 
+    void sync() throws IOException {
+        int error = call(OpCode.SYNC, "/", null).getInt(HEADER_BYTES - Integer.BYTES);
+        if (error != ErrorCode.OK) {
+            throw new IOException("sync failed with error " + error);
+        }
+    }
+
     /** Drops the connection, from any thread; the session lives on. */
     void drop() throws IOException {
         socket.close();
@@ -152,6 +159,7 @@ public final class BenchClient implements Closeable {
                     .writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone").writeInt(0);
             case OpCode.SET_DATA -> writer.writeString(path).writeBuffer(data).writeInt(-1);
             case OpCode.GET_DATA, OpCode.GET_CHILDREN -> writer.writeString(path).writeBoolean(false);
+            case OpCode.SYNC -> writer.writeString(path);
             case OpCode.CLOSE_SESSION -> { }
             default -> throw new IllegalArgumentException("opcode " + opcode);
         }

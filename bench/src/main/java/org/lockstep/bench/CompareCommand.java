@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,12 @@ import picocli.CommandLine.Option;
 final class CompareCommand implements BenchCommand {
     private static final List<String> POLICIES = List.of("durable", "no-sync");
     private static final List<String> TURNS = List.of("1", "2", "3");
+    /** Names from earlier releases, with the benchmarks and topics that replace them. */
+    private static final Map<String, String> ALIASES = Map.of(
+            "failover-kill", Scenario.KILL.word(),
+            "failover-freeze", Scenario.FREEZE.word(),
+            "failover", ReportTopic.SICK_SERVER.word());
+
     private static final int MAX_SERVERS = 9;
     private static final double MAX_SECONDS = 3600;
 
@@ -45,8 +53,8 @@ final class CompareCommand implements BenchCommand {
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Run all topics, rewrite the tables in DIR/performance.md and draw its charts."
-                    + " Takes about 45 minutes.")
+            description = "Run all topics, rewrite the tables in DIR/performance.md, and copy their headline results to"
+                    + " DIR/performance.svg and DIR/../README.md. Takes about 50 minutes.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")
@@ -163,9 +171,10 @@ final class CompareCommand implements BenchCommand {
                 "Benchmarks for one server: " + String.join(" ", Contest.names(1)),
                 "Benchmarks for ensembles: " + String.join(" ", Contest.names(3)),
                 "Topics of --report: " + String.join(" ", ReportTopic.words()),
+                "--report DIR --only " + Report.HEADLINES + " measures nothing, and only copies the headline results.",
                 "--only " + BarrierCost.NAME + " compares no-sync with and without barrierPaths.",
                 "",
-                "These scenarios need --servers 3 and run only when named; --only " + Scenario.ALL
+                "These scenarios need --servers 3, the last three 3 or more; --only " + Scenario.ALL
                         + " runs them all:"));
         for (Scenario scenario : Scenario.values()) {
             lines.add(String.format(Locale.ROOT, "  %-19s %s", scenario.word(), scenario.description()));
@@ -270,8 +279,11 @@ final class CompareCommand implements BenchCommand {
         if (skip != null) {
             selected.removeAll(named("--skip", skip, standard));
         }
-        if (report == null && size != Scenario.SERVERS && selected.stream().anyMatch(Scenario.words()::contains)) {
-            throw new UsageException("--only " + only + ": needs --servers " + Scenario.SERVERS);
+        for (Scenario scenario : Scenario.values()) {
+            boolean fits = scenario.isOutage() ? size >= Scenario.SERVERS : size == Scenario.SERVERS;
+            if (selected.contains(scenario.word()) && !fits) {
+                throw new UsageException("--only " + only + ": needs --servers " + Scenario.SERVERS);
+            }
         }
         if (report == null && size != 1 && selected.stream().anyMatch(sizeWords()::contains)) {
             throw new UsageException("--only " + only + ": needs --servers 1");
@@ -283,10 +295,11 @@ final class CompareCommand implements BenchCommand {
     }
 
     private Set<String> named(String option, String value, List<String> standard) throws UsageException {
+        Set<String> known = new LinkedHashSet<>(standard);
         if (report != null) {
-            return choose(option, value, standard);
+            known.add(Report.HEADLINES);
+            return choose(option, value, known);
         }
-        List<String> known = new ArrayList<>(standard);
         known.add(BarrierCost.NAME);
         known.add(Contest.SATURATED);
         known.add(Scenario.ALL);
@@ -314,13 +327,14 @@ final class CompareCommand implements BenchCommand {
         return words;
     }
 
-    private static Set<String> choose(String option, String value, List<String> known) throws UsageException {
+    private static Set<String> choose(String option, String value, Collection<String> known) throws UsageException {
         Set<String> chosen = new LinkedHashSet<>();
         for (String word : value.split(",", -1)) {
-            if (!known.contains(word)) {
+            String name = ALIASES.getOrDefault(word, word);
+            if (!known.contains(name)) {
                 throw new UsageException(option + " " + word + ": must be one of " + String.join(", ", known));
             }
-            chosen.add(word);
+            chosen.add(name);
         }
         return chosen;
     }

@@ -85,12 +85,6 @@ final class Comparison {
                 delete(directory, false);
             }
             new Greedy(options, directory, progress).run(rows);
-            for (Failover.Signal signal : Failover.Signal.values()) {
-                if (options.only().contains(signal.contest())) {
-                    rows.addAll(new Failover(options, directory, progress, signal).run());
-                    delete(directory, false);
-                }
-            }
             if (options.only().contains(Contest.REJOIN)) {
                 rows.addAll(new Rejoin(options, directory, progress).run());
             }

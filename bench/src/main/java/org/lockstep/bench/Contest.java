@@ -38,9 +38,6 @@ enum Contest {
     /** Many clients come over TLS at once, to one server or to an ensemble. */
     static final String STORM = "tls-storm";
 
-    /** The contests of an ensemble without load: what the clients of the others see when a server fails. */
-    static final String KILL = "failover-kill";
-    static final String FREEZE = "failover-freeze";
     /** A wiped server gets everything while writes go on. */
     static final String REJOIN = "rejoin";
     /** The mix and the durable sets of an ensemble, after one long warm-up: for comparing two builds. */
@@ -86,7 +83,7 @@ enum Contest {
     static List<String> names(int servers) {
         List<String> names = new ArrayList<>(of(servers).stream().map(Contest::word).toList());
         names.add(STORM);
-        names.addAll(servers > 1 ? List.of(KILL, FREEZE, REJOIN) : List.of(HEAP, RESTART));
+        names.addAll(servers > 1 ? List.of(Scenario.KILL.word(), Scenario.FREEZE.word(), REJOIN) : List.of(HEAP, RESTART));
         return names;
     }
 

@@ -5,12 +5,14 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
+import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -32,6 +34,7 @@ public final class FailoverWriter {
     private static final long LATENCY_NANOS_MAX = 600_000_000_000L;
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final int PASSWORD_BYTES = 16;
+    private static final int WRITERS_PER_SERVER = 4;
 
     private final int server;
     private final InetSocketAddress address;
@@ -56,6 +59,21 @@ public final class FailoverWriter {
         this.address = address;
         this.parent = parent;
         thread.setDaemon(true);
+    }
+
+    /** A few writers at each server, not yet started, with parents of their own for this {@code round}. */
+    static List<FailoverWriter> atEachServer(EnsembleProcesses ensemble, int round) throws IOException {
+        List<FailoverWriter> writers = new ArrayList<>();
+        try (BenchClient client = new BenchClient(ensemble.addresses().get(0), SESSION_TIMEOUT_MILLIS)) {
+            for (int server = 0; server < ensemble.size(); server++) {
+                for (int i = 0; i < WRITERS_PER_SERVER; i++) {
+                    String parent = "/failover/round" + round + "-server" + server + "-writer" + i;
+                    client.createPath(parent);
+                    writers.add(new FailoverWriter(server, ensemble.addresses().get(server), parent));
+                }
+            }
+        }
+        return writers;
     }
 
     /** An empty histogram for {@link #takeLatencies}. */
@@ -131,7 +149,7 @@ public final class FailoverWriter {
                             + " ms: " + e, e);
                 }
             }
-            Failover.pause(RETRY_MILLIS);
+            Sleep.millis(RETRY_MILLIS);
         }
     }
 

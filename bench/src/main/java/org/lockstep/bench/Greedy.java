@@ -66,7 +66,7 @@ final class Greedy {
             prepare(service, server, rest.stream().anyMatch(Greed::needsChildren));
             try (PacedClient reader = PacedClient.reader(server); PacedClient writer = PacedClient.writer(server, WRITTEN)) {
                 Bystanders two = new Bystanders(reader, writer);
-                Failover.pause(warmupMillis);
+                Sleep.millis(warmupMillis);
                 GreedyScores.Felt before = two.feel(millis);
                 for (boolean well = true; well && !rest.isEmpty(); ) {
                     Greed greed = rest.remove(0);
@@ -108,7 +108,7 @@ final class Greedy {
             if (!ten.awaitReady()) {
                 return false;
             }
-            Failover.pause(warmupMillis);
+            Sleep.millis(warmupMillis);
             ten.counts();
             long begin = System.nanoTime();
             scores.get(greed).addLatencies(isBaseline, before, two.feel(millis));
@@ -121,7 +121,7 @@ final class Greedy {
         GreedyScores.Felt feel(int millis) throws IOException {
             reader.take();
             writer.take();
-            Failover.pause(millis);
+            Sleep.millis(millis);
             return new GreedyScores.Felt(reader.take(), writer.take());
         }
 

@@ -119,7 +119,7 @@ final class GreedyClient implements Runnable {
         try (GreedyConnection connection = new GreedyConnection(server, Integer.MAX_VALUE, tally)) {
             while (true) {
                 connection.send(frames);
-                Failover.pause(PAUSE_MILLIS);
+                Sleep.millis(PAUSE_MILLIS);
             }
         }
     }

@@ -80,7 +80,7 @@ final class GreedyProcess implements AutoCloseable {
             if (System.nanoTime() - begin > READY_NANOS_MAX || !threads.stream().allMatch(Thread::isAlive)) {
                 return false;
             }
-            Failover.pause(LOOK_MILLIS);
+            Sleep.millis(LOOK_MILLIS);
         }
         return true;
     }

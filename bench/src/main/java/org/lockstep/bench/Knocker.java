@@ -39,7 +39,7 @@ final class Knocker {
         try (Selector selector = Selector.open()) {
             for (int opened = 0; ; opened++) {
                 while (System.nanoTime() - begin < opened * apartNanos) {
-                    Failover.pause(STEP_MILLIS);
+                    Sleep.millis(STEP_MILLIS);
                 }
                 open(server, selector, opened % HELD);
                 selector.selectNow();

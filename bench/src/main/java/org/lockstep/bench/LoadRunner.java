@@ -20,8 +20,9 @@ final class LoadRunner {
     /** The JVMs of an ensemble compete for the cores, so their JIT compilers need longer. */
     static final int ENSEMBLE_WARMUP_FACTOR = 2;
 
+    static final double SETTLE_SECONDS = 0.5;
+
     private static final double IDLE_WAIT_SHARE = 0.05;
-    private static final double SETTLE_SECONDS = 0.5;
     private static final int WARMUP_CONCURRENCY = 16;
     private static final int WARMUP_READ_PERCENT = 50;
 

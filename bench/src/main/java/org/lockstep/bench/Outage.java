@@ -40,15 +40,15 @@ record Outage(
             EnsembleProcesses ensemble, int victim, Kind kind, int round, int warmupMillis, int marginMillis)
             throws IOException {
         ServerProcess server = ensemble.server(victim);
-        List<FailoverWriter> writers = Failover.writers(ensemble, round);
+        List<FailoverWriter> writers = FailoverWriter.atEachServer(ensemble, round);
         List<FailoverWriter> survivors =
                 writers.stream().filter(writer -> writer.server() != victim).toList();
         double calmGapMillis;
         try {
             writers.forEach(FailoverWriter::start);
-            Failover.pause(warmupMillis);
+            Sleep.millis(warmupMillis);
             takeGapMillis(survivors);
-            Failover.pause(marginMillis);
+            Sleep.millis(marginMillis);
             calmGapMillis = takeGapMillis(survivors);
             switch (kind) {
                 case FREEZE -> server.freeze();
@@ -56,7 +56,7 @@ record Outage(
                 case STOP -> server.stop();
             }
             awaitWrites(survivors, ensemble);
-            Failover.pause(marginMillis);
+            Sleep.millis(marginMillis);
         } finally {
             writers.forEach(FailoverWriter::stop);
         }
@@ -110,7 +110,7 @@ record Outage(
                 throw new IOException(
                         "writes did not resume within a minute after a server failed:\n" + ensemble.logTails());
             }
-            Failover.pause(POLL_MILLIS);
+            Sleep.millis(POLL_MILLIS);
         }
     }
 }

@@ -73,7 +73,7 @@ final class Overload {
                 } catch (IOException e) {
                     interruptions++;
                     subject.log("overload", "%s", e.toString());
-                    Failover.pause(RETRY_MILLIS);
+                    Sleep.millis(RETRY_MILLIS);
                 }
             }
         } finally {

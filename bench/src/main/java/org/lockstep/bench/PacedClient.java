@@ -42,7 +42,7 @@ final class PacedClient implements AutoCloseable {
                 request.ask(client);
                 answered();
                 // A thought between two requests: this client is there to feel the load, not to be it.
-                Failover.pause(PAUSE_MILLIS);
+                Sleep.millis(PAUSE_MILLIS);
             }
         } catch (IOException e) {
             lost = true;

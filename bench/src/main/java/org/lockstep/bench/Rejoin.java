@@ -70,19 +70,19 @@ final class Rejoin {
         int leader = ensemble.leader(LEADER_MAX);
         int victim = (Math.max(0, leader) + 1) % ensemble.size();
         ServerProcess server = ensemble.server(victim);
-        List<FailoverWriter> writers = Failover.writers(ensemble, round).stream()
+        List<FailoverWriter> writers = FailoverWriter.atEachServer(ensemble, round).stream()
                 .filter(writer -> writer.server() != victim).toList();
         Histogram before;
         Histogram meanwhile;
         double took;
         try {
             writers.forEach(FailoverWriter::start);
-            Failover.pause(SETTLE_MILLIS);
+            Sleep.millis(SETTLE_MILLIS);
             take(writers);
-            Failover.pause((int) (1000 * options.seconds()));
+            Sleep.millis((int) (1000 * options.seconds()));
             before = take(writers);
             server.kill();
-            Failover.pause(SETTLE_MILLIS);
+            Sleep.millis(SETTLE_MILLIS);
             server.wipe();
             take(writers);
             long begin = System.nanoTime();
@@ -113,7 +113,7 @@ final class Rejoin {
             if (!server.isAlive() || System.nanoTime() - beginNanos > REJOIN_NANOS_MAX) {
                 throw new IOException("the wiped server did not rejoin. End of its log:\n" + server.logTail());
             }
-            Failover.pause(LOOK_MILLIS);
+            Sleep.millis(LOOK_MILLIS);
         }
     }
 

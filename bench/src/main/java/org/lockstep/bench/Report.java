@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,9 +22,12 @@ import org.lockstep.server.admin.Version;
  */
 @NullMarked
 final class Report {
+    /** For {@code --only}: selects no topic, so that the run only copies the headline results. */
+    static final String HEADLINES = "headlines";
+
     private static final int ENSEMBLE_SIZE = 3;
     private static final int STORM_CLIENTS = 1000;
-    /** Failover and greedy clients measure timeouts and stalls, which depend little on the JIT compiler. */
+    /** The TLS storm and greedy clients measure stalls, which depend little on the JIT compiler. */
     private static final double SCENARIO_WARMUP_SHARE = 0.4;
     /** Stalls under greedy clients are long, so they need a longer measurement. */
     private static final double GREEDY_SECONDS_FACTOR = 1.5;
@@ -39,7 +41,6 @@ final class Report {
     private final ReportFiles files;
     private final PrintStream out;
     private final PrintStream progress;
-    private final Map<String, List<Score>> chartGroups = new LinkedHashMap<>();
 
     Report(ComparisonOptions options, ReportFiles files, PrintStream out, PrintStream progress) {
         this.options = options;
@@ -50,6 +51,7 @@ final class Report {
 
     /** Returns whether every selected topic was measured completely. */
     boolean run() throws IOException {
+        files.writeHeadlines();
         long startNanos = System.nanoTime();
         Machine machine = Machine.inspect(options.directory());
         machine.warnings().forEach(progress::println);
@@ -74,14 +76,17 @@ final class Report {
         boolean complete = true;
         Path directory = Files.createTempDirectory(options.directory(), "zkBench");
         Growth growth = new Growth(options, directory, progress);
+        FsyncPolicies policies = new FsyncPolicies(options.withServers(ENSEMBLE_SIZE), directory, progress);
         try {
-            measure(topic, directory, growth, rows);
+            measure(topic, directory, growth, policies, rows);
         } catch (IOException | RuntimeException e) {
             progress.println("zkBench: topic " + topic.word() + " failed: " + e);
             complete = false;
         }
         String table = switch (topic) {
             case GREEDY -> ReportTables.greedy(GREEDY_KINDS, rows);
+            case FSYNC_POLICIES -> policies.table();
+            case SICK_SERVER -> ReportTables.byRole(rows);
             case GROWTH -> growth.table();
             case IO_THREADS -> ReportTables.candidateOnly(rows);
             default -> ReportTables.of(rows);
@@ -89,25 +94,12 @@ final class Report {
         String section = complete ? table : table + "\n\nThis table is incomplete because the measurement failed.";
         out.printf("%s%n%n%s%n%n", topic.word(), section);
         files.writePage(Map.of(topic.word(), section + "\n\n" + conditions(topic, machine)));
-        if (complete && topic == ReportTopic.SICK_SERVER) {
-            files.writeChart("sick-server.svg", BarChart.sickServer(rows));
-        }
-        if (complete && topic == ReportTopic.SIZES) {
-            files.writeChart("sizes.svg", BarChart.sizes(rows));
-        }
-        if (complete && (topic == ReportTopic.ONE_SERVER || topic == ReportTopic.THREE_SERVERS)) {
-            chartGroups.put(
-                    topic == ReportTopic.ONE_SERVER ? "One server" : "Three servers",
-                    rows.stream().filter(row -> row.unit().equals("ops/s")).toList());
-            files.writeChart(
-                    "performance.svg",
-                    BarChart.throughput(chartGroups, Runtime.getRuntime().availableProcessors()));
-        }
+        files.writeHeadlines();
         Comparison.delete(directory);
         return complete;
     }
 
-    private void measure(ReportTopic topic, Path directory, Growth growth, List<Score> rows) throws IOException {
+    private void measure(ReportTopic topic, Path directory, Growth growth, FsyncPolicies policies, List<Score> rows) throws IOException {
         LoadRunner standalone = new LoadRunner(options, directory, progress);
         switch (topic) {
             case ONE_SERVER -> {
@@ -121,23 +113,14 @@ final class Report {
                 rows.addAll(atRest.run(true, true));
             }
             case THREE_SERVERS -> {
-                List<Contest> contests = List.of(
-                        Contest.ENSEMBLE_MIX,
-                        Contest.ENSEMBLE_SET_DURABLE,
-                        Contest.ENSEMBLE_SET_DURABLE_ALONE,
-                        Contest.ENSEMBLE_CREATE_DURABLE);
+                List<Contest> contests = List.of(Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_CREATE_DURABLE);
                 new LoadRunner(options.withServers(ENSEMBLE_SIZE), directory, progress).runShared(contests, rows);
             }
+            case FSYNC_POLICIES -> policies.run();
             case SICK_SERVER -> {
-                ComparisonOptions scenarios = options.withOnly(Set.copyOf(Scenario.words()))
+                ComparisonOptions scenarios = options.withServers(Scenario.SERVERS).withOnly(Set.copyOf(Scenario.words()))
                         .withTiming(options.rounds(), options.seconds() * SICK_SECONDS_FACTOR, options.warmupSeconds());
                 new ScenarioRunner(scenarios, directory, progress).run(rows);
-            }
-            case FAILOVER -> {
-                ComparisonOptions ensemble = once(options).withServers(ENSEMBLE_SIZE);
-                for (Failover.Signal signal : Failover.Signal.values()) {
-                    rows.addAll(new Failover(ensemble, directory, progress, signal).run());
-                }
             }
             case SIZES -> new SizeRunner(options.withOnly(Set.copyOf(SizeLoad.words())), directory, progress).run(rows);
             case GROWTH -> growth.run(rows);
@@ -198,7 +181,7 @@ final class Report {
                                 seconds(options.seconds() * Growth.SET_SECONDS_FACTOR),
                                 seconds(warmup));
             case ONE_SERVER, SIZES, IO_THREADS, TLS -> rounds + seconds(warmup) + " s.";
-            case THREE_SERVERS -> rounds + seconds(warmup * LoadRunner.ENSEMBLE_WARMUP_FACTOR) + " s.";
+            case THREE_SERVERS, FSYNC_POLICIES -> rounds + seconds(warmup * LoadRunner.ENSEMBLE_WARMUP_FACTOR) + " s.";
             case MEMORY -> "Rounds: " + options.rounds() + ".";
             case SICK_SERVER ->
                 "Turns of %s s. Warm-up: %s s. \"After the start\" covers %s s."
@@ -206,7 +189,6 @@ final class Report {
                                 seconds(options.seconds() * SICK_SECONDS_FACTOR),
                                 seconds(warmup),
                                 seconds(options.scenarios().coldSeconds()));
-            case FAILOVER -> "Warm-up: " + seconds(scenarioWarmup()) + " s.";
             case GREEDY ->
                 "One round of %s s. Warm-up: %s s."
                         .formatted(seconds(options.seconds() * GREEDY_SECONDS_FACTOR), seconds(scenarioWarmup()));

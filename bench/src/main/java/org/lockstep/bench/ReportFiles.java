@@ -3,12 +3,14 @@ package org.lockstep.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.Headlines.Headline;
 
-/** The performance page and its charts. Only the text between the page's markers is ever replaced. */
+/** The performance page, its chart and the README's table. In a page, only the text between markers is ever replaced. */
 @NullMarked
 final class ReportFiles {
     private static final String END = "<!-- /zkBench -->";
@@ -38,16 +40,26 @@ final class ReportFiles {
 
     /** Rewrites these sections, and leaves the others as they are. */
     void writePage(Map<String, String> sections) throws IOException {
-        String text = Files.readString(page);
+        replace(page, sections);
+    }
+
+    /** Draws the chart from the page's tables, and rewrites the table of a README one directory up, if it has one. */
+    void writeHeadlines() throws IOException {
+        List<Headline> headlines = Headlines.read(Files.readString(page));
+        Files.writeString(page.resolveSibling("performance.svg"), RatioChart.draw(headlines));
+        Path readme = page.resolveSibling("../README.md");
+        if (Files.isRegularFile(readme) && Files.readString(readme).contains(start(Report.HEADLINES))) {
+            replace(readme, Map.of(Report.HEADLINES, Headlines.table(headlines)));
+        }
+    }
+
+    private static void replace(Path file, Map<String, String> sections) throws IOException {
+        String text = Files.readString(file);
         for (Map.Entry<String, String> entry : sections.entrySet()) {
             String replacement = start(entry.getKey()) + "\n\n" + entry.getValue() + "\n\n" + END;
             text = section(entry.getKey()).matcher(text).replaceFirst(Matcher.quoteReplacement(replacement));
         }
-        Files.writeString(page, text);
-    }
-
-    void writeChart(String fileName, String svg) throws IOException {
-        Files.writeString(page.resolveSibling(fileName), svg);
+        Files.writeString(file, text);
     }
 
     private static String start(String name) {

@@ -2,8 +2,10 @@ package org.lockstep.bench;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -13,6 +15,7 @@ final class ReportTables {
     private static final String NONE = "–";
     private static final double SMALLEST_RATIO = 0.01;
     private static final List<String> COUNTED_UNITS = List.of("connections", "writes", "times", "sessions");
+    private static final List<String> ROLES = List.of("calm", "follower", "leader");
 
     private ReportTables() {}
 
@@ -29,6 +32,49 @@ final class ReportTables {
     static String candidateOnly(List<Score> rows) {
         List<String> lines = new ArrayList<>(List.of("| | Lockstep |", "|---|--:|"));
         rows.forEach(row -> lines.add(line(titleWithUnit(row), cell(row, false))));
+        return String.join("\n", lines);
+    }
+
+    /** One column per scoreboard, with the candidate's values. */
+    static String columns(Map<String, Scoreboard> boards) {
+        Map<String, Map<String, String>> cells = new LinkedHashMap<>();
+        boards.forEach((column, board) -> {
+            for (Score row : board.rows()) {
+                cells.computeIfAbsent(titleWithUnit(row), title -> new LinkedHashMap<>()).put(column, cell(row, false));
+            }
+        });
+        return grid(List.copyOf(boards.keySet()), cells);
+    }
+
+    /** One table of the results that depend on the sick server's role, with a column per role, and one of the rest. */
+    static String byRole(List<Score> rows) {
+        List<String> columns = new ArrayList<>();
+        ROLES.forEach(role -> columns.addAll(List.of("ZooKeeper, " + role, "Lockstep, " + role)));
+        Map<String, Map<String, String>> cells = new LinkedHashMap<>();
+        List<Score> others = new ArrayList<>();
+        for (Score row : rows) {
+            String role = row.title().replaceFirst(".*, ", "");
+            if (ROLES.contains(role)) {
+                String title = titleWithUnit(row).replace(", " + role, "");
+                Map<String, String> line = cells.computeIfAbsent(title, key -> new LinkedHashMap<>());
+                line.put("ZooKeeper, " + role, cell(row, true));
+                line.put("Lockstep, " + role, cell(row, false));
+            } else {
+                others.add(row);
+            }
+        }
+        return grid(columns, cells) + "\n\n" + of(others);
+    }
+
+    /** @param cells by row title and then by column */
+    private static String grid(List<String> columns, Map<String, Map<String, String>> cells) {
+        List<String> lines = new ArrayList<>();
+        lines.add("| " + line(String.join(" | ", columns)));
+        lines.add("|---|" + "--:|".repeat(columns.size()));
+        cells.forEach((title, row) -> {
+            List<String> values = columns.stream().map(column -> row.getOrDefault(column, NONE)).toList();
+            lines.add(line(title, String.join(" | ", values)));
+        });
         return String.join("\n", lines);
     }
 

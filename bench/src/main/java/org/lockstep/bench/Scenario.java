@@ -31,6 +31,11 @@ enum Scenario {
         return Stream.of(values()).map(Scenario::word).toList();
     }
 
+    /** An outage runs on any ensemble. The other scenarios need exactly {@link #SERVERS}. */
+    boolean isOutage() {
+        return this == FREEZE || this == KILL || this == STOP;
+    }
+
     /** The name on the command line. */
     String word() {
         return word;

@@ -63,7 +63,7 @@ final class ScenarioRunner {
     private void run(Side side, boolean isBaseline) throws IOException {
         if (Stream.of(Scenario.values()).anyMatch(scenario -> isSelected(scenario) && !needsDelays(scenario))) {
             try (EnsembleProcesses ensemble =
-                    side.startEnsemble(directory, Scenario.SERVERS, POLICY, options.jvm(side))) {
+                    side.startEnsemble(directory, options.servers(), POLICY, options.jvm(side))) {
                 try {
                     runDirect(new Subject(side, isBaseline, ensemble, progress));
                 } finally {

@@ -15,8 +15,8 @@ import org.lockstep.compat.servers.ServerProcess;
  */
 @NullMarked
 final class SickServer {
-    static final String PAUSES = "pauses";
-    static final String DISTANT = "20 ms away";
+    private static final String PAUSES = "pauses";
+    private static final String DISTANT = "20 ms away";
 
     private static final int PAUSE_MILLIS = 200;
     private static final int RUN_MILLIS = 800;

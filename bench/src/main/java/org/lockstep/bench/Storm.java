@@ -76,7 +76,7 @@ final class Storm {
         long view = service.view();
         try (PacedClient reader = PacedClient.reader(service.addresses().get(0));
                 Crowd crowd = new Crowd(ports.addresses(), clients)) {
-            Failover.pause(SETTLE_MILLIS);
+            Sleep.millis(SETTLE_MILLIS);
             Histogram before = reader.take();
             double took = fromAfar(crowd);
             Histogram meanwhile = reader.take();

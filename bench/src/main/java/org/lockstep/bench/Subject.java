@@ -16,6 +16,7 @@ import org.lockstep.compat.servers.ServerProcess;
 record Subject(Side side, boolean isBaseline, EnsembleProcesses ensemble, PrintStream progress) {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int POLL_MILLIS = 100;
+    private static final int LEADER_TURN = 3;
 
     /** One server's turn as the sick one. Lockstep has no leader; its member of rank 0 reports that mode. */
     record Turn(int server, boolean isLeader) {
@@ -24,7 +25,7 @@ record Subject(Side side, boolean isBaseline, EnsembleProcesses ensemble, PrintS
         }
     }
 
-    /** @param numbers 1 and 2 for the servers that are followers now, 3 for the leader */
+    /** @param numbers 1 and 2 for two servers that are followers now, 3 for the leader */
     List<Turn> turns(List<Integer> numbers) throws IOException {
         int leader = ensemble.leader(ServerProcess.PATIENCE);
         if (leader < 0) {
@@ -32,7 +33,8 @@ record Subject(Side side, boolean isBaseline, EnsembleProcesses ensemble, PrintS
         }
         List<Turn> turns = new ArrayList<>();
         for (int number : numbers) {
-            turns.add(new Turn((leader + number) % ensemble.size(), number == ensemble.size()));
+            boolean isLeader = number == LEADER_TURN;
+            turns.add(new Turn(isLeader ? leader : (leader + number) % ensemble.size(), isLeader));
         }
         return turns;
     }
@@ -50,7 +52,7 @@ record Subject(Side side, boolean isBaseline, EnsembleProcesses ensemble, PrintS
             if (System.nanoTime() - startNanos > ServerProcess.PATIENCE.toNanos()) {
                 throw new IOException("a healthy server did not return to the view:\n" + ensemble.logTails());
             }
-            Failover.pause(POLL_MILLIS);
+            Sleep.millis(POLL_MILLIS);
         }
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         if (seconds > 1) {

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +33,7 @@ class ArgumentsTest {
         "--seconds NaN", "--op --json", "@options", "--compare --report /no/such/directory", "--compare --report . --json",
         "--compare --only get --report .", "--rate 0", "--rate 10 --op connect", "--compare --sides lockstep",
         "--compare --only sick-pause", "--compare --turns 4", "--compare --only saturated --servers 3",
-        "--compare --overload-seconds 0"})
+        "--compare --overload-seconds 0", "--compare --only failover-kill", "--compare --only sick-pause --servers 5"})
     void wrongCommandLineGivesOneLineAndCode2(String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -77,6 +78,15 @@ class ArgumentsTest {
         ComparisonOptions options = CommandLines.comparison(List.of("--only", "barrier-paths"));
         assertEquals(List.of(Side.LOCKSTEP, Side.BARRIERS), List.of(options.baseline(), options.candidate()));
         assertThrows(UsageException.class, () -> CommandLines.comparison(List.of("--only", "barrier-paths,get")));
+    }
+
+    @Test
+    void theFailoverNamesSelectTheScenariosThatReplaceThem() throws UsageException {
+        assertEquals(Set.of("sick-kill", "sick-freeze"),
+                CommandLines.comparison(List.of("--servers", "5", "--only", "failover-kill,failover-freeze")).only());
+        assertEquals(Set.of("sick-server"), CommandLines.comparison(List.of("--report", ".", "--only", "failover")).only());
+        Set<String> rest = CommandLines.comparison(List.of("--servers", "3", "--skip", "failover-kill")).only();
+        assertTrue(rest.contains("sick-freeze") && !rest.contains("sick-kill"), rest.toString());
     }
 
     @Test

@@ -44,32 +44,20 @@ class ComparisonTest {
         assertNothingIsLeft();
     }
 
-    @Test
-    void ensemblesAreComparedLikewise() throws IOException {
-        String table = compare("--servers", "3", "--only", "set-no-sync-1x1,failover-kill", "--server-heap", "128");
-        List<Matcher> rows = table.lines().map(LINE::matcher).filter(Matcher::matches).toList();
-        assertEquals(List.of("set, no-sync, single client, p50",
-                "kill -9: connections lost, of 8", "kill -9: longest pause in writes",
-                "kill -9: acknowledged writes lost"), rows.stream().map(row -> row.group(1)).toList(), table);
-        for (int side : new int[] {3, 5}) {
-            assertTrue(Double.parseDouble(rows.get(0).group(side)) > 0, table);
-            assertTrue(Double.parseDouble(rows.get(1).group(side)) >= 8, "every follower drops its clients with the leader");
-            assertTrue(Double.parseDouble(rows.get(2).group(side)) > 20, table);
-            assertEquals(0, Double.parseDouble(rows.get(3).group(side)), table);
-        }
-        assertNothingIsLeft();
-    }
-
     /** Apache ZooKeeper's leader is the sick one. Only lower bounds are checked, which hold on any machine. */
     @Test
     void theScenariosInflictTheirFaults() throws IOException {
         String table = compare("--servers", "3", "--sides", "apache", "--turns", "3", "--server-heap", "128", "--only",
-                "single-writer,sick-pause,sick-distant,hot-read,overload", "--cold-seconds", "0.2", "--overload-seconds", "0.2");
+                "single-writer,sick-pause,sick-distant,hot-read,overload,failover-kill", "--cold-seconds", "0.2",
+                "--overload-seconds", "0.2");
         assertTrue(lastSide(table, "single writer warm, beside two busy loops: p50") > 0, table);
         assertTrue(lastSide(table, "overload for 0 s: sessions lost, of 9") >= 0, table);
         assertTrue(lastSide(table, "hot znode, 5 ms apart: p99 of writes") >= 15, table);
         assertTrue(lastSide(table, "pauses: longest wait, including the onset") >= 150, table);
         assertTrue(lastSide(table, "20 ms away: longest wait, including the onset") >= 80, table);
+        assertTrue(lastSide(table, "kill -9: connections lost at the other servers") >= 8, table);
+        assertTrue(lastSide(table, "kill -9: longest gap between writes, leader") > 20, table);
+        assertEquals(0, lastSide(table, "kill -9: acknowledged writes lost"), table);
         assertNothingIsLeft();
     }
 

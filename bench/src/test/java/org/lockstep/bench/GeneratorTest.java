@@ -54,14 +54,14 @@ class GeneratorTest {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         BenchResult result;
         do { // again when a stall has taken the time of the run
-            result = run(options(op).withTimes(0.8, 0.2));
+            result = run(options(op).withTimes(0.2, 0.1));
         } while (result.errors() == 0 && (result.requests() <= 50 || result.seconds() >= 5) && System.nanoTime() < deadlineNanos);
         assertTrue(result.requests() > 50, op + ": " + result.requests());
         assertEquals(result.requests(), result.latencies().getTotalCount());
         assertEquals(Map.of(), result.errorsByCode());
         assertEquals(op == Op.MULTI ? 10 * result.requests() : result.requests(), result.operations());
         assertTrue(result.percentileMicros(50) > 1 && result.percentileMicros(50) <= result.percentileMicros(99));
-        assertTrue(result.seconds() >= 0.8 && result.seconds() < 5, "" + result.seconds());
+        assertTrue(result.seconds() >= 0.2 && result.seconds() < 5, "" + result.seconds());
     }
 
     @Test

@@ -33,7 +33,7 @@ class OpenLoopTest {
     void aStallCountsForEveryRequestThatFellDueDuringIt() throws IOException {
         AtomicInteger requests = new AtomicInteger();
         try (FakeServer server = new FakeServer((xid, opcode, out) -> {
-            Failover.pause(requests.incrementAndGet() == 1 ? 200 : 0);
+            Sleep.millis(requests.incrementAndGet() == 1 ? 200 : 0);
             FakeServer.reply(out, xid, 0);
         })) {
             BenchResult result = Bench.run(load(server).withShape(1, 1).withCount(100), System.err);
@@ -45,7 +45,7 @@ class OpenLoopTest {
     @Test
     void requestsWithoutAnAnswerCountInThePercentiles() throws IOException {
         try (FakeServer server = new FakeServer((xid, opcode, out) -> {
-            Failover.pause(400);
+            Sleep.millis(400);
             FakeServer.reply(out, xid, 0);
         })) {
             BenchResult result = Bench.run(load(server).withShape(1, 1).withTimes(0.2, 0), System.err);

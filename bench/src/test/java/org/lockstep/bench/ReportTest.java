@@ -14,25 +14,32 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.bench.Headlines.Headline;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /** {@code --report}, on a copy of the real performance page. */
 class ReportTest {
+    private static final Path README = Path.of("../README.md");
+
     @TempDir
-    Path docs;
+    Path directory;
 
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
+    private Path docs;
     private Path page;
 
     @BeforeEach
     void copyPage() throws IOException {
+        docs = Files.createDirectory(directory.resolve("docs"));
         page = Files.copy(Path.of("../docs/performance.md"), docs.resolve("performance.md"));
     }
 
@@ -94,43 +101,91 @@ class ReportTest {
     }
 
     @Test
-    void barsAreProportionalToTheMedians() throws Exception {
-        ReportFiles.open(docs)
-                .writeChart("performance.svg", BarChart.throughput(Map.of("A & <B>", List.of(throughput())), 2));
-        List<Double> widths = barWidths();
-        assertEquals(2, widths.size());
-        assertEquals(4, widths.get(1) / widths.get(0), 0.01);
+    void theRolesOfTheSickServerBecomeColumns() {
+        Scoreboard board = new Scoreboard();
+        Score leader = board.millis("kill -9: " + ScenarioRunner.GAP + ", leader");
+        List.of(20, 5).forEach(millis -> leader.addWorst(true, millis));
+        leader.addWorst(false, 10);
+        board.never("kill -9: acknowledged writes lost", "writes").count(false, 0);
+        String tables = ReportTables.byRole(board.rows());
+        assertEquals(
+                List.of(
+                        "| kill -9: longest gap between writes (ms) | – | – | – | – | 20.0 | 10.0 |",
+                        "| kill -9: acknowledged writes lost | – | 0 | – |"),
+                tables.lines().filter(line -> line.startsWith("| kill")).toList());
+        assertEquals(
+                List.of(new Headline("Write pause, leader killed", "20.0", "10.0", "ms", true)),
+                Headlines.read("## One sick server\n" + tables));
     }
 
     @Test
-    void eachGroupOfTheSickServerChartHasItsOwnScale() throws Exception {
-        Scoreboard board = new Scoreboard();
-        Score pauses = board.millis(SickServer.PAUSES + ": p99 of writes, leader");
-        Score kill = board.millis("kill -9: " + ScenarioRunner.GAP + ", follower");
-        List.of(20, 5).forEach(millis -> pauses.addWorst(true, millis));
-        pauses.addWorst(false, 10);
-        kill.addWorst(true, 100);
-        kill.addWorst(false, 1000);
-        ReportFiles.open(docs).writeChart("performance.svg", BarChart.sickServer(board.rows()));
-        assertEquals(List.of(410.0, 205.0, 41.0, 410.0), barWidths());
+    void theChartAndTheReadmeShowTheFiguresOfThePage() throws Exception {
+        Path readme = Files.writeString(
+                directory.resolve("README.md"), Files.readString(README).replace("| better |", "| outdated |"));
+        ReportFiles.open(docs).writeHeadlines();
+        assertEquals(
+                Set.copyOf(Headlines.labels()),
+                Headlines.read(Files.readString(page)).stream().map(Headline::label).collect(Collectors.toSet()));
+        String remedy = "Run: bin/zkBench.sh --compare --report docs --only headlines";
+        assertEquals(Files.readString(readme), Files.readString(README), remedy);
+        assertEquals(
+                Files.readString(docs.resolve("performance.svg")),
+                Files.readString(Path.of("../docs/performance.svg")),
+                remedy);
+    }
+
+    @Test
+    void barsAreLogarithmicAndLossesPointLeft() throws Exception {
+        Files.writeString(
+                docs.resolve("performance.svg"),
+                RatioChart.draw(List.of(
+                        new Headline("A & <B>", "10.0", "1,000", "ops/s", false),
+                        new Headline("faster", "100", "10.0", "ms", false),
+                        new Headline("slower", "10.0", "100", "ms", false))));
+        List<Integer> lefts = bars("x");
+        List<Integer> widths = bars("width");
+        int center = lefts.get(0);
+        int decade = widths.get(1);
+        assertEquals(List.of(2 * decade, decade, decade), widths);
+        assertEquals(List.of(center, center, center - decade), lefts);
+    }
+
+    /** Standalone servers take the place of the report's five ensembles. */
+    @Test
+    @Tag("slow")
+    void everyFsyncPolicyIsMeasured() throws Exception {
+        ComparisonOptions options = CommandLines.comparison(
+                List.of("--rounds", "1", "--seconds", "0.1", "--warmup", "0", "--server-heap", "128"));
+        FsyncPolicies policies = new FsyncPolicies(options, directory, System.err);
+        policies.run();
+        assertEquals(
+                """
+                | | Apache ZooKeeper | ZooKeeper, `forceSync=no` | `durable` | `no-sync` | `write-barrier` |
+                |---|--:|--:|--:|--:|--:|
+                | set (ops/s) | N | N | N | N | N |
+                | set, p99 (µs) | N | N | N | N | N |
+                | set, single client, p50 (µs) | N | N | N | N | N |
+                | set and `sync`, single client, p50 (µs) | N | N | N | N | N |
+                | set outside a barrier path (ops/s) | – | – | – | N | N |
+                | set inside it, p50 (µs) | – | – | – | N | N |""",
+                policies.table().replaceAll("\\| [\\d,.]+", "| N"));
     }
 
     /** jcmd cannot attach to Apache ZooKeeper, so the memory topic fails between two that succeed. */
     @Test
     @Tag("slow")
     void aFailedTopicLosesNeitherEarlierNorLaterResults() throws Exception {
-        int code = report("--only one-server,memory,three-servers --rounds 1 --seconds 0.2 --warmup 0"
+        int code = report("--only one-server,memory,three-servers --rounds 1 --seconds 0.1 --warmup 0"
                 + " --server-heap 256 --apache-jvm -XX:+DisableAttachMechanism");
-        String text = Files.readString(page).split("<!-- zkBench sick-server -->")[0];
+        String text = Files.readString(page).split("<!-- zkBench fsync-policies -->")[0];
         String log = progress.toString(StandardCharsets.UTF_8);
         assertEquals(ZkBench.EXIT_FAILED, code, log);
         assertTrue(log.strip().endsWith("Failed topics: memory"), log);
         assertTrue(text.contains("This table is incomplete"), text);
-        String row = "\\| set, durable \\(ops/s\\) \\| [\\d,.]+ \\| [\\d,.]+ \\|.*";
+        String row = "\\| create, durable \\(ops/s\\) \\| [\\d,.]+ \\| [\\d,.]+ \\|.*";
         assertEquals(2, text.lines().filter(line -> line.matches(row)).count(), text);
-        long throughputRows =
-                text.lines().filter(line -> line.contains("(ops/s)")).count();
-        assertEquals(2 * throughputRows, barWidths().size());
+        String chart = Files.readString(docs.resolve("performance.svg"));
+        assertTrue(chart.contains("leader killed") && !chart.contains("First start"), chart);
     }
 
     private int report(String options) {
@@ -144,17 +199,17 @@ class ReportTest {
         return Files.readString(page).replaceAll("(?s)<!-- zkBench .*?<!-- /zkBench -->", "");
     }
 
-    /** The widths of the chart's bars, without the two of the legend. */
-    private List<Double> barWidths() throws Exception {
+    /** One attribute of each of the chart's bars. */
+    private List<Integer> bars(String attribute) throws Exception {
         NodeList bars = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(docs.resolve("performance.svg").toFile())
                 .getElementsByTagName("rect");
-        List<Double> widths = new ArrayList<>();
-        for (int i = 2; i < bars.getLength(); i++) {
-            widths.add(Double.parseDouble(((Element) bars.item(i)).getAttribute("width")));
+        List<Integer> values = new ArrayList<>();
+        for (int i = 0; i < bars.getLength(); i++) {
+            values.add(Integer.parseInt(((Element) bars.item(i)).getAttribute(attribute)));
         }
-        return widths;
+        return values;
     }
 
     private static Score throughput() {

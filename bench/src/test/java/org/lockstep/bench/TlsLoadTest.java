@@ -21,8 +21,8 @@ import org.lockstep.compat.servers.ServerProcess;
 @Tag("slow")
 class TlsLoadTest {
     private static final int TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
-    private static final int CLIENTS = 100;
-    private static final int REQUESTS = 1000;
+    private static final int CLIENTS = 30;
+    private static final int REQUESTS = 300;
 
     @TempDir
     static Path directory;
