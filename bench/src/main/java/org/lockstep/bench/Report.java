@@ -99,7 +99,8 @@ final class Report {
         return complete;
     }
 
-    private void measure(ReportTopic topic, Path directory, Growth growth, FsyncPolicies policies, List<Score> rows) throws IOException {
+    private void measure(ReportTopic topic, Path directory, Growth growth, FsyncPolicies policies, List<Score> rows)
+            throws IOException {
         LoadRunner standalone = new LoadRunner(options, directory, progress);
         switch (topic) {
             case ONE_SERVER -> {
@@ -118,7 +119,8 @@ final class Report {
             }
             case FSYNC_POLICIES -> policies.run();
             case SICK_SERVER -> {
-                ComparisonOptions scenarios = options.withServers(Scenario.SERVERS).withOnly(Set.copyOf(Scenario.words()))
+                ComparisonOptions scenarios = options.withServers(Scenario.SERVERS)
+                        .withOnly(Set.copyOf(Scenario.words()))
                         .withTiming(options.rounds(), options.seconds() * SICK_SECONDS_FACTOR, options.warmupSeconds());
                 new ScenarioRunner(scenarios, directory, progress).run(rows);
             }

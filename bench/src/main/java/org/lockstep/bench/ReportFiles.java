@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.Headlines.Headline;
 
-/** The performance page, its chart and the README's table. In a page, only the text between markers is ever replaced. */
+/** The performance page, its chart and the README's table. Only the text between markers is ever replaced. */
 @NullMarked
 final class ReportFiles {
     private static final String END = "<!-- /zkBench -->";

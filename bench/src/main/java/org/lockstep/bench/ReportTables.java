@@ -40,7 +40,8 @@ final class ReportTables {
         Map<String, Map<String, String>> cells = new LinkedHashMap<>();
         boards.forEach((column, board) -> {
             for (Score row : board.rows()) {
-                cells.computeIfAbsent(titleWithUnit(row), title -> new LinkedHashMap<>()).put(column, cell(row, false));
+                cells.computeIfAbsent(titleWithUnit(row), title -> new LinkedHashMap<>())
+                        .put(column, cell(row, false));
             }
         });
         return grid(List.copyOf(boards.keySet()), cells);
@@ -72,7 +73,9 @@ final class ReportTables {
         lines.add("| " + line(String.join(" | ", columns)));
         lines.add("|---|" + "--:|".repeat(columns.size()));
         cells.forEach((title, row) -> {
-            List<String> values = columns.stream().map(column -> row.getOrDefault(column, NONE)).toList();
+            List<String> values = columns.stream()
+                    .map(column -> row.getOrDefault(column, NONE))
+                    .toList();
             lines.add(line(title, String.join(" | ", values)));
         });
         return String.join("\n", lines);

@@ -125,7 +125,9 @@ class ReportTest {
         ReportFiles.open(docs).writeHeadlines();
         assertEquals(
                 Set.copyOf(Headlines.labels()),
-                Headlines.read(Files.readString(page)).stream().map(Headline::label).collect(Collectors.toSet()));
+                Headlines.read(Files.readString(page)).stream()
+                        .map(Headline::label)
+                        .collect(Collectors.toSet()));
         String remedy = "Run: bin/zkBench.sh --compare --report docs --only headlines";
         assertEquals(Files.readString(readme), Files.readString(README), remedy);
         assertEquals(
@@ -158,8 +160,7 @@ class ReportTest {
                 List.of("--rounds", "1", "--seconds", "0.1", "--warmup", "0", "--server-heap", "128"));
         FsyncPolicies policies = new FsyncPolicies(options, directory, System.err);
         policies.run();
-        assertEquals(
-                """
+        assertEquals("""
                 | | Apache ZooKeeper | ZooKeeper, `forceSync=no` | `durable` | `no-sync` | `write-barrier` |
                 |---|--:|--:|--:|--:|--:|
                 | set (ops/s) | N | N | N | N | N |
@@ -167,8 +168,7 @@ class ReportTest {
                 | set, single client, p50 (µs) | N | N | N | N | N |
                 | set and `sync`, single client, p50 (µs) | N | N | N | N | N |
                 | set outside a barrier path (ops/s) | – | – | – | N | N |
-                | set inside it, p50 (µs) | – | – | – | N | N |""",
-                policies.table().replaceAll("\\| [\\d,.]+", "| N"));
+                | set inside it, p50 (µs) | – | – | – | N | N |""", policies.table().replaceAll("\\| [\\d,.]+", "| N"));
     }
 
     /** jcmd cannot attach to Apache ZooKeeper, so the memory topic fails between two that succeed. */
