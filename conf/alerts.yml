@@ -1,6 +1,6 @@
 # Alert rules for Prometheus: rule_files: [alerts.yml]. A server exports its metrics when its zoo.cfg has
 #   metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
-# docs/metrics.md describes each metric. Use one job per ensemble.
+# docs/metrics.md describes each metric. Use one job per ensemble; in Kubernetes, each namespace counts separately.
 # The rules ignore other jobs: where a metric's name is not unique to Lockstep, they also require lockstep_serving.
 groups:
   - name: lockstep
@@ -9,18 +9,18 @@ groups:
       # stays at 0 for an hour after its last scrape, and from then on for as long as one of its targets is down.
       - record: job:lockstep_serving:sum
         expr: >-
-          sum by (job) (lockstep_serving unless lockstep_view_members == 0)
-          or 0 * max by (job) (max_over_time(lockstep_serving[1h]))
-          or (0 * max_over_time(job:lockstep_serving:sum[1d]) and on (job) up == 0)
+          sum by (job, namespace) (lockstep_serving unless lockstep_view_members == 0)
+          or 0 * max by (job, namespace) (max_over_time(lockstep_serving[1h]))
+          or (0 * max_over_time(job:lockstep_serving:sum[1d]) and on (job, namespace) up == 0)
       - alert: EnsembleServesNobody
         expr: job:lockstep_serving:sum < 1
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "No server of {{ $labels.job }} accepts writes"
+          summary: "No server of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} accepts writes"
           description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
       - alert: ServerDown
-        expr: up < 1 and on (job) job:lockstep_serving:sum
+        expr: up < 1 and on (job, namespace) job:lockstep_serving:sum
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -32,11 +32,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running but has not joined a view"
       - alert: MemberMissing
-        expr: quorum_size - synced_followers - 1 > 0 and on (job, instance) lockstep_serving
+        expr: quorum_size - synced_followers - 1 > 0 and on (job, namespace, instance) lockstep_serving
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} voters of {{ $labels.job }} are neither in the view nor on standby"
+          summary: "{{ $value }} voters of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are neither in the view nor on standby"
           description: "Writes have fewer copies than usual. Do not restart another server now."
       - alert: ServerStaysOnStandby
         expr: lockstep_standby - lockstep_standby_pinned - lockstep_standby_distant > 0
@@ -52,7 +52,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} suspects that a member has failed, and no new view has formed"
       - alert: ViewsChangeOften
-        expr: increase(election_time_count[15m]) > 8 and on (job, instance) lockstep_serving
+        expr: increase(election_time_count[15m]) > 8 and on (job, namespace, instance) lockstep_serving
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has changed views {{ $value }} times in 15 minutes: check for pauses, a bad link or a slow disk"
@@ -71,20 +71,20 @@ groups:
         # The quantile covers the last 1024 writes, so it does not fall while there are none.
         expr: >-
           updatelatency{quantile="0.99"} > 500
-          and on (job, instance) increase(updatelatency_count[5m]) > 0
-          and on (job, instance) lockstep_serving
+          and on (job, namespace, instance) increase(updatelatency_count[5m]) > 0
+          and on (job, namespace, instance) lockstep_serving
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The p99 write latency on {{ $labels.instance }} is {{ $value }} ms"
       - alert: RequestsPileUp
-        expr: outstanding_requests > 800 and on (job, instance) lockstep_serving
+        expr: outstanding_requests > 800 and on (job, namespace, instance) lockstep_serving
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} requests are queued on {{ $labels.instance }}; above globalOutstandingLimit it stops reading from clients"
       - alert: ConnectionsRejected
-        expr: increase(connection_rejected[5m]) > 0 and on (job, instance) lockstep_serving
+        expr: increase(connection_rejected[5m]) > 0 and on (job, namespace, instance) lockstep_serving
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has rejected connections because of maxClientCnxns, maxCnxns or connection_throttle_tokens"
@@ -94,13 +94,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has refused clients because of its limit of open files (ulimit -n)"
       - alert: FewFilesLeft
-        expr: open_file_descriptor_count / max_file_descriptor_count > 0.85 and on (job, instance) lockstep_serving
+        expr: open_file_descriptor_count / max_file_descriptor_count > 0.85 and on (job, namespace, instance) lockstep_serving
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is close to its limit of open files (ulimit -n)"
       - alert: HeapNearlyFull
-        expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.95 and on (job, instance) lockstep_serving
+        expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.95 and on (job, namespace, instance) lockstep_serving
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -133,6 +133,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has expired {{ $value }} sessions that saw writes which no longer exist"
           description: "All servers lost power, or their volumes lost data. The alert lasts until this server restarts."
+      - alert: ClockIsWrong
+        expr: abs(lockstep_clock_skew_ms) >= 1000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the ensemble's time by {{ $value }} ms"
+          description: "Check NTP there. Znode times and TTLs are right as long as most voters have the right time."
       - alert: StatesDiffer
         expr: lockstep_state_disputed > 0
         labels: {severity: warning}

@@ -401,6 +401,20 @@ tests:
             exp_annotations:
               summary: "a has expired 2 sessions that saw writes which no longer exist"
               description: "All servers lost power, or their volumes lost data. The alert lasts until this server restarts."
+  - name: a clock is wrong
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_clock_skew_ms{job="zk", instance="a"}', values: 0x9 -120000x9}
+      - {series: 'lockstep_clock_skew_ms{job="zk", instance="b"}', values: 900x19}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: ClockIsWrong, exp_alerts: []}
+      - eval_time: 15m
+        alertname: ClockIsWrong
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "The clock of a differs from the ensemble's time by 120000 ms"
+              description: "Check NTP there. Znode times and TTLs are right as long as most voters have the right time."
   - name: a state is disputed
     interval: 1m
     input_series:
@@ -413,3 +427,27 @@ tests:
           - exp_labels: {severity: warning, job: zk, instance: a}
             exp_annotations:
               summary: "a may hold wrong data and cannot repair itself; see its log"
+  - name: releases with the same name in different namespaces
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk", namespace="down", instance="a"}', values: 1x9 0x200}
+      - {series: 'lockstep_serving{job="zk", namespace="down", instance="a"}', values: 1x9 stale}
+      - {series: 'up{job="zk", namespace="healthy", instance="a"}', values: 1x210}
+      - {series: 'lockstep_serving{job="zk", namespace="healthy", instance="a"}', values: 1x210}
+      - {series: 'up{job="zk", namespace="zookeeper", instance="a"}', values: 0x210}
+      - {series: 'outstanding_requests{job="zk", namespace="zookeeper", instance="a"}', values: 900x210}
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: EnsembleServesNobody
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk, namespace: down}
+            exp_annotations:
+              summary: "No server of down/zk accepts writes"
+              description: "Fewer than a majority of its servers are up and can reach each other. Each server logs what it is waiting for."
+      - eval_time: 3h
+        alertname: ServerDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, namespace: down, instance: a}
+            exp_annotations:
+              summary: "a is not responding"
+      - {eval_time: 3h, alertname: RequestsPileUp, exp_alerts: []}

@@ -129,6 +129,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.membership = state.membership();
         this.applier = new Applier(state, applied, lostWrites, this::keepLostWrites, digests::onSlotApplied, own::applied,
                 resources.deadlyRequests());
+        registry.gauge("clock.skew.ms", () -> clock::skewMillis);
         registry.gauge("state.digests_compared", () -> digests::matchedCount);
         registry.gauge("state.digest_mismatches", () -> digests::mismatchCount);
         registry.gauge("state.disputed", () -> () -> digests.isUnsettled() ? 1L : 0L);

@@ -112,7 +112,12 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public Following following() {
-        return state.isFollower() ? Following.of(state.migration(), System.currentTimeMillis()) : null;
+        return state.isFollower() ? Following.of(state.migration(), replica.clock().timeMillis()) : null;
+    }
+
+    @Override
+    public long clockSkewMillis() {
+        return replica.clock().skewMillis();
     }
 
     @Override

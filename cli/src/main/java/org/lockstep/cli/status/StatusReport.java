@@ -111,6 +111,12 @@ public final class StatusReport {
         distinct("Feature level").forEach(level -> lines.add("Feature level " + level + ": see docs/upgrading.md."));
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
         standbys().forEach((id, reason) -> lines.add("Server " + id + " is on standby: " + describe(reason) + "."));
+        for (ServerStatus server : servers) {
+            if (!server.field("Clock").isEmpty()) {
+                String name = Objects.toString(server.id(), server.address());
+                lines.add("The clock of server " + name + " is " + server.field("Clock") + ": check NTP there.");
+            }
+        }
         lines.addAll(notes(servers));
         if (!complete) {
             lines.add("The ensemble's servers could not be listed, so this table may lack some:"
@@ -182,6 +188,9 @@ public final class StatusReport {
                 member("view", server.field("View")));
         Long id = server.id();
         String standby = id == null ? null : standbys().get(ServerIds.internal(id));
+        if (!server.field("Clock").isEmpty()) {
+            always += ", " + member("clock", server.field("Clock"));
+        }
         return standby == null ? always : always + ", " + member("standby", standby);
     }
 

@@ -55,6 +55,15 @@ class StatusReportTest {
     }
 
     @Test
+    void aWrongClockIsNamed() throws Exception {
+        String skew = "120.0 s behind the ensemble's time";
+        StatusReport report = report(THREE, LEADER, FOLLOWER + "Clock: " + skew + "\n", FOLLOWER);
+        assertTrue(report.allServing());
+        assertTrue(report.table().contains("The clock of server 2 is " + skew + ": check NTP there."));
+        assertTrue(report.json().get(2).contains("\"clock\": \"" + skew + "\""));
+    }
+
+    @Test
     void aStandbyIsServingAndItsReasonIsShown() throws Exception {
         String view = "View: 7 (members 1,2; rank 1; standby 3 pinned, 4 newer; observers 5)\n";
         StatusReport report = report(THREE, LEADER + view, FOLLOWER + view, FOLLOWER);

@@ -75,7 +75,7 @@ class LockstepScriptTest {
         String root = SERVER.newRoot("piped");
         create(root + "/a", "hello");
         try (Running shell = new ScriptRunner(directory, "zkCli.sh")
-                .start("piped", "-waitforconnection", "-server", SERVER.connectString() + root)) {
+                .start("piped", "-waitforconnection", "--server", SERVER.connectString() + root)) {
             type(shell, "get /a\nset /a !!\\n\n");
             shell.process().getOutputStream().close();
             Run run = shell.await();

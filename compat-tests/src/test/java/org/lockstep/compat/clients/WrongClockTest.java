@@ -1,5 +1,6 @@
 package org.lockstep.compat.clients;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.backup.ContinuousBackup;
 import org.lockstep.backup.Verification;
 import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
@@ -74,6 +76,7 @@ class WrongClockTest {
             assertRightBackupTimes();
             awaitLog(1, "s behind the ensemble's time");
             awaitLog(OBSERVER, "s ahead of the ensemble's time");
+            assertSkewIsReported(servers.server(1));
 
             setClock(1, 0);
             awaitLog(1, "agrees with the ensemble's time again");
@@ -128,6 +131,14 @@ class WrongClockTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static void assertSkewIsReported(ServerProcess slow) throws IOException {
+        int timeoutMillis = (int) Await.LIMIT.toMillis();
+        String srvr = FourLetterWord.ask(slow.host(), slow.port(), "srvr", timeoutMillis);
+        assertTrue(srvr.matches("(?s).*\nClock: 3[56]\\d\\d\\.\\d s behind the ensemble's time\n.*"), srvr);
+        Map<String, String> mntr = FourLetterWord.monitor(slow.host(), slow.port(), timeoutMillis);
+        assertEquals(-1000.0 * HOUR_SECONDS, Long.parseLong(mntr.get("zk_clock_skew_ms")), TOLERANCE_MILLIS);
     }
 
     private void awaitLog(int index, String text) throws Exception {

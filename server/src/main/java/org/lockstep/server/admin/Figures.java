@@ -76,6 +76,7 @@ public final class Figures {
             Figure.metric("memory.output.bytes", Kind.GAUGE, "bytes", "Unsent replies and watch events"),
             Figure.metric("memory.output.limit.bytes", Kind.GAUGE, "bytes", "Budget for unsent output"),
             Figure.metric("memory.output.waiting", Kind.GAUGE, "connections", "Connections whose large reply waits for memory"),
+            Figure.metric("clock.skew.ms", Kind.GAUGE, "ms", "How far the wall clock is ahead of the ensemble's time; negative if behind"),
             Figure.timer("view.change", "Time without service before each new view"),
             Figure.metric("lockstep.transport", Kind.GAUGE, "", "1 if this server has opened an RDMA device, otherwise 0"),
             Figure.metric("lockstep.rdma.lanes", Kind.GAUGE, "servers", "Peers connected over RDMA"),

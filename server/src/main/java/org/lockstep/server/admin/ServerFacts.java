@@ -52,6 +52,9 @@ public interface ServerFacts {
     /** Milliseconds since the server began to serve. */
     long uptimeMillis();
 
+    /** How far this server's wall clock is ahead of the ensemble's time; negative if it is behind. */
+    long clockSkewMillis();
+
     /** Znodes, counted as ZooKeeper does: the root twice. */
     long nodeCount();
 

@@ -7,6 +7,7 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.wire.door.ConnectionStats;
 
 /** {@code srvr}, {@code stat} and {@code cons}. */
@@ -71,6 +72,9 @@ final class StatText {
         }
         if (server.isDiskLow()) {
             text.append("Disk: nearly full, here or at another server; what adds to the data is refused\n");
+        }
+        if (Math.abs(server.clockSkewMillis()) >= SkewLog.WRONG_MILLIS) {
+            text.append("Clock: ").append(SkewLog.describe(server.clockSkewMillis())).append('\n');
         }
         SettingsStatus settings = server.settings();
         policy(settings.inForce().fsyncPolicy(), settings.maxUnsyncedMillis(), text);

@@ -94,6 +94,11 @@ public final class FakeServer implements ServerFacts {
     }
 
     @Override
+    public long clockSkewMillis() {
+        return 0;
+    }
+
+    @Override
     public long uptimeMillis() {
         return 4711;
     }
