@@ -66,7 +66,7 @@ class SettingsFilesTest {
         | Streamed responses | 8% | The client that holds the most is disconnected. A single response may take twice this share, or the share plus one znode's data |
         | Unsent output | 25% of direct memory | From half full, responses wait once a client's output would reach 16 KiB. When full, the client with the most is disconnected |
         | Audit log queue | 1% | Entries are dropped and counted |
-        | Admin responses | 3%, and 6% of direct memory | Long lists are truncated; the longest idle connection is closed |
+        | Admin responses | 3%, and 6% of direct memory | Long lists are streamed; the longest idle connection is closed |
 
         Waiting requests are served in order of arrival, and other clients' pings and small requests pass them. Their sessions do not
         expire, but a client may reconnect after waiting for most of its session timeout. While others wait for memory, a client that
