@@ -259,7 +259,7 @@ public final class DeadlyRequests {
     /** The last slot that this server is known to have applied since the machine started; {@link Position#START} for none. */
     Position lastApplied() {
         Request done = read(DONE_AT);
-        return done.equals(UNKNOWN) ? Position.START : done.slot();
+        return done.slot().viewId() == UNKNOWN.slot().viewId() ? Position.START : done.slot(); // it may be half written
     }
 
     /** As {@link #lastApplied()}, from a {@code file} of any boot: a power loss can only make it older. The file may be missing. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
@@ -34,9 +35,20 @@ public record MissingWrites(Position applied) {
         }
         Position applied = DeadlyRequests.lastApplied(directory.resolve(DeadlyRequests.FILE));
         boolean isMissing = applied.viewId() == view.viewId()
-                && applied.index() > log.last().lastIndex(0)
-                && applied.compareTo(state) > 0;
-        return isMissing ? new MissingWrites(applied) : null;
+                ? applied.index() > log.last().lastIndex(0)
+                : applied.viewId() > view.viewId()
+                        && state.viewId() <= view.viewId() // a later state reveals the older log by itself
+                        && !mayHaveSuccessor(view, log.acceptor());
+        return isMissing && applied.compareTo(state) > 0 ? new MissingWrites(applied) : null;
+    }
+
+    /**
+     * A server can follow later views without installing them. But none is decided unless the only voter has accepted
+     * one, so a log without that vote is an older copy.
+     */
+    private static boolean mayHaveSuccessor(ViewRecord view, @Nullable AcceptorRecord votes) {
+        long next = view.viewId() + 1;
+        return votes != null && (votes.viewId() > next || (votes.viewId() == next && votes.accepted() != null));
     }
 
     public String description() {

@@ -2,9 +2,11 @@ package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,11 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
-/** A standalone server whose last acknowledged write is damaged on disk. */
+/** A standalone server whose last acknowledged write is damaged on disk, or missing. */
 @Tag("slow")
 class LostWritesRefusalTest {
     private static final int DATA_DAMAGED = 17;
@@ -38,11 +41,7 @@ class LostWritesRefusalTest {
             assertRefused(server);
             assertRefused(server);
 
-            ScriptRunner.Run recovery = new ScriptRunner(temp, "zkServer.sh")
-                    .run("recover", "--yes", temp.resolve("zoo.cfg").toString());
-            assertEquals(0, recovery.code(), recovery::toString);
-            assertTrue(recovery.out().contains("acknowledged writes are lost"), recovery::toString);
-            assertFalse(recovery.out().contains("has every write"), recovery::toString);
+            acceptTheLoss();
             assertChildren(server.start(), "kept");
         }
     }
@@ -54,6 +53,24 @@ class LostWritesRefusalTest {
             assertRefused(server);
             flipLastWrite(server);
             assertChildren(server.start(), "kept", "last-write");
+        }
+    }
+
+    @Test
+    void itRefusesALogFromBeforeItsLastStart() throws Exception {
+        Path log = temp.resolve("log");
+        Path older = temp.resolve("older");
+        try (ServerProcess server = new LockstepProcess(options().set("dataLogDir", log.toString()))) {
+            createAndKill(server, "/kept");
+            Command.run("cp", "-a", log.toString(), older.toString());
+            createAndKill(server, "/last-write");
+            Files.move(log, temp.resolve("newer"));
+            Files.move(older, log);
+
+            assertRefused(server);
+
+            acceptTheLoss();
+            assertChildren(server.start(), "kept");
         }
     }
 
@@ -70,14 +87,26 @@ class LostWritesRefusalTest {
         return new ServerOptions(temp).set("checkpointMillis", "600000").set("maxUnsyncedMillis", "60000");
     }
 
+    private void acceptTheLoss() throws Exception {
+        ScriptRunner.Run recovery = new ScriptRunner(temp, "zkServer.sh")
+                .run("recover", "--yes", temp.resolve("zoo.cfg").toString());
+        assertEquals(0, recovery.code(), recovery::toString);
+        assertTrue(recovery.out().contains("acknowledged writes are lost"), recovery::toString);
+        assertFalse(recovery.out().contains("has every write"), recovery::toString);
+    }
+
     private static void writeAndDamage(ServerProcess server) throws Exception {
+        createAndKill(server, "/kept", "/last-write");
+        flipLastWrite(server);
+    }
+
+    private static void createAndKill(ServerProcess server, String... paths) throws Exception {
         ZooKeeper client = new ZooKeeper(server.start().connectString(), 30_000, event -> {});
-        for (String path : List.of("/kept", "/last-write")) {
+        for (String path : paths) {
             client.create(path, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
         server.kill();
         client.close();
-        flipLastWrite(server);
     }
 
     private static void flipLastWrite(ServerProcess server) throws Exception {
@@ -88,7 +117,7 @@ class LostWritesRefusalTest {
     }
 
     private static void assertRefused(ServerProcess server) throws Exception {
-        server.launch();
+        assertThrows(IOException.class, server::start, "the server is serving");
         assertEquals(DATA_DAMAGED, server.awaitExit(PATIENCE), server::logTail);
         assertTrue(server.logTail().contains("run zkServer.sh recover to accept the loss"), server::logTail);
     }
