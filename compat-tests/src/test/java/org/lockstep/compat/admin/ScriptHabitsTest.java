@@ -176,7 +176,7 @@ class ScriptHabitsTest {
         standalone("zoo.cfg");
         Run run = shell("""
                 export JVMFLAGS='-Xshare:off -XX:MaxMetaspaceSize=12m -XX:-HeapDumpOnOutOfMemoryError'
-                timeout -s KILL 120 unshare --pid --kill-child --mount-proc "$BIN/zkServer.sh" start-foreground ./zoo.cfg
+                timeout -s 9 120 unshare --pid --kill-child --mount-proc "$BIN/zkServer.sh" start-foreground ./zoo.cfg
                 """);
         assertEquals(1, run.code(), run.toString());
         assertTrue(run.out().contains("Aborting due to java.lang.OutOfMemoryError"), run.toString());
