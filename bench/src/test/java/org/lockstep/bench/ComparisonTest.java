@@ -64,8 +64,10 @@ class ComparisonTest {
     /** Whatever is measured, a load that failed or measured nothing would show as an error or a zero. */
     @Test
     void theLoadsOfLargeInstallationsRun() throws IOException {
-        String table = compare("--sides", "lockstep", "--only", "fan-out,small-beside-large,slow-fsync,growth,io-threads",
+        String table = compare("--sides", "lockstep", "--only", "fan-out,small-beside-large,slow-fsync,io-threads",
                 "--scale", "0.002", "--server-heap", "256");
+        // At each of its three sizes, growth sends sets for ten times --seconds.
+        table += compare("--sides", "lockstep", "--only", "growth", "--scale", "0.002", "--seconds", "0.1");
         assertEquals(4 + 3 * 6 + 2, table.lines().map(LINE::matcher).filter(Matcher::matches).count(), table);
         for (String title : List.of(SizeLoad.FAN_OUT.title, "restart after kill -9, 20,000 znodes",
                 "CPU time of the main thread per get, ioThreads=2")) {
