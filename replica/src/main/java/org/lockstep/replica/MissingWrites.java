@@ -36,9 +36,7 @@ public record MissingWrites(Position applied) {
         Position applied = DeadlyRequests.lastApplied(directory.resolve(DeadlyRequests.FILE));
         boolean isMissing = applied.viewId() == view.viewId()
                 ? applied.index() > log.last().lastIndex(0)
-                : applied.viewId() > view.viewId()
-                        && state.viewId() <= view.viewId() // a later state reveals the older log by itself
-                        && !mayHaveSuccessor(view, log.acceptor());
+                : applied.viewId() > view.viewId() && !mayHaveSuccessor(view, log.acceptor());
         return isMissing && applied.compareTo(state) > 0 ? new MissingWrites(applied) : null;
     }
 

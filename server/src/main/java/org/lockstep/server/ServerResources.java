@@ -190,7 +190,10 @@ final class ServerResources implements ReplicaResources {
      */
     void requireStart(Recovered found, Position applied) throws StartException {
         membership.requireStart(directory, newSelf(), found, applied);
-        LossGuard.check(directory, found, applied, config.fsyncPolicy());
+        // A member whose state is in a later view than its log repairs itself: see fitted().
+        if (membership.isAlone() || found.installed() == null || applied.viewId() <= found.installed().viewId()) {
+            LossGuard.check(directory, found, applied, config.fsyncPolicy());
+        }
     }
 
     @Override
