@@ -13,7 +13,7 @@ final class DiskQueue {
 
     private final Simulation simulation;
     private final SimNode node;
-    private final long flushNanos;
+    private long flushNanos;
     private final ArrayDeque<Item> waiting = new ArrayDeque<>();
     private List<Item> running = List.of();
     private final TreeMap<Long, List<Effect.Send>> gated = new TreeMap<>();
@@ -37,6 +37,10 @@ final class DiskQueue {
 
     void slowDown(int factor) {
         slowness = Math.max(factor, ownSlowness);
+    }
+
+    void setFsyncNanos(long nanos) {
+        flushNanos = nanos;
     }
 
     /** The disk takes everything and finishes nothing. */

@@ -94,6 +94,14 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
                 new Machines(200_000, 500_000, 8, 200 * MILLI, members), 0);
     }
 
+    SimConfig withLoad(Load other) {
+        return new SimConfig(seed, members, observers, policy, bug, trouble, other, machines, endNanos);
+    }
+
+    SimConfig withBug(PlantedBug planted) {
+        return new SimConfig(seed, members, observers, policy, planted, trouble, load, machines, endNanos);
+    }
+
     /** The same with members that move to standby. */
     SimConfig withStandby() {
         return with(false, SICKNESS, trouble.crashPerStep(), trouble.unequalDisks());
@@ -221,7 +229,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
 
     /** The same run of members that have no bug. */
     SimConfig without() {
-        return new SimConfig(seed, members, observers, policy, PlantedBug.NONE, trouble, load, machines, endNanos);
+        return withBug(PlantedBug.NONE);
     }
 
     private SimConfig with(boolean lazy, Set<Fault> faults, int crashPerStep, int unequalDisks) {

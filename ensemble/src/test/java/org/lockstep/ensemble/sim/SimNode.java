@@ -110,6 +110,10 @@ final class SimNode {
         queue.stick();
     }
 
+    void setFsyncNanos(long nanos) {
+        queue.setFsyncNanos(nanos);
+    }
+
     void hangFlushes() {
         queue.hangFlushes();
     }

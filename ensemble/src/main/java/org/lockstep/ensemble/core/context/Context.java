@@ -20,6 +20,7 @@ public final class Context {
     public final SettingsExchange settings;
     public final LagMeter lagMeter;
     public final LagReports lagReports;
+    public final DiskPace diskPace = new DiskPace(this);
     public long now;
 
     public Context(MemberId self, EnsembleOptions options, Rules rules) {

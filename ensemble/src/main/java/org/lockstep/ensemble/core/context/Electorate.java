@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -122,6 +123,25 @@ public final class Electorate {
 
     public boolean counts(int serverId) {
         return countedIds.contains(serverId);
+    }
+
+    /** Whether this server counts, and has not replaced the disk that holds its vote. */
+    boolean counts(MemberId member) {
+        if (!counts(member.serverId())) {
+            return false;
+        }
+        return decided == null || decided.listsDisk(member.serverId(), member.diskId())
+                || decided.listsDisk(member.serverId(), Voter.UNKNOWN_DISK);
+    }
+
+    /** Whether this voter remains after the pending change of voters, or no change is pending. */
+    public boolean stays(int serverId) {
+        return !isPending() || roster.voterIds().contains(serverId);
+    }
+
+    /** Whether this voter must join the view before the voters can change, because only a member that remains can change them. */
+    boolean needsAsMember(int serverId) {
+        return isPending() && isVoter(serverId) && stays(serverId) && decided.members().stream().noneMatch(member -> stays(member.serverId()));
     }
 
     public int majority() {

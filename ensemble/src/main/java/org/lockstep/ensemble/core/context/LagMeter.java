@@ -139,14 +139,14 @@ public final class LagMeter {
         server(serverId).delays.add(nanos);
     }
 
-    /** How long this server may hold back commits: much longer than a view without it usually would. */
+    /** How long this server may hold back commits: much longer than a view without it usually would, and than a view change. */
     public long timeoutOf(int serverId, ViewRecord view) {
         long configured = context.options.lag().timeoutNanos();
         if (configured != LagOptions.MEASURED) {
             return configured == LagOptions.DISABLED ? context.options.failureTimeoutNanos() : configured;
         }
         long timeout = Math.max(TIMEOUT_NANOS_MIN, TIMEOUT_PER_USUAL_DELAY * usualDelayWithout(serverId, view));
-        return Math.min(timeout, context.options.failureTimeoutNanos());
+        return Math.min(Math.max(timeout, context.diskPace.viewChangeNanos()), context.options.failureTimeoutNanos());
     }
 
     private long usualDelayWithout(int serverId, ViewRecord view) {

@@ -170,6 +170,12 @@ public final class Peers {
         return serverId == self.serverId() || peer != null && isFresh(peer.heardAt, now);
     }
 
+    /** Whether this very process was heard from recently. */
+    public boolean hears(MemberId member, long now) {
+        Peer peer = of(member.serverId());
+        return member.equals(self) || peer != null && member.equals(peer.member) && isFresh(peer.heardAt, now);
+    }
+
     /** Whether this server is running, and can be admitted once it has caught up. */
     boolean mayCatchUp(int serverId, long now) {
         return hears(serverId, now) && !clones.isClone(serverId == self.serverId() ? self : of(serverId).member);
@@ -182,11 +188,11 @@ public final class Peers {
                 || peer != null && peer.status != null && isFresh(peer.statusAt, now) && peer.status.decidedViewId() == 0;
     }
 
-    /** Whether a majority of the voters, with this one, was heard of late. */
+    /** Whether a majority of the voters, with this one, was heard of late. A server with a new disk has no vote yet. */
     public boolean hearsMajority(long now) {
         int count = electorate.counts(self.serverId()) ? 1 : 0;
         for (Peer peer : peers) {
-            count += electorate.counts(peer.serverId) && isFresh(peer.heardAt, now) ? 1 : 0;
+            count += isFresh(peer.heardAt, now) && electorate.counts(peer.member) ? 1 : 0;
         }
         return count >= electorate.majority();
     }
@@ -307,7 +313,8 @@ public final class Peers {
     public List<MemberId> joinCandidates(long viewId, boolean needed, long now) {
         List<MemberId> found = new ArrayList<>();
         for (Peer peer : peers) {
-            if (asksToJoin(peer, viewId, now) && (needed || now >= peer.joinNotBefore && !peer.joinsIfNeeded)) {
+            if (asksToJoin(peer, viewId, now) && (needed || now >= peer.joinNotBefore
+                    && (!peer.joinsIfNeeded || electorate.needsAsMember(peer.serverId)))) {
                 found.add(peer.member);
             }
         }

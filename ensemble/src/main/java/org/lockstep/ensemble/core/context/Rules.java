@@ -263,6 +263,21 @@ public class Rules {
         return least;
     }
 
+    /** Liveness: on slow disks, a view change stops writes for longer than the pause that would cause it. */
+    public boolean countsCostOfViewChange() {
+        return true;
+    }
+
+    /** Liveness: a new ballot needs new fsyncs, so giving up on a slow server that the view needs only starts the wait again. */
+    public boolean waitsForNeededServers() {
+        return true;
+    }
+
+    /** Liveness: a slow member is better than no view. */
+    public boolean slowSpareAsksToJoin() {
+        return true;
+    }
+
     /** A voter that reported, and what it said. */
     public record Candidate(MemberId member, Report report) {}
 }

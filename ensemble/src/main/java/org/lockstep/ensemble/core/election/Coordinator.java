@@ -27,7 +27,7 @@ final class Coordinator {
     private final ViewRecord previous;
     private final Ballot ballot;
     private final ViewChoice choice;
-    private final long since;
+    private final Deadlines deadlines;
     private final Map<Integer, ViewChoice.Vote> votes = new TreeMap<>();
     private final TreeSet<Integer> ready = new TreeSet<>();
     private final Map<Integer, MemberId> accepted = new TreeMap<>();
@@ -36,18 +36,19 @@ final class Coordinator {
     private List<MemberId> joiners = List.of();
     private int attempt;
     private long stageSince;
+    private boolean ranOutOfTime;
     private long sentAt;
 
-    Coordinator(Context context, ViewRecord previous, Ballot ballot, ViewChoice choice) {
+    Coordinator(Context context, ViewRecord previous, Ballot ballot, ViewChoice choice, int earlierTimeouts) {
         this.context = context;
         this.previous = previous;
         this.ballot = ballot;
         this.choice = choice;
-        since = context.now;
+        deadlines = new Deadlines(context, earlierTimeouts);
         sendAll();
     }
 
-    /** How long an attempt may take, in nanoseconds. */
+    /** How long a phase may take on fast disks, in nanoseconds. */
     static long longest(EnsembleOptions options) {
         return ROUND_TIMEOUTS * options.failureTimeoutNanos();
     }
@@ -64,8 +65,18 @@ final class Coordinator {
         return value;
     }
 
+    /** Whether the attempt ended while it waited for a slow server. */
+    boolean ranOutOfTime() {
+        return ranOutOfTime;
+    }
+
     private long viewId() {
         return previous == null ? 1 : previous.viewId() + 1;
+    }
+
+    private void begin(Phase next) {
+        phase = next;
+        deadlines.phaseBegins();
     }
 
     private void sendAll() {
@@ -73,7 +84,7 @@ final class Coordinator {
         Message prepare = new Message.Prepare(viewId(), ballot, previous);
         Message accept = phase == Phase.ACCEPT ? new Message.Accept(viewId(), ballot, value) : null;
         for (int serverId : acceptors()) {
-            if (phase != Phase.ACCEPT || !votes.containsKey(serverId)) {
+            if (phase != Phase.ACCEPT || !votes.containsKey(serverId) || accepted.containsKey(serverId)) {
                 // Also to who has promised: it tells rivals that somebody is at work, however long joiners take.
                 context.out.send(serverId, prepare);
             }
@@ -99,9 +110,9 @@ final class Coordinator {
         if (phase == Phase.DECIDED || phase == Phase.OVER) {
             return;
         }
-        long spent = context.now - since;
-        boolean ownDiskStuck = !votes.containsKey(context.self.serverId()) && spent > context.options.failureTimeoutNanos();
-        if (ownDiskStuck || spent > longest(context.options)) {
+        boolean awaitsNeededServer = awaitsNeededServer();
+        if (deadlines.isOwnDiskLate() || deadlines.isOver(awaitsNeededServer)) {
+            ranOutOfTime = awaitsNeededServer;
             phase = Phase.OVER;
             return;
         }
@@ -110,9 +121,27 @@ final class Coordinator {
         }
         if (phase == Phase.GATHER) {
             choose();
-        } else if (phase == Phase.STAGE && (joinersAreLate() || joinersHaveStalled())) {
+        } else if (phase == Phase.STAGE && !awaitsNeededServer && (joinersAreLate() || joinersHaveStalled())) {
             dropUnready();
         }
+    }
+
+    /** Whether the attempt waits only for running servers without which there can be no view. */
+    private boolean awaitsNeededServer() {
+        if (!context.peers.hearsMajority(context.now) || !context.rules.waitsForNeededServers()) {
+            return false;
+        }
+        if (phase != Phase.STAGE) {
+            return phase == Phase.ACCEPT || !choice.isQuorum(votes.size()) || !votes.containsKey(context.self.serverId());
+        }
+        List<MemberId> rest = value.members().stream().filter(member -> !isMissing(member)).toList();
+        List<ViewChoice.Vote> promises = List.copyOf(votes.values());
+        return value.members().stream().allMatch(member -> context.peers.hears(member, context.now))
+                && (isMissing(value.source()) || choice.without(value, rest, promises) == null && !choice.hasSubstitute(value, promises));
+    }
+
+    private boolean isMissing(MemberId member) {
+        return joiners.contains(member) && !ready.contains(member.serverId());
     }
 
     /**
@@ -122,7 +151,7 @@ final class Coordinator {
      */
     private boolean joinersAreLate() {
         long timeoutNanos = context.options.failureTimeoutNanos();
-        return context.now - stageSince > timeoutNanos && (context.now - since > 2 * timeoutNanos
+        return deadlines.waitedInPhaseNanos() > timeoutNanos && (deadlines.waitedNanos() > 2 * timeoutNanos
                 || joiners.stream().noneMatch(joiner -> !ready.contains(joiner.serverId()) && context.peers.hasFailedToJoin(joiner)));
     }
 
@@ -139,6 +168,11 @@ final class Coordinator {
             return;
         }
         votes.put(from.serverId(), new ViewChoice.Vote(from, promise));
+        if (from.equals(context.self)) {
+            deadlines.ownPromise();
+        } else if (choice.isQuorum(votes.size())) {
+            deadlines.majorityPromised();
+        }
         choose();
     }
 
@@ -152,7 +186,7 @@ final class Coordinator {
         if (phase != Phase.GATHER) {
             return;
         }
-        ViewChoice.Proposal proposal = choice.choose(List.copyOf(votes.values()), context.now - since);
+        ViewChoice.Proposal proposal = choice.choose(List.copyOf(votes.values()), deadlines.waitedNanos());
         if (proposal == null) {
             return;
         }
@@ -169,10 +203,10 @@ final class Coordinator {
         attempt++;
         ready.clear();
         if (joiners.isEmpty() || !context.rules.waitsForJoiners()) {
-            phase = Phase.ACCEPT;
+            begin(Phase.ACCEPT);
             requestTransfers();
         } else {
-            phase = Phase.STAGE;
+            begin(Phase.STAGE);
             stageSince = context.now;
         }
         sendAll();
@@ -194,7 +228,7 @@ final class Coordinator {
         }
         ready.add(from.serverId());
         if (ready.size() == joiners.size()) {
-            phase = Phase.ACCEPT;
+            begin(Phase.ACCEPT);
             sendAll();
         }
     }

@@ -14,6 +14,7 @@ public final class Election {
     private final Acceptor acceptor;
     private Coordinator coordinator;
     private long roundMax;
+    private int timeouts;
 
     public Election(Context context, Acceptor acceptor) {
         this.context = context;
@@ -35,12 +36,13 @@ public final class Election {
         roundMax = Math.max(roundMax, acceptor.promised().round()) + 1;
         Ballot ballot = new Ballot(roundMax, context.self.serverId(), context.self.incarnation());
         context.out.note("is coordinating view " + acceptor.viewId() + " in " + ballot);
-        coordinator = new Coordinator(context, previous, ballot, choice);
+        coordinator = new Coordinator(context, previous, ballot, choice, timeouts);
     }
 
     /** A view is decided: what was under way is over. */
     public void reset(ViewRecord decided) {
         coordinator = null;
+        timeouts = 0;
         acceptor.reset(decided);
     }
 
@@ -101,6 +103,7 @@ public final class Election {
         if (coordinator == null || coordinator.phase() != Coordinator.Phase.OVER) {
             return false;
         }
+        timeouts += coordinator.ranOutOfTime() ? 1 : 0;
         coordinator = null;
         return true;
     }

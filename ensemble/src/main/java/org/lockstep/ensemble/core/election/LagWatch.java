@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.election;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Order;
@@ -28,6 +29,9 @@ final class LagWatch {
     private final Map<Integer, StandbyReason> report = new TreeMap<>();
     private long head = Order.NONE;
     private long headSince;
+
+    /** The last time at which this member had not yet fsynced the next slot. */
+    private long headUnsyncedAt;
 
     LagWatch(Context context, ActiveView view) {
         this.context = context;
@@ -64,6 +68,9 @@ final class LagWatch {
             head = order;
             headSince = meter.clock();
         }
+        if (headSince == meter.clock() || !hasFsyncedHead(view.me())) {
+            headUnsyncedAt = meter.clock();
+        }
         long lagging = 0;
         for (int rank = 0; rank < ranks; rank++) {
             StandbyReason reason = judgeMember(rank, meter.clock() - headSince);
@@ -92,7 +99,7 @@ final class LagWatch {
             if (meter.silenceOf(serverId) >= timeout && (view.isWedged() || waited >= timeout / 2)) {
                 return StandbyReason.STALLED;
             }
-            if (blocks && waited > PATIENT_TIMEOUTS * timeout && isOwnFault(rank)) {
+            if (blocks && waited > PATIENT_TIMEOUTS * timeout && isOwnFault(rank) || hasHungDisk(rank)) {
                 return StandbyReason.BUSY;
             }
         }
@@ -102,6 +109,22 @@ final class LagWatch {
     private boolean blocksHead(int rank) {
         return view.table().secured(rank, Order.rank(head)) < Order.index(head)
                 || Order.of(view.sequencer().claim(rank) + 1, rank) <= head;
+    }
+
+    private boolean hasFsyncedHead(int rank) {
+        return view.table().flushed(rank, Order.rank(head)) >= Order.index(head);
+    }
+
+    /** Whether the next slot needs that member's fsync, and has waited for it much longer than for this member's. */
+    private boolean hasHungDisk(int rank) {
+        if (head == Order.NONE || hasFsyncedHead(rank) || blocksHead(rank)) {
+            return false;
+        }
+        long patience = Math.max(
+                PATIENT_TIMEOUTS * meter.timeoutOf(view.serverId(rank), view.record()),
+                context.diskPace.viewChangeNanos());
+        return meter.clock() - headUnsyncedAt > patience
+                && !view.table().isFlushedByEnough(Order.rank(head), Order.index(head));
     }
 
     /** Otherwise the slot may not have reached that member. */
@@ -139,17 +162,24 @@ final class LagWatch {
     /** Whether all remaining members report all of {@code lagging}, and can form a view. */
     private boolean isAgreed(long lagging, long leaving) {
         long out = lagging | leaving;
-        boolean allLongSilent = true;
+        boolean allWorthReplacing = true;
         for (long left = lagging; left != 0; left &= left - 1) {
             int serverId = view.serverId(Long.numberOfTrailingZeros(left));
-            allLongSilent &= meter.silenceOf(serverId) > PATIENT_TIMEOUTS * meter.timeoutOf(serverId, view.record());
+            allWorthReplacing &= meter.silenceOf(serverId) > PATIENT_TIMEOUTS * meter.timeoutOf(serverId, view.record())
+                    || hasHungDisk(Long.numberOfTrailingZeros(left));
             for (int rank = 0; rank < ranks; rank++) {
                 if ((out >> rank & 1) == 0 && context.lagReports.of(view.serverId(rank), serverId) == null) {
                     return false;
                 }
             }
         }
-        return isEnough(out, allLongSilent ? replacements() : 0);
+        return isEnough(out, allWorthReplacing ? replacements() : 0) && (allWorthReplacing || leavesOneThatStays(out));
+    }
+
+    /** A pending change of voters needs a member that remains a voter. */
+    private boolean leavesOneThatStays(long out) {
+        return IntStream.range(0, ranks)
+                .anyMatch(rank -> (out >> rank & 1) == 0 && context.electorate.stays(view.serverId(rank)));
     }
 
     private int replacements() {

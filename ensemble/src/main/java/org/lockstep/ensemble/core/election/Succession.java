@@ -1,5 +1,6 @@
 package org.lockstep.ensemble.core.election;
 
+import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.steady.ActiveView;
@@ -58,7 +59,7 @@ public final class Succession {
         long patience = context.options.patienceNanos();
         long from = Math.max(wantedSince, activityAt + patience);
         // Who is to go could only have the voters stay as they are.
-        long others = isToGo(view.me()) ? Coordinator.longest(context.options) : 0;
+        long others = isToGo(view.me()) && !areAllToGo() ? Coordinator.longest(context.options) : 0;
         long due = from + position() * patience + backOff.nanos() + others;
         return context.peers.hearsMajority(context.now) && context.now >= due;
     }
@@ -89,10 +90,14 @@ public final class Succession {
         return next != null && !next.voterIds().contains(view.serverId(rank));
     }
 
+    private boolean areAllToGo() {
+        return IntStream.range(0, view.record().members().size()).allMatch(this::isToGo);
+    }
+
     private int position() {
         int position = 0;
         for (int k = 0; k < view.me(); k++) {
-            position += suspicion.isSuspected(k) || isToGo(k) ? 0 : 1;
+            position += suspicion.isSuspected(k) || isToGo(k) && !areAllToGo() ? 0 : 1;
         }
         return position;
     }

@@ -201,7 +201,7 @@ public final class Suspicion {
             beats[rank] = beat;
             beatAt[rank] = context.now;
         }
-        if (!view.table().hasStarted(rank) && context.now - startSince <= context.options.slowTimeoutNanos()) {
+        if (!view.table().hasStarted(rank) && context.now - startSince <= context.diskPace.slowTimeoutNanos()) {
             Peers.Peer peer = context.peers.of(view.record().members().get(rank).serverId());
             beatAt[rank] = peer == null ? beatAt[rank] : Math.max(beatAt[rank], peer.heardAt);
         }
@@ -229,7 +229,7 @@ public final class Suspicion {
             lagTarget[rank] = view.sequencer().delivered();
             lagSince[rank] = context.now;
         }
-        return context.now - lagSince[rank] > context.options.slowTimeoutNanos();
+        return context.now - lagSince[rank] > context.diskPace.slowTimeoutNanos();
     }
 
     /** Who has held back the next slot for too long; nobody as long as it may be this member itself. */
@@ -240,7 +240,7 @@ public final class Suspicion {
             headSince = context.now;
             return 0;
         }
-        if (context.now - headSince <= context.options.slowTimeoutNanos()) {
+        if (context.now - headSince <= context.diskPace.slowTimeoutNanos()) {
             return 0;
         }
         long mask = 0;
@@ -267,7 +267,7 @@ public final class Suspicion {
                 flushedMarks[k] = mark;
                 flushSince[k] = context.now;
             }
-            mask |= context.now - flushSince[k] > context.options.slowTimeoutNanos() ? 1L << k : 0;
+            mask |= context.now - flushSince[k] > context.diskPace.slowTimeoutNanos() ? 1L << k : 0;
         }
         return (mask >> view.me() & 1) != 0 ? 0 : mask;
     }

@@ -70,8 +70,7 @@ public final class ViewChoice {
 
     /** The proposal, or null: wait for more promises. {@code waitedNanos}: since the attempt began. */
     public Proposal choose(List<Vote> votes, long waitedNanos) {
-        int needed = previous == null ? context.options.bootstrapExpect() : previous.majority();
-        if (votes.size() < needed) {
+        if (!isQuorum(votes.size())) {
             return null;
         }
         Vote accepted = highestAccepted(votes);
@@ -92,6 +91,20 @@ public final class ViewChoice {
             return live.isEmpty() ? null : carryOver(votes, live, veryPatient);
         }
         return live.isEmpty() ? restart(votes, patient) : new Proposal(null, List.of());
+    }
+
+    /** Whether this many promises allow a choice. */
+    boolean isQuorum(int promises) {
+        return promises >= (previous == null ? context.options.bootstrapExpect() : previous.majority());
+    }
+
+    /** Whether a voter that {@code value} leaves out could take the place of one of its joiners. */
+    boolean hasSubstitute(ViewRecord value, List<Vote> votes) {
+        List<MemberId> outside = active == null ? context.peers.outsiders(context.now)
+                : context.peers.joinCandidates(previous.viewId(), true, context.now);
+        return Stream.concat(outside.stream(), votes.stream().filter(this::livedInPrevious).map(Vote::from))
+                .anyMatch(member -> value.memberOn(member.serverId()) == null && context.peers.hears(member, context.now)
+                        && value.voters().stream().anyMatch(voter -> voter.serverId() == member.serverId()));
     }
 
     private static Vote highestAccepted(List<Vote> votes) {

@@ -6,15 +6,20 @@ import org.lockstep.ensemble.core.context.Context;
  * Whether a learner's disk answers. The view stands still from the moment a learner is to be admitted until it has staged the base, or
  * until the coordinator gives it up; one whose disk is stuck would stop the view again and again, since each rival learns only by an
  * attempt of its own. So a learner shows first that it can: it has its disk flush now and then, and asks to be admitted only
- * while that comes back in the time that a coordinator would give it. It serves liveness only.
+ * while that comes back in the time that a coordinator would give it. With a slower disk it asks only to be admitted if needed. It serves
+ * liveness only.
  *
  * <p>The flush is not for show: what was copied so far is on the medium then, and is not left for when the view stands still.
  */
 final class DiskProbe {
+    /** An fsync is overdue after this many times as long as the last one, plus the failure timeout. */
+    private static final int OVERDUE_FACTOR = 4;
+
     private final Context context;
     private long token;
     private long askedAt = Long.MIN_VALUE / 2;
     private long answeredAt = Long.MIN_VALUE / 2;
+    private long worksUntil = Long.MIN_VALUE / 2;
 
     DiskProbe(Context context) {
         this.context = context;
@@ -33,12 +38,18 @@ final class DiskProbe {
         return context.now - answeredAt < context.options.failureTimeoutNanos();
     }
 
+    /** Whether the disk has completed an fsync, however slowly, and the next one is not overdue. */
+    boolean works() {
+        return answers() || context.now < worksUntil && context.rules.slowSpareAsksToJoin();
+    }
+
     /** Everything asked for up to the flush {@code done} is on the medium. */
     void flushedAll(long done) {
         if (token == 0 || done < token) {
             return;
         }
         token = 0;
+        worksUntil = context.now + context.options.failureTimeoutNanos() + OVERDUE_FACTOR * (context.now - askedAt);
         if (context.now - askedAt < context.options.failureTimeoutNanos()) {
             answeredAt = context.now;
         }

@@ -214,8 +214,8 @@ public final class Outside {
         }
         probe.tick();
         links.look(decided);
-        if (probe.answers()) {
-            context.broadcast(new Message.JoinRequest(decided.viewId(), !links.areWhole() || isOnProbation(decided)));
+        if (probe.works()) {
+            context.broadcast(new Message.JoinRequest(decided.viewId(), !probe.answers() || !links.areWhole() || isOnProbation(decided)));
         }
     }
 

@@ -13,6 +13,9 @@ import org.lockstep.ensemble.core.context.Context;
 public final class Probation {
     private static final int DOUBLINGS_MAX = 7;
 
+    /** A return stops all writes too, so on a slow disk the period is at least this many times as long as that. */
+    private static final int VIEW_CHANGES_PER_PERIOD = 10;
+
     private final Context context;
     private int demotions;
     private long memberSince;
@@ -63,7 +66,8 @@ public final class Probation {
 
     /** Whether this process joins only if there would be no view without it. */
     boolean keepsOut() {
-        return context.lagReports.ownWish() != null || reason != null && context.now - keptUpSince < period(demotions);
+        long nanos = Math.max(period(demotions), VIEW_CHANGES_PER_PERIOD * context.diskPace.viewChangeNanos());
+        return context.lagReports.ownWish() != null || reason != null && context.now - keptUpSince < nanos;
     }
 
     /** Why this process is standby; null if it has been neither demoted nor kept out. */

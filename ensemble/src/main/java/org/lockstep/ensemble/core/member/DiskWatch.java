@@ -13,6 +13,7 @@ final class DiskWatch {
     private long flushedUpTo;
     private boolean waiting;
     private long since;
+    private long timedFrom;
 
     DiskWatch(Context context) {
         this.context = context;
@@ -20,12 +21,22 @@ final class DiskWatch {
 
     void stored(long recordNumber) {
         storedUpTo = Math.max(storedUpTo, recordNumber);
-        since = context.now;
+        progressed();
     }
 
     void flushedAll(long token) {
         flushedUpTo = Math.max(flushedUpTo, token);
+        progressed();
+    }
+
+    private void progressed() {
+        context.diskPace.finished(waiting ? timedFrom : context.diskPace.now());
+        restart();
+    }
+
+    private void restart() {
         since = context.now;
+        timedFrom = context.diskPace.now();
     }
 
     /** This process slept: its disk may have, too. */
@@ -33,12 +44,15 @@ final class DiskWatch {
         since = context.now;
     }
 
-    boolean isStuck() {
+    void tick() {
         boolean waits = context.out.recordNumber() > storedUpTo || context.out.flushToken() > flushedUpTo;
         if (!waits || !waiting) {
-            since = context.now;
+            restart();
         }
         waiting = waits;
-        return waits && context.now - since > context.options.slowTimeoutNanos();
+    }
+
+    boolean isStuck() {
+        return waiting && context.now - since > context.diskPace.slowTimeoutNanos();
     }
 }

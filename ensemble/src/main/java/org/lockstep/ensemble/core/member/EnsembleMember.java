@@ -196,6 +196,7 @@ public final class EnsembleMember {
         context.lagMeter.tick(gap, view());
         election.tick();
         afterElection();
+        diskWatch.tick();
         if (lifecycle.active() != null && diskWatch.isStuck()) {
             lifecycle.exclude("timed out waiting for its disk");
         } else if (lifecycle.active() != null) {

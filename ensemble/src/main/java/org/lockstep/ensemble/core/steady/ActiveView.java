@@ -44,6 +44,10 @@ public final class ActiveView {
     private long hears;
     private long silent;
     private boolean wedged;
+    /** The rank and index of the slot whose fsync is being timed; the rank is -1 if there is none. */
+    private int timedRank = -1;
+    private long timedIndex;
+    private long fsyncRequestedAt;
     private int appliedUnsaidSlots;
     private long appliedUnsaidBytes;
 
@@ -204,6 +208,11 @@ public final class ActiveView {
 
     public void onSecured(int rank, long index) {
         securedHere[rank] = Math.max(securedHere[rank], index);
+        if (timedRank < 0 && !policy.isLazy()) {
+            timedRank = rank;
+            timedIndex = index;
+            fsyncRequestedAt = context.diskPace.now();
+        }
         if (context.rules.receives(wedged)) {
             table.raiseSecured(me, rank, index);
             if (policy.isLazy()) {
@@ -219,6 +228,10 @@ public final class ActiveView {
     /** {@code durable}: this member's medium has the slot, and all that its log was given before. */
     public void onFlushed(int rank, long index) {
         flushedHere[rank] = Math.max(flushedHere[rank], index);
+        if (rank == timedRank && index >= timedIndex) {
+            timedRank = -1;
+            context.diskPace.finished(fsyncRequestedAt);
+        }
         // What was secured after the report is nowhere in the table.
         table.raiseFlushed(me, rank, Math.min(flushedHere[rank], table.secured(me, rank)));
         row.hasNews();
@@ -228,6 +241,7 @@ public final class ActiveView {
     /** Lazy policies: the stable order up to here is on this member's medium. */
     public void onFlushed(long upTo) {
         table.raiseFlushed(me, upTo);
+        context.diskPace.finished(fsyncRequestedAt);
         row.changed();
         flushIfWanted();
         progress();
@@ -300,6 +314,7 @@ public final class ActiveView {
         boolean underWay = flushAskedUpTo > table.flushedMarks()[me];
         if (!wedged && !underWay && flushWantedUpTo > flushAskedUpTo) {
             flushAskedUpTo = sequencer.delivered();
+            fsyncRequestedAt = context.diskPace.now();
             context.out.add(new Effect.Flush(record.viewId(), flushAskedUpTo));
         }
     }

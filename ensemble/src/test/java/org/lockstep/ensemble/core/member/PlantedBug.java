@@ -54,6 +54,12 @@ public enum PlantedBug {
     JOINERS_FORWARDS_KEPT,
     /** A follower that has skipped a feed forwards its writes again. */
     FENCE_AFTER_GAP,
+    /** A member is demoted after a short pause, however long a view change takes. */
+    VIEW_CHANGES_ARE_FREE,
+    /** A coordinator gives up after a fixed time, even on a server that the view needs. */
+    FIXED_DEADLINES,
+    /** A standby with a slow disk never asks to join. */
+    SLOW_SPARE_REFUSED,
     /** In the simulated server: a read does not wait for what is secured and not applied. */
     READS_DO_NOT_WAIT,
     /** In the simulated disk. */

@@ -233,6 +233,21 @@ public final class PlantedRules extends Rules {
     }
 
     @Override
+    public boolean countsCostOfViewChange() {
+        return bug != PlantedBug.VIEW_CHANGES_ARE_FREE;
+    }
+
+    @Override
+    public boolean waitsForNeededServers() {
+        return bug != PlantedBug.FIXED_DEADLINES;
+    }
+
+    @Override
+    public boolean slowSpareAsksToJoin() {
+        return bug != PlantedBug.SLOW_SPARE_REFUSED;
+    }
+
+    @Override
     public boolean trustsFenceAfterGap() {
         return bug == PlantedBug.FENCE_AFTER_GAP;
     }

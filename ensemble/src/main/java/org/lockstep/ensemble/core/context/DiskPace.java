@@ -1,0 +1,60 @@
+package org.lockstep.ensemble.core.context;
+
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How long this server usually waits for an fsync: the median of its last few waits. It affects only liveness and
+ * speed.
+ */
+@NullMarked
+public final class DiskPace {
+    private static final int SAMPLES = 5;
+
+    /** Time advances in ticks, so a wait can seem this much longer than it was. */
+    private static final long TICK_NANOS = 25_000_000;
+
+    /** A view change fsyncs the log, a promise, an acceptance and the new view, and an LMDB commit takes two fsyncs. */
+    private static final int WAITS_PER_VIEW_CHANGE = 6;
+
+    private static final int WAITS_PER_SLOW_TIMEOUT = 4;
+
+    private final Context context;
+    private final long[] samples = new long[SAMPLES];
+    private final long[] sorted = new long[SAMPLES];
+    private int next;
+
+    DiskPace(Context context) {
+        this.context = context;
+    }
+
+    /** The start of a wait, for {@link #finished}. This clock stands still while the process is paused. */
+    public long now() {
+        return context.lagMeter.clock();
+    }
+
+    /** An fsync that was requested at {@code startNanos} has completed. */
+    public void finished(long startNanos) {
+        long nanos = Math.max(0, now() - startNanos - TICK_NANOS);
+        if (samples[next] != nanos) {
+            samples[next] = nanos;
+            System.arraycopy(samples, 0, sorted, 0, SAMPLES);
+            Arrays.sort(sorted);
+        }
+        next = (next + 1) % SAMPLES;
+    }
+
+    private long usualNanos() {
+        return sorted[SAMPLES / 2];
+    }
+
+    /** For how long a view change would stop writes because of this disk. */
+    public long viewChangeNanos() {
+        return context.rules.countsCostOfViewChange() ? WAITS_PER_VIEW_CHANGE * usualNanos() : 0;
+    }
+
+    /** How long a disk may make no progress: {@code slowTimeout}, unless this server's own disk usually needs as long. */
+    public long slowTimeoutNanos() {
+        return Math.max(context.options.slowTimeoutNanos(), WAITS_PER_SLOW_TIMEOUT * usualNanos());
+    }
+}

@@ -1,0 +1,160 @@
+package org.lockstep.ensemble.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
+import static org.lockstep.ensemble.sim.SimConfig.MILLI;
+import static org.lockstep.ensemble.sim.SimConfig.SECOND;
+
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.fsync.FsyncPolicy;
+
+/** While a majority can talk and fsync, however slowly, writes complete. The faults of these runs never end. */
+@Tag("slow")
+class LivenessTest {
+    private static final long SEEDS = Long.getLong("sim.livenessSeeds", 100);
+
+    private enum SecondFault {
+        NONE,
+        KILL,
+        PLANNED_STOP,
+        FREEZE,
+        HUNG_DISK
+    }
+
+    private static Outage threeVoters(PlantedBug bug) {
+        return new Outage(1, 3, FsyncPolicy.DURABLE, bug);
+    }
+
+    private static void slowDownDisks(Outage outage, int voters, long fsyncNanos) {
+        IntStream.rangeClosed(1, voters).forEach(id -> outage.node(id).setFsyncNanos(fsyncNanos));
+    }
+
+    private static void pauseOnSlowDisks(PlantedBug bug) {
+        Outage outage = threeVoters(bug);
+        slowDownDisks(outage, 3, 600 * MILLI);
+        outage.runFor(6 * SECOND);
+
+        outage.node(3).pause(300 * MILLI);
+
+        outage.requireWrites(1500 * MILLI, 10 * SECOND);
+        assertEquals(List.of(1, 2, 3), outage.members());
+    }
+
+    @Test
+    void aPauseThatIsShorterThanAViewChangeIsWaitedOut() {
+        pauseOnSlowDisks(PlantedBug.NONE);
+    }
+
+    @Test
+    void theSimulatorFindsADemotionThatDoesNotPay() {
+        assertThrows(SimulationFailure.class, () -> pauseOnSlowDisks(PlantedBug.VIEW_CHANGES_ARE_FREE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aStandbyReplacesAMemberWhoseDiskHangs(int member) {
+        Outage outage = threeVoters(PlantedBug.NONE);
+        outage.standBy(3);
+
+        outage.node(member).stickDisk();
+
+        outage.requireWrites(700 * MILLI, 5 * SECOND);
+        assertEquals(List.of(3 - member, 3), outage.members());
+    }
+
+    @Test
+    void aBlankDiskDoesNotCountTowardsAMajority() {
+        Outage outage = threeVoters(PlantedBug.NONE);
+        outage.node(2).die();
+        outage.node(3).wipe();
+        outage.node(3).start();
+
+        outage.runFor(3 * FAILURE_TIMEOUT_NANOS);
+
+        assertFalse(outage.node(1).serves());
+        assertFalse(outage.node(3).serves());
+    }
+
+    @Test
+    void aReconfigurationMayKeepOnlyAStandby() {
+        SimConfig config = SimConfig.sound(1, 3, 2, FsyncPolicy.DURABLE).withStandby();
+        config.trouble().faults().add(Fault.OTHER_VOTERS);
+        Outage outage = new Outage(config);
+        outage.standBy(3);
+
+        outage.node(1).request(Payload.roster(1, 1 << 3 | 1 << 4 | 1 << 5));
+        outage.runFor(10 * FAILURE_TIMEOUT_NANOS);
+
+        assertEquals(List.of(3, 4, 5), outage.simulation.voterIds());
+    }
+
+    @Test
+    void writesGoOnUnderRandomLastingFaults() {
+        LongStream.rangeClosed(1, SEEDS)
+                .parallel()
+                .forEach(seed -> assertDoesNotThrow(() -> run(seed, PlantedBug.NONE), "seed " + seed));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FIXED_DEADLINES", "SLOW_SPARE_REFUSED"})
+    void randomLastingFaultsFind(PlantedBug bug) {
+        assertThrows(
+                SimulationFailure.class, () -> LongStream.rangeClosed(1, SEEDS).forEach(seed -> run(seed, bug)));
+    }
+
+    /**
+     * One server is slow, or all are. It pauses once, which may move it to standby, and then as many others fail as the
+     * ensemble can bear.
+     */
+    static void run(long seed, PlantedBug bug) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int voters = random.nextInt(3) == 0 ? 5 : 3;
+        int slow = 1 + random.nextInt(voters);
+        long fsyncNanos = (long) (3 * SECOND * Math.pow(30_000, -Math.pow(random.nextDouble(), 2)));
+        long roundTripNanos = random.nextBoolean() ? 0 : random.nextLong(3 * FAILURE_TIMEOUT_NANOS / 10);
+        SecondFault fault = SecondFault.values()[random.nextInt(SecondFault.values().length)];
+        // Under the other policies a hung disk holds up only barriers, and the clients that wait for one.
+        FsyncPolicy policy =
+                fault == SecondFault.HUNG_DISK || random.nextBoolean() ? FsyncPolicy.DURABLE : FsyncPolicy.NO_SYNC;
+        long gapNanos = 12 * FAILURE_TIMEOUT_NANOS + 30 * fsyncNanos + 20 * roundTripNanos;
+        Outage outage = new Outage(seed, voters, policy, bug);
+
+        if (random.nextBoolean()) {
+            slowDownDisks(outage, voters, fsyncNanos);
+        }
+        outage.node(slow).setFsyncNanos(fsyncNanos);
+        outage.moveAway(slow, roundTripNanos);
+        outage.requireWrites(gapNanos, random.nextLong(SECOND + 6 * fsyncNanos));
+        outage.node(slow).pause(random.nextLong(2 * FAILURE_TIMEOUT_NANOS));
+        outage.requireWrites(gapNanos, random.nextLong(2 * SECOND + 12 * fsyncNanos));
+        for (int i = 0; i < voters / 2; i++) {
+            inflict(fault, outage, outage.node(1 + (slow + i) % voters));
+        }
+        outage.requireWrites(gapNanos, 4 * FAILURE_TIMEOUT_NANOS + 4 * fsyncNanos);
+    }
+
+    private static void inflict(SecondFault fault, Outage outage, SimNode node) {
+        switch (fault) {
+            case KILL -> node.die();
+            case PLANNED_STOP -> {
+                node.input(node.process(), core -> core.leave());
+                outage.simulation.after(200 * MILLI, node::die);
+            }
+            case FREEZE -> node.pause(3600 * SECOND);
+            case HUNG_DISK -> node.stickDisk();
+            default -> {}
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package org.lockstep.ensemble.sim;
+
+import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
+import static org.lockstep.ensemble.sim.SimConfig.MILLI;
+import static org.lockstep.ensemble.sim.SimConfig.SECOND;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.fsync.FsyncPolicy;
+
+/** A loaded ensemble with standby enabled, on which a test inflicts faults that never end. */
+final class Outage {
+    private static final SimConfig.Load LIGHT_LOAD = new SimConfig.Load(100 * MILLI, 1, 50, 4);
+
+    final Simulation simulation;
+    private final SimConfig config;
+
+    Outage(long seed, int voters, FsyncPolicy policy, PlantedBug bug) {
+        this(SimConfig.sound(seed, voters, 0, policy).withStandby().withBug(bug).withLoad(LIGHT_LOAD));
+    }
+
+    Outage(SimConfig config) {
+        this.config = config;
+        simulation = new Simulation(config, Boolean.getBoolean("sim.trace") ? System.out : null);
+        simulation.begin();
+        runFor(SECOND);
+        simulation.clients().stay();
+        simulation.clients().spread(IntStream.rangeClosed(1, config.members()).boxed().toList());
+        runFor(7 * SECOND); // the lag timeout starts long
+    }
+
+    SimNode node(int serverId) {
+        return simulation.node(serverId);
+    }
+
+    void runFor(long nanos) {
+        simulation.runUntil(simulation.now() + nanos);
+    }
+
+    /** Delays all messages to and from that server. */
+    void moveAway(int serverId, long roundTripNanos) {
+        new Sickness(simulation, config).moveAway(serverId, roundTripNanos / 2, Long.MAX_VALUE);
+    }
+
+    /** Moves that server to standby, where it stays because it is distant. */
+    void standBy(int serverId) {
+        moveAway(serverId, 40 * MILLI);
+        runFor(5 * FAILURE_TIMEOUT_NANOS);
+        if (members().contains(serverId)) {
+            throw new IllegalStateException("server " + serverId + " is still a member");
+        }
+    }
+
+    List<Integer> members() {
+        return simulation.checker().lastDecided().members().stream()
+                .map(MemberId::serverId)
+                .sorted()
+                .toList();
+    }
+
+    /** Runs for {@code nanos} and on to the next acknowledged write. Fails if none comes for {@code gapNanos}. */
+    void requireWrites(long gapNanos, long nanos) {
+        long acknowledgedAt = simulation.now();
+        for (long end = simulation.now() + nanos; acknowledgedAt <= end; ) {
+            long before = acknowledged();
+            runFor(10 * MILLI);
+            acknowledgedAt = acknowledged() > before ? simulation.now() : acknowledgedAt;
+            if (simulation.now() - acknowledgedAt > gapNanos) {
+                throw new SimulationFailure("no write was acknowledged for " + gapNanos / MILLI
+                        + " ms, although a majority works\n" + simulation.states());
+            }
+        }
+    }
+
+    private long acknowledged() {
+        return Arrays.stream(simulation.clients().acknowledgedBy()).sum();
+    }
+}
