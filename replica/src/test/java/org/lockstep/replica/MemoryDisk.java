@@ -208,6 +208,11 @@ final class MemoryDisk {
         }
 
         @Override
+        public LogRange readCopy(Position after, long viewId, Trim cut, int bytesMax) {
+            throw new IllegalStateException("no restart cuts the log: the memory disk never loses power");
+        }
+
+        @Override
         public boolean deleteBelow(Position position) {
             return false;
         }

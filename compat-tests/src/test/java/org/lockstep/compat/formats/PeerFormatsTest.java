@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.codec.MalformedMessageException;
@@ -28,6 +29,7 @@ import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.ServerSettings;
@@ -105,9 +107,16 @@ class PeerFormatsTest {
                 new Message.ClockReading(1000, 1_700_000_000_000L, Message.ClockReading.NOT_AGREED));
     }
 
+    private static Message promise(Progress progress) {
+        return new Message.Promise(8, BALLOT, Report.withoutBase(7), Ballot.NONE, null, progress);
+    }
+
     @Test
     void messagesOfProtocolVersion4() throws Exception {
-        verify(GoldenFile.of("peer-messages", 4), clockMessages());
+        List<Message> messages = new ArrayList<>(clockMessages());
+        messages.add(promise(new Progress(513, OptionalLong.empty())));
+        messages.add(promise(new Progress(-1, OptionalLong.of(256))));
+        verify(GoldenFile.of("peer-messages", 4), messages);
     }
 
     @Test
@@ -116,6 +125,9 @@ class PeerFormatsTest {
             assertEquals(message, ProtocolVersions.translate(message, 4));
             assertNull(ProtocolVersions.translate(message, 3));
             assertNull(ProtocolVersions.translate(message, 2));
+        }
+        for (int version = 2; version <= 3; version++) {
+            assertEquals(promise(Progress.NONE), ProtocolVersions.translate(promise(new Progress(513, OptionalLong.empty())), version));
         }
         messagesOfLevel2().forEach(message -> assertEquals(message, ProtocolVersions.translate(message, 3)));
     }

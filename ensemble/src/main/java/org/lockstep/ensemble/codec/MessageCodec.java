@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -37,6 +38,7 @@ public final class MessageCodec {
     private static final int LEASE = 24; // those between are in FollowingCodec
     private static final int TIMED_LEASE = 25;
     private static final int SETTINGS = 26;
+    private static final int PROMISE_WITH_PROGRESS = 31;
     private static final long LEASE_NANOS_MAX = 3_600_000_000_000L;
 
     private MessageCodec() {}
@@ -98,10 +100,14 @@ public final class MessageCodec {
             begin(out, PREPARE, prepare.viewId(), prepare.ballot());
             Fields.writeViewOrNone(out, prepare.previous());
         } else if (message instanceof Message.Promise promise) {
-            begin(out, PROMISE, promise.viewId(), promise.ballot());
+            boolean hasProgress = !promise.progress().equals(Progress.NONE);
+            begin(out, hasProgress ? PROMISE_WITH_PROGRESS : PROMISE, promise.viewId(), promise.ballot());
             Fields.writeReport(out, promise.report());
             Fields.writeBallot(out, promise.acceptedBallot());
             Fields.writeViewOrNone(out, promise.accepted());
+            if (hasProgress) {
+                ProgressCodec.write(out, promise.progress());
+            }
         } else if (message instanceof Message.Refused refused) {
             begin(out, REFUSED, refused.viewId(), refused.promised());
         } else if (message instanceof Message.Accept accept) {
@@ -181,7 +187,7 @@ public final class MessageCodec {
             case SETTINGS -> new Message.Settings(SettingsCodec.readOfServer(in));
             case PREPARE -> new Message.Prepare(Fields.readViewId(in), Fields.readBallot(in),
                     Fields.readViewOrNone(in, "prepare carries the previous view"));
-            case PROMISE -> decodePromise(in);
+            case PROMISE, PROMISE_WITH_PROGRESS -> decodePromise(in, type == PROMISE_WITH_PROGRESS);
             case REFUSED -> new Message.Refused(Fields.readViewId(in), Fields.readBallot(in));
             case ACCEPT -> new Message.Accept(Fields.readViewId(in), Fields.readBallot(in), Fields.readView(in));
             case ACCEPTED -> new Message.Accepted(Fields.readViewId(in), Fields.readBallot(in));
@@ -221,12 +227,12 @@ public final class MessageCodec {
         return new Message.Data(new Slot(new Position(viewId, index, rank), payload), previous);
     }
 
-    private static Message decodePromise(WireReader in) throws MalformedMessageException {
+    private static Message decodePromise(WireReader in, boolean hasProgress) throws MalformedMessageException {
         long viewId = Fields.readViewId(in);
         Ballot ballot = Fields.readBallot(in);
         Report report = Fields.readReport(in);
         Ballot acceptedBallot = Fields.readBallot(in);
         ViewRecord accepted = Fields.readViewOrNone(in, "promise carries a value");
-        return new Message.Promise(viewId, ballot, report, acceptedBallot, accepted);
+        return new Message.Promise(viewId, ballot, report, acceptedBallot, accepted, hasProgress ? ProgressCodec.read(in) : Progress.NONE);
     }
 }

@@ -3,13 +3,14 @@ package org.lockstep.ensemble.codec;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 
 /**
  * The versions of the peer protocol that this build speaks, and what may be sent in each. Version 3 adds servers'
  * settings, views with settings, the duration of a lease, and the messages about standby voters. Version 4 adds
- * clock readings, which no feature level requires.
+ * clock readings and the progress in a promise, which no feature level requires.
  */
 @NullMarked
 public final class ProtocolVersions {
@@ -33,6 +34,11 @@ public final class ProtocolVersions {
         }
         if (message instanceof Message.ClockQuery || message instanceof Message.ClockReading) {
             return null;
+        }
+        if (message instanceof Message.Promise promise && !promise.progress().equals(Progress.NONE)) {
+            Message older = new Message.Promise(
+                    promise.viewId(), promise.ballot(), promise.report(), promise.acceptedBallot(), promise.accepted());
+            return translate(older, version);
         }
         if (version >= WITH_SETTINGS) {
             return message;

@@ -106,14 +106,16 @@ public sealed interface Effect {
     /**
      * Send the joiner the base of the value, from this member's log cut by the value's trim. The coordinator asks again until the
      * joiner is ready: an equal request that is being served needs no second stream.
+     *
+     * @param fromCopy whether to read the copy instead of the log
      */
-    record SendTransfer(Message.TransferRequest request, Trim cut) implements Effect {}
+    record SendTransfer(Message.TransferRequest request, Trim cut, boolean fromCopy) implements Effect {}
 
     /**
      * Write what was transferred beside the log and flush it; {@code EnsembleMember.staged} then. Staging adds: what was
      * staged for another value of the same view is kept until a view is installed. (All values share the base of the view
      * before and its slots, and differ in the trim.) For a value that only a few accepted may come back in a later ballot,
-     * after another one was staged.
+     * after another one was staged. If this process is the value's source, it stages what its own copy holds.
      */
     record Stage(Message.Transfer transfer) implements Effect {}
 

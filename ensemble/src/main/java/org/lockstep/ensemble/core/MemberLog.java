@@ -127,6 +127,9 @@ public interface MemberLog extends AutoCloseable {
      */
     LogRange read(Position after, long viewId, Trim cut, int bytesMax);
 
+    /** As {@link #read}, from the copy. Null if there is none, or if it does not reach back to {@code after}. On the log thread. */
+    LogRange readCopy(Position after, long viewId, Trim cut, int bytesMax);
+
     /**
      * {@link Effect.ReadMissing}: slots of the installed view that {@code has} does not cover and {@code end} does, of each
      * sender in order and without a gap: nothing of a sender of whom the next slot was deleted here.

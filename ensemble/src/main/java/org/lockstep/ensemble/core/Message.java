@@ -50,7 +50,12 @@ public sealed interface Message {
     record Prepare(long viewId, Ballot ballot, ViewRecord previous) implements Message {}
 
     /** The answer to a prepare, sent when it is stored. */
-    record Promise(long viewId, Ballot ballot, Report report, Ballot acceptedBallot, ViewRecord accepted) implements Message {}
+    record Promise(long viewId, Ballot ballot, Report report, Ballot acceptedBallot, ViewRecord accepted, Progress progress) implements Message {
+        /** Without progress, as before protocol version 4. */
+        public Promise(long viewId, Ballot ballot, Report report, Ballot acceptedBallot, ViewRecord accepted) {
+            this(viewId, ballot, report, acceptedBallot, accepted, Progress.NONE);
+        }
+    }
 
     /** A prepare or an accept came with a ballot below {@code promised}. */
     record Refused(long viewId, Ballot promised) implements Message {}

@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.ViewRecord;
 
 /** What a process has asked of its disk, done one after the other by one log thread; slots that wait together share a flush. */
 final class DiskQueue {
@@ -63,12 +65,20 @@ final class DiskQueue {
     }
 
     void add(Effect effect, long process) {
+        if (effect instanceof Effect.Stage stage && isStaging(stage.transfer().value())) {
+            return; // like the server, it fetches a base once, however often that is offered
+        }
         if (!node.disk().isLazy() && effect instanceof Effect.Secure secure) {
             // Into the page cache at once, whatever the medium is doing; the flush waits for its turn.
             simulation.after(WRITE_NANOS, () -> node.written(process, secure.slot()));
         }
         waiting.add(new Item(effect, process, false));
         runNext();
+    }
+
+    private boolean isStaging(ViewRecord value) {
+        return Stream.concat(running.stream(), waiting.stream())
+                .anyMatch(item -> item.effect() instanceof Effect.Stage stage && stage.transfer().value().equals(value));
     }
 
     /** Reports it done in its turn, and does nothing. */

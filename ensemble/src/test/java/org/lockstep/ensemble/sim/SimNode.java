@@ -16,6 +16,7 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.ensemble.core.member.PlantedBug;
@@ -454,6 +455,9 @@ final class SimNode {
                     () -> input(mine, member -> member.missingRead(read.serverId(), read.lacking(), missing)));
         } else if (effect instanceof Effect.SendTransfer transfer) {
             sendTransfer(transfer);
+        } else if (effect instanceof Effect.Stage stage && self.equals(stage.transfer().value().source())) {
+            Message.Transfer own = stage.transfer();
+            queue.add(new Effect.Stage(new Message.Transfer(own.ballot(), own.attempt(), own.value(), copied(own.value().trim()))), process);
         } else if (effect instanceof Effect.Stage stage && !canStage(stage.transfer())) {
             following.fetchToJoin(stage.transfer().value().source().serverId(), process);
         } else if (effect instanceof Effect.Excluded excluded) {
@@ -682,9 +686,19 @@ final class SimNode {
         return core.standing().standbys();
     }
 
+    /** What this process has applied outside the view, up to {@code cut}. The copy reaches back to the last checkpoint. */
+    private SimDisk.Content copied(Trim cut) {
+        History at = applied;
+        while (at.slot != null && !cut.covers(Order.of(at.position()))) {
+            at = at.before;
+        }
+        return new SimDisk.Content(at, Math.min(at.count, disk.state().count));
+    }
+
     private void sendTransfer(Effect.SendTransfer transfer) {
         Message.TransferRequest request = transfer.request();
-        SimDisk.Content content = new SimDisk.Content(disk.sequence(transfer.cut()), disk.logFrom());
+        SimDisk.Content content = transfer.fromCopy() ? copied(transfer.cut())
+                : new SimDisk.Content(disk.sequence(transfer.cut()), disk.logFrom());
         sendNow(new Effect.Send(request.joinerId(),
                 new Message.Transfer(request.ballot(), request.attempt(), request.value(), content), 0));
     }

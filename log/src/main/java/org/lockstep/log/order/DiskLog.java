@@ -320,10 +320,15 @@ public final class DiskLog implements AutoCloseable {
 
     /** Runs {@code reader} in a transaction of its own; keep it short, since a commit that must grow the map waits for it. */
     <T> T read(Function<Txn<ByteBuffer>, T> reader) {
+        return read(true, reader);
+    }
+
+    /** @param needsOrder false for a reader of the copy, which works even if the order is damaged */
+    <T> T read(boolean needsOrder, Function<Txn<ByteBuffer>, T> reader) {
         lock.readLock().lock();
         try (Txn<ByteBuffer> txn = env.read()) {
             LogDamagedException damaged = damage;
-            if (damaged != null) {
+            if (damaged != null && needsOrder) {
                 throw damaged;
             }
             return reader.apply(txn);

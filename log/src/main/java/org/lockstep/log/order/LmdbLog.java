@@ -313,6 +313,13 @@ public final class LmdbLog implements MemberLog {
     }
 
     @Override
+    public LogRange readCopy(Position after, long viewId, Trim cut, int bytesMax) {
+        OrderReader copyReader = OrderReader.ofCopy(disk);
+        return copy.upTo() != null && copyReader.reachesBackTo(after)
+                ? disk.keepingSegments(() -> copyReader.read(after, viewId, cut, bytesMax)) : null;
+    }
+
+    @Override
     public List<Slot> readMissing(Trim has, Trim end, int bytesMax) {
         return disk.keepingSegments(() -> reader.readMissing(has, end, bytesMax));
     }

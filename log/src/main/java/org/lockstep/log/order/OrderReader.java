@@ -19,26 +19,41 @@ import org.lockstep.ensemble.core.Trim;
 final class OrderReader {
     private final DiskLog disk;
     private final NavigableMap<Position, Slot> unfolded;
+    private final boolean readsOrder;
 
     OrderReader(DiskLog disk, NavigableMap<Position, Slot> unfolded) {
+        this(disk, unfolded, true);
+    }
+
+    private OrderReader(DiskLog disk, NavigableMap<Position, Slot> unfolded, boolean readsOrder) {
         this.disk = disk;
         this.unfolded = unfolded;
+        this.readsOrder = readsOrder;
+    }
+
+    /** A reader whose {@link #reachesBackTo} and {@link #read} look at the copy instead. */
+    static OrderReader ofCopy(DiskLog disk) {
+        return new OrderReader(disk, new TreeMap<>(), false);
+    }
+
+    private SlotArea area() {
+        return readsOrder ? disk.order() : disk.copy();
     }
 
     /** @see MemberLog#reachesBackTo */
     boolean reachesBackTo(Position after) {
-        if (disk.damage() != null) {
+        if (readsOrder && disk.damage() != null) {
             return false;
         }
         // The heap first: a slot that is folded meanwhile is then found in one place or in both.
         boolean unflushed = unfolded.containsKey(after);
-        return disk.read(txn -> {
-            Position begin = disk.order().beginsBehind();
+        return disk.read(readsOrder, txn -> {
+            Position begin = area().beginsBehind();
             if (after.index() < 0 && after.viewId() > 0) {
                 return after.compareTo(begin) >= 0 && disk.member().knows(after.viewId());
             }
             return after.equals(begin)
-                    || after.compareTo(begin) > 0 && (unflushed || disk.order().table().contains(txn, after));
+                    || after.compareTo(begin) > 0 && (unflushed || area().table().contains(txn, after));
         });
     }
 
@@ -60,7 +75,7 @@ final class OrderReader {
         }
         boolean unflushedIsWhole = bytes < bytesMax;
         Position unflushedEnd = unflushedIsWhole ? null : found.lastKey();
-        LogRange flushed = disk.read(txn -> flushed(txn, after, viewId, unflushedEnd, wanted, bytesMax));
+        LogRange flushed = disk.read(readsOrder, txn -> flushed(txn, after, viewId, unflushedEnd, wanted, bytesMax));
         if (flushed == null) {
             return null;
         }
@@ -74,7 +89,7 @@ final class OrderReader {
     /** What the main log has of it, and all views that begin behind {@code after}; null when some of it is deleted. */
     private LogRange flushed(Txn<ByteBuffer> txn, Position after, long viewId, Position upTo, Predicate<Position> wanted,
             int bytesMax) {
-        SlotArea order = disk.order();
+        SlotArea order = area();
         if (after.compareTo(order.beginsBehind()) < 0) {
             return null;
         }

@@ -24,6 +24,7 @@ final class BaseSender implements BulkSender.Listener {
     private final LeftOutRequests leftOut;
     private final int joinerId;
     private final Message.Transfer transfer;
+    private final boolean fromCopy;
     private final Runnable tooShort;
     private final RangeWriter chunks = new RangeWriter();
     private BulkSender sender;
@@ -34,10 +35,12 @@ final class BaseSender implements BulkSender.Listener {
 
     /**
      * @param leftOut knows what is left out
+     * @param fromCopy whether the base is in this server's copy, until it installs the view
      * @param tooShort runs when the log does not reach back so far
      */
     BaseSender(MainLoop loop, LogSide log, LeftOutRequests leftOut, int joinerId, Message.Transfer transfer, Position from,
-            Runnable tooShort) {
+            boolean fromCopy, Runnable tooShort) {
+        this.fromCopy = fromCopy;
         this.loop = loop;
         this.log = log;
         this.leftOut = leftOut;
@@ -63,12 +66,15 @@ final class BaseSender implements BulkSender.Listener {
 
     /** What follows; null when it cannot be had, or when the joiner has applied what this view forgets. */
     private LogRange read(MemberLog held, Position after) {
-        if (!held.reachesBackTo(after) || !transfer.value().mayFollow(after)) {
+        if (!transfer.value().mayFollow(after)) {
             return null;
         }
         long viewId = transfer.value().viewId() - 1;
         Trim cut = transfer.value().trim();
-        return held.read(after, viewId, cut, PART_BYTES);
+        if (fromCopy && !transfer.value().equals(held.installed())) {
+            return held.readCopy(after, viewId, cut, PART_BYTES);
+        }
+        return held.reachesBackTo(after) ? held.read(after, viewId, cut, PART_BYTES) : null;
     }
 
     private void onRead(LogRange part) {

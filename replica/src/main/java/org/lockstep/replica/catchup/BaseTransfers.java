@@ -55,6 +55,7 @@ public final class BaseTransfers {
     private long wantedAt;
     private long refusedSince;
     private BaseReceiver receiver;
+    private boolean stagesOwnCopy;
     private boolean over;
 
     /**
@@ -141,6 +142,10 @@ public final class BaseTransfers {
 
     /** This server is the joiner: the base that was offered is wanted. It may be coming already, from one who does not go on. */
     public void stage(Effect.Stage effect) {
+        if (effect.transfer().value().source().equals(core.self())) {
+            stageOwnCopy(effect.transfer());
+            return;
+        }
         newest = effect.transfer();
         if (receiver != null && !newest.value().equals(staging.value()) && receiver.isStalled(PATIENCE_NANOS)) {
             receiver.giveUp("the sender has stalled, and server " + newest.value().source().serverId()
@@ -148,6 +153,25 @@ public final class BaseTransfers {
         } else if (staging == null || receiver == null && loop.nanoTime() - wantedAt > PATIENCE_NANOS) {
             fetch();
         }
+    }
+
+    /** If the copy lacks something that is still being applied, the coordinator's next request tries again. */
+    private void stageOwnCopy(Message.Transfer transfer) {
+        if (stagesOwnCopy) {
+            return;
+        }
+        stagesOwnCopy = true;
+        Position stands = durableState.get();
+        log.execute(held -> {
+            boolean staged = OwnCopyBase.stage(held, transfer.value(), stands);
+            loop.execute(() -> {
+                stagesOwnCopy = false;
+                if (staged && !over) {
+                    core.staged(transfer);
+                    turn.run();
+                }
+            });
+        });
     }
 
     private void fetch() {
@@ -247,7 +271,7 @@ public final class BaseTransfers {
             return;
         }
         logSyncs.inc();
-        BaseSender sender = new BaseSender(loop, log, leftOut, joiner.serverId(), wanted.transfer(), wanted.from(),
+        BaseSender sender = new BaseSender(loop, log, leftOut, joiner.serverId(), wanted.transfer(), wanted.from(), offered.fromCopy(),
                 () -> say(joiner.serverId(), new BulkHead(BulkHead.Kind.STATE_NEEDED, wanted.from(), wanted.transfer())));
         BulkHead head = new BulkHead(BulkHead.Kind.BASE, wanted.from(), wanted.transfer());
         sender.start(transport.openBulk(joiner.serverId(), head.encode(), sender));

@@ -53,7 +53,7 @@ class BaseSenderTest {
         log.start();
         try {
             BaseSender sender = new BaseSender(loop, log, null, 2, new Message.Transfer(Ballot.NONE, 1, NEXT, null),
-                    new Position(5, index, 0), () -> outcome.complete(Gets.WHOLE_STATE));
+                    new Position(5, index, 0), false, () -> outcome.complete(Gets.WHOLE_STATE));
             loop.execute(() -> sender.start(new Stream()));
             return outcome.get(180, TimeUnit.SECONDS);
         } finally {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -236,10 +237,32 @@ final class SimLog implements MemberLog {
         if (after.compareTo(disk.begins) < 0) {
             return null;
         }
+        LogRange range = read(disk.order(), after, viewId, cut, bytesMax);
+        onFiles(log -> requireRead(range.slots(), log.read(after, viewId, cut, bytesMax)));
+        return range;
+    }
+
+    @Override
+    public LogRange readCopy(Position after, long viewId, Trim cut, int bytesMax) {
+        use();
+        Position from = disk.copy.from();
+        if (from == null || after.compareTo(from) < 0) {
+            return null;
+        }
+        TreeMap<Position, Slot> copied = disk.copy.base();
+        if (after.index() < 0 && after.viewId() > 0 ? !disk.views.containsKey(after.viewId()) : !after.equals(from) && !copied.containsKey(after)) {
+            return null;
+        }
+        LogRange range = read(copied, after, viewId, cut, bytesMax);
+        onFiles(log -> requireRead(range.slots(), log.readCopy(after, viewId, cut, bytesMax)));
+        return range;
+    }
+
+    private LogRange read(NavigableMap<Position, Slot> all, Position after, long viewId, Trim cut, int bytesMax) {
         List<Slot> slots = new ArrayList<>();
         long bytes = 0;
         boolean whole = true;
-        for (Map.Entry<Position, Slot> entry : disk.order().tailMap(after, false).entrySet()) {
+        for (Map.Entry<Position, Slot> entry : all.tailMap(after, false).entrySet()) {
             Position at = entry.getKey();
             boolean isCovered = at.rank() < cut.ranks() && cut.covers(at.index(), at.rank());
             if (at.viewId() > viewId || at.viewId() == viewId && !isCovered) {
@@ -252,7 +275,6 @@ final class SimLog implements MemberLog {
                 break;
             }
         }
-        onFiles(log -> requireRead(slots, log.read(after, viewId, cut, bytesMax)));
         long lastView = whole ? viewId : slots.get(slots.size() - 1).position().viewId();
         return new LogRange(after, after.viewId() >= lastView ? List.of()
                 : List.copyOf(disk.views.subMap(after.viewId(), false, lastView, true).values()), slots);

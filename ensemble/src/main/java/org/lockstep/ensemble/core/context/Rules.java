@@ -5,6 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
@@ -162,13 +164,33 @@ public class Rules {
     }
 
     /**
-     * When the disks do not cover all, and a lazy policy has lost a tail: the member of the last view whose medium is
-     * furthest; cut at its mark, what remains is a prefix. Null when nobody may forget anything: {@code durable} waits for the
-     * other disks.
+     * Where to cut when the disks do not cover all and a lazy policy has lost a tail: at the furthest fsynced mark of a member of
+     * the last view, or at what a voter outside it has applied if that is further. Either is a stable prefix.
+     *
+     * <p>Every member had fsynced each completed barrier, so a cut is safe if it reaches the mark of at least one member. Null if
+     * there is no such cut; {@code durable} has no marks, and waits for the other disks.
      */
-    public Candidate furthestMark(ViewRecord last, List<Candidate> reports) {
-        return sources(last, reports).stream().filter(source -> source.report().kept() == Kept.STABLE)
-                .max(Comparator.comparing(source -> source.report().flushedMark())).orElse(null);
+    public Cut furthestCut(ViewRecord last, List<Candidate> reports) {
+        Cut furthest = sources(last, reports).stream().filter(source -> source.report().kept() == Kept.STABLE)
+                .map(source -> new Cut(source.member(), source.report().flushedMark(), false))
+                .max(Comparator.comparing(Cut::order)).orElse(null);
+        for (Candidate candidate : reports) {
+            long applied = candidate.progress().applied();
+            boolean isFurther = furthest != null ? applied > furthest.order() : applied != Order.NONE && reachesFormerMark(applied, reports);
+            if (isFurther && countsCopies()) {
+                furthest = new Cut(candidate.member(), applied, true);
+            }
+        }
+        return furthest;
+    }
+
+    private static boolean reachesFormerMark(long order, List<Candidate> reports) {
+        return reports.stream().flatMapToLong(candidate -> candidate.progress().formerMark().stream()).anyMatch(mark -> mark <= order);
+    }
+
+    /** A standby acknowledges writes that it has applied, so a cut must keep them if it can. */
+    public boolean countsCopies() {
+        return true;
     }
 
     private List<Candidate> sources(ViewRecord last, List<Candidate> reports) {
@@ -279,5 +301,16 @@ public class Rules {
     }
 
     /** A voter that reported, and what it said. */
-    public record Candidate(MemberId member, Report report) {}
+    public record Candidate(MemberId member, Report report, Progress progress) {
+        public Candidate(MemberId member, Report report) {
+            this(member, report, Progress.NONE);
+        }
+    }
+
+    /**
+     * The last position that a restart keeps, and who has the log up to it.
+     *
+     * @param fromCopy whether the source has it in the copy that it keeps outside the view
+     */
+    public record Cut(MemberId source, long order, boolean fromCopy) {}
 }

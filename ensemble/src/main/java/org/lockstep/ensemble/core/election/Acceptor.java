@@ -1,13 +1,19 @@
 package org.lockstep.ensemble.core.election;
 
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Rules;
 import org.lockstep.ensemble.core.steady.ActiveView;
 
 /**
@@ -21,7 +27,10 @@ import org.lockstep.ensemble.core.steady.ActiveView;
 public final class Acceptor {
     private final Context context;
     private final DiskState disk;
+    private final Supplier<Position> followed;
     private AcceptorRecord record;
+    /** Whether the log has lost some of what the stored report lists. */
+    private boolean lostBase;
     private long recordNumber;
     private Message.Prepare awaitsFlush;
     private int awaitsFrom;
@@ -30,15 +39,14 @@ public final class Acceptor {
     private int acceptFrom;
     private Message.Accept passedOn;
 
-    public Acceptor(Context context, DiskState disk, AcceptorRecord stored, ViewRecord decided) {
+    /** @param followed how far this process has applied the order from outside the view */
+    public Acceptor(Context context, DiskState disk, AcceptorRecord stored, ViewRecord decided, Supplier<Position> followed) {
+        this.followed = followed;
         this.context = context;
         this.disk = disk;
         AcceptorRecord fresh = AcceptorRecord.after(decided);
         record = stored != null && stored.viewId() == fresh.viewId() ? stored : fresh;
-        if (record.report() != null && record.report().holdsBase() && !disk.reaches(record.report())) {
-            // What the disk could give when it reported, it has lost since, or a part of it.
-            record = record.promise(record.promised(), Report.withoutBase(record.viewId() - 1));
-        }
+        lostBase = record.report() != null && record.report().holdsBase() && !disk.reaches(record.report());
         if (record.accepted() != null) {
             context.electorate.accepted(record.accepted());
         }
@@ -56,6 +64,7 @@ public final class Acceptor {
     /** A newer view is decided: its successor is voted on from here. */
     void reset(ViewRecord decided) {
         record = AcceptorRecord.after(decided);
+        lostBase = false;
         awaitsFlush = null;
         flushToken = 0;
         awaitsLeases = null;
@@ -65,6 +74,7 @@ public final class Acceptor {
     void freeze(Report report) {
         if (record.promised().equals(Ballot.NONE)) {
             record = record.promise(Ballot.NONE, report);
+            lostBase = false;
             recordNumber = context.out.store(record);
         }
     }
@@ -146,8 +156,21 @@ public final class Acceptor {
 
     private void answer(int from) {
         context.settings.sendTo(from, recordNumber); // the coordinator chooses as soon as it has the promise
-        context.out.sendAfter(recordNumber, from, new Message.Promise(record.viewId(), record.promised(), record.report(),
-                record.acceptedBallot(), record.accepted()));
+        Report report = lostBase ? Report.withoutBase(record.viewId() - 1) : record.report();
+        context.out.sendAfter(recordNumber, from, new Message.Promise(record.viewId(), record.promised(), report,
+                record.acceptedBallot(), record.accepted(), progress()));
+    }
+
+    private Progress progress() {
+        ViewRecord last = record.previous();
+        if (last == null || !context.rules.fsyncPolicy(last, context.options.policy()).isLazy()) {
+            return Progress.NONE;
+        }
+        Position applied = followed.get();
+        boolean hadMark = lostBase && record.report().kept() == Kept.STABLE
+                && context.rules.isSource(last, new Rules.Candidate(context.self, record.report()));
+        return new Progress(applied.viewId() == last.viewId() && applied.index() >= 0 ? Order.of(applied) : Order.NONE,
+                hadMark ? OptionalLong.of(record.report().flushedMark()) : OptionalLong.empty());
     }
 
     void onAccept(int from, Message.Accept accept, ActiveView active) {

@@ -105,7 +105,12 @@ public final class DiskState {
         if (view.origin() == ViewRecord.Origin.BOOTSTRAP) {
             return installed == null ? Effect.Base.EMPTY : null;
         }
-        return livedBefore(view) && reaches(view) ? Effect.Base.LOG : null;
+        return isBaseOf(view) ? Effect.Base.LOG : null;
+    }
+
+    /** Whether the log of the installed view holds the whole base of {@code view}. */
+    boolean isBaseOf(ViewRecord view) {
+        return livedBefore(view) && reaches(view);
     }
 
     /** Whether the log is that of the view before {@code view}. */

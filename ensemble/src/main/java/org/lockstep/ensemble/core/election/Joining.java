@@ -1,8 +1,12 @@
 package org.lockstep.ensemble.core.election;
 
+import java.util.function.Supplier;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.steady.ActiveView;
@@ -16,8 +20,11 @@ public final class Joining {
     private final Context context;
     private final DiskState disk;
     private final Mending mending;
+    private final Supplier<Position> followed;
 
-    public Joining(Context context, DiskState disk) {
+    /** @param followed how far this process has applied the order from outside the view */
+    public Joining(Context context, DiskState disk, Supplier<Position> followed) {
+        this.followed = followed;
         this.context = context;
         this.disk = disk;
         mending = new Mending(context, disk);
@@ -30,12 +37,25 @@ public final class Joining {
     /** This member is to be the source; {@code active} is its live view, or null. */
     public void onRequest(Message.TransferRequest request, ActiveView active) {
         boolean mayGive = context.self.equals(request.value().source()) && (active != null || mending.holdsAll(request.value()));
-        if (mayGive && request.joinerId() == context.self.serverId()) {
+        boolean fromCopy = mayGive && isOnlyInCopy(request.value());
+        boolean isOwn = request.joinerId() == context.self.serverId();
+        if (fromCopy && !disk.holdsStaged(request.value())) {
+            if (isOwn) {
+                context.out.add(new Effect.Stage(new Message.Transfer(request.ballot(), request.attempt(), request.value(), null)));
+            }
+        } else if (mayGive && isOwn) {
             sayReady(request.ballot(), request.attempt(), request.value());
         } else if (mayGive) {
             long delivered = active == null ? Long.MAX_VALUE : active.sequencer().delivered();
-            context.out.add(new Effect.SendTransfer(request, context.rules.transferCut(request.value(), delivered)));
+            context.out.add(new Effect.SendTransfer(request, context.rules.transferCut(request.value(), delivered), fromCopy));
         }
+    }
+
+    /** Whether this process has the base of a restart because it followed the last view, and not in its log. It stages that first. */
+    private boolean isOnlyInCopy(ViewRecord value) {
+        Position applied = followed.get();
+        return value.origin() == ViewRecord.Origin.RESTART_CUT && !disk.isBaseOf(value) && applied.viewId() == value.viewId() - 1
+                && applied.index() >= 0 && Trim.upTo(Order.of(applied), value.trim().ranks()).reaches(value.trim());
     }
 
     /**

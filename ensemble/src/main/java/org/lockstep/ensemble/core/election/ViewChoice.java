@@ -230,21 +230,22 @@ public final class ViewChoice {
 
     private Proposal restart(List<Vote> votes, boolean patient) {
         List<MemberId> around = context.peers.outsiders(context.now);
-        if (patient && around.stream().anyMatch(m -> previous.listsDisk(m.serverId(), m.diskId())
-                && votes.stream().noneMatch(vote -> vote.from().equals(m)))) {
+        boolean awaitsPromise = around.stream().anyMatch(m -> previous.listsDisk(m.serverId(), m.diskId())
+                && votes.stream().noneMatch(vote -> vote.from().equals(m)));
+        if (patient && awaitsPromise) {
             return null;
         }
         List<Rules.Candidate> candidates = votes.stream()
-                .map(vote -> new Rules.Candidate(vote.from(), vote.promise().report())).toList();
+                .map(vote -> new Rules.Candidate(vote.from(), vote.promise().report(), vote.promise().progress())).toList();
         boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
         if (context.rules.coverAll(previous, candidates)) {
             boolean sure = context.rules.oneMayBeShort(previous, candidates) || graceIsOver || allReported(votes);
             return sure ? restartWhole(candidates, around) : null;
         }
-        boolean mayForget = context.rules.mayForgetTail(allReported(votes), graceIsOver);
-        Rules.Candidate furthest = mayForget ? context.rules.furthestMark(previous, candidates) : null;
-        return furthest == null ? null : restartFrom(furthest.member(), ViewRecord.Origin.RESTART_CUT,
-                Trim.upTo(furthest.report().flushedMark(), previous.members().size()), true, around);
+        boolean mayForget = context.rules.mayForgetTail(allReported(votes) && !awaitsPromise, graceIsOver);
+        Rules.Cut cut = mayForget ? context.rules.furthestCut(previous, candidates) : null;
+        return cut == null ? null : restartFrom(cut.source(), ViewRecord.Origin.RESTART_CUT,
+                Trim.upTo(cut.order(), previous.members().size()), !cut.fromCopy(), around);
     }
 
     private Proposal restartWhole(List<Rules.Candidate> candidates, List<MemberId> around) {

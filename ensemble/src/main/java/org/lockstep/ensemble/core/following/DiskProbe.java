@@ -14,9 +14,12 @@ import org.lockstep.ensemble.core.context.Context;
 final class DiskProbe {
     /** An fsync is overdue after this many times as long as the last one, plus the failure timeout. */
     private static final int OVERDUE_FACTOR = 4;
+    /** A slow disk is probed less often, or every step of a view change would queue behind a probe. */
+    private static final int REST_FACTOR = 3;
 
     private final Context context;
     private long token;
+    private long restNanos;
     private long askedAt = Long.MIN_VALUE / 2;
     private long answeredAt = Long.MIN_VALUE / 2;
     private long worksUntil = Long.MIN_VALUE / 2;
@@ -27,7 +30,7 @@ final class DiskProbe {
 
     /** Has the disk flush again if it is time to, and no flush is under way. */
     void tick() {
-        if (token == 0 && context.now - askedAt >= context.options.failureTimeoutNanos() / 2) {
+        if (token == 0 && context.now - askedAt >= context.options.failureTimeoutNanos() / 2 + restNanos) {
             token = context.out.flushAll();
             askedAt = context.now;
         }
@@ -49,8 +52,11 @@ final class DiskProbe {
             return;
         }
         token = 0;
-        worksUntil = context.now + context.options.failureTimeoutNanos() + OVERDUE_FACTOR * (context.now - askedAt);
-        if (context.now - askedAt < context.options.failureTimeoutNanos()) {
+        long tookNanos = context.now - askedAt;
+        boolean inTime = tookNanos < context.options.failureTimeoutNanos();
+        restNanos = inTime ? 0 : Math.min(REST_FACTOR * tookNanos, context.options.slowTimeoutNanos());
+        worksUntil = context.now + restNanos + context.options.failureTimeoutNanos() + OVERDUE_FACTOR * tookNanos;
+        if (inTime) {
             answeredAt = context.now;
         }
     }

@@ -64,6 +64,11 @@ public final class Outside {
         undelivered.forEach(forwards::submit);
     }
 
+    /** The position of the last slot or view that was delivered. */
+    public Position applied() {
+        return follower.applied();
+    }
+
     /** The number of the last subscription. */
     public long stream() {
         return follower.stream();

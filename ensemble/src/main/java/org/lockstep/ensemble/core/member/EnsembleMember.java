@@ -55,13 +55,18 @@ public final class EnsembleMember {
     EnsembleMember(MemberId self, EnsembleOptions options, Recovered found, Rules rules) {
         context = new Context(self, options, rules);
         DiskState disk = new DiskState(self, found);
-        election = new Election(context, new Acceptor(context, disk, found.acceptor(), found.decided()));
-        joining = new Joining(context, disk);
+        election = new Election(context, new Acceptor(context, disk, found.acceptor(), found.decided(), this::followed));
+        joining = new Joining(context, disk, this::followed);
         news = new News(context);
         diskWatch = new DiskWatch(context);
         own = new OwnSlots(options, rules);
         lifecycle = new Lifecycle(context, disk, election, own, found);
         observer = options.isObserver(self.serverId());
+    }
+
+    /** How far this process has applied the order from outside the view; {@link Position#START} in a view. */
+    private Position followed() {
+        return lifecycle.outside() == null ? Position.START : lifecycle.outside().applied();
     }
 
     /** How often this process was excluded of late, as {@code Effect.Excluded} has said; to be told before the first tick. */

@@ -55,6 +55,7 @@ class DiskProbeTest {
         assertTrue(probe.answers());
         at(1000);
         assertFalse(probe.answers());
+        assertFalse(probe.works());
         at(60_000);
         assertFalse(probe.answers());
         assertEquals(2, flushes());
@@ -66,11 +67,14 @@ class DiskProbeTest {
         at(1000);
         probe.flushedAll(1);
         assertFalse(probe.answers());
-        at(1000);
+        assertTrue(probe.works());
+        at(3499);
+        assertEquals(1, flushes(), "a slow disk gets a rest");
+        at(3500);
         assertEquals(2, flushes());
         probe.flushedAll(1);
         assertFalse(probe.answers(), "that was said before");
-        at(1900);
+        at(4400);
         probe.flushedAll(2);
         assertTrue(probe.answers());
     }

@@ -54,6 +54,8 @@ public enum PlantedBug {
     JOINERS_FORWARDS_KEPT,
     /** A follower that has skipped a feed forwards its writes again. */
     FENCE_AFTER_GAP,
+    /** A restart cuts the log at a member's fsynced mark, although a standby has applied more. */
+    CUT_IGNORES_STANDBY,
     /** A member is demoted after a short pause, however long a view change takes. */
     VIEW_CHANGES_ARE_FREE,
     /** A coordinator gives up after a fixed time, even on a server that the view needs. */

@@ -233,6 +233,11 @@ public final class PlantedRules extends Rules {
     }
 
     @Override
+    public boolean countsCopies() {
+        return bug != PlantedBug.CUT_IGNORES_STANDBY;
+    }
+
+    @Override
     public boolean countsCostOfViewChange() {
         return bug != PlantedBug.VIEW_CHANGES_ARE_FREE;
     }
