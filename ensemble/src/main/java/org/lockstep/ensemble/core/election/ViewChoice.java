@@ -70,8 +70,7 @@ public final class ViewChoice {
 
     /** The proposal, or null: wait for more promises. {@code waitedNanos}: since the attempt began. */
     public Proposal choose(List<Vote> votes, long waitedNanos) {
-        int needed = previous == null ? context.options.bootstrapExpect() : previous.majority();
-        if (votes.size() < needed) {
+        if (!isQuorum(votes.size())) {
             return null;
         }
         Vote accepted = highestAccepted(votes);
@@ -92,6 +91,20 @@ public final class ViewChoice {
             return live.isEmpty() ? null : carryOver(votes, live, veryPatient);
         }
         return live.isEmpty() ? restart(votes, patient) : new Proposal(null, List.of());
+    }
+
+    /** Whether this many promises allow a choice. */
+    boolean isQuorum(int promises) {
+        return promises >= (previous == null ? context.options.bootstrapExpect() : previous.majority());
+    }
+
+    /** Whether a voter that {@code value} leaves out could take the place of one of its joiners. */
+    boolean hasSubstitute(ViewRecord value, List<Vote> votes) {
+        List<MemberId> outside = active == null ? context.peers.outsiders(context.now)
+                : context.peers.joinCandidates(previous.viewId(), true, context.now);
+        return Stream.concat(outside.stream(), votes.stream().filter(this::livedInPrevious).map(Vote::from))
+                .anyMatch(member -> value.memberOn(member.serverId()) == null && context.peers.hears(member, context.now)
+                        && value.voters().stream().anyMatch(voter -> voter.serverId() == member.serverId()));
     }
 
     private static Vote highestAccepted(List<Vote> votes) {
@@ -217,21 +230,22 @@ public final class ViewChoice {
 
     private Proposal restart(List<Vote> votes, boolean patient) {
         List<MemberId> around = context.peers.outsiders(context.now);
-        if (patient && around.stream().anyMatch(m -> previous.listsDisk(m.serverId(), m.diskId())
-                && votes.stream().noneMatch(vote -> vote.from().equals(m)))) {
+        boolean awaitsPromise = around.stream().anyMatch(m -> previous.listsDisk(m.serverId(), m.diskId())
+                && votes.stream().noneMatch(vote -> vote.from().equals(m)));
+        if (patient && awaitsPromise) {
             return null;
         }
         List<Rules.Candidate> candidates = votes.stream()
-                .map(vote -> new Rules.Candidate(vote.from(), vote.promise().report())).toList();
+                .map(vote -> new Rules.Candidate(vote.from(), vote.promise().report(), vote.promise().progress())).toList();
         boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
         if (context.rules.coverAll(previous, candidates)) {
             boolean sure = context.rules.oneMayBeShort(previous, candidates) || graceIsOver || allReported(votes);
             return sure ? restartWhole(candidates, around) : null;
         }
-        boolean mayForget = context.rules.mayForgetTail(allReported(votes), graceIsOver);
-        Rules.Candidate furthest = mayForget ? context.rules.furthestMark(previous, candidates) : null;
-        return furthest == null ? null : restartFrom(furthest.member(), ViewRecord.Origin.RESTART_CUT,
-                Trim.upTo(furthest.report().flushedMark(), previous.members().size()), true, around);
+        boolean mayForget = context.rules.mayForgetTail(allReported(votes) && !awaitsPromise, graceIsOver);
+        Rules.Cut cut = mayForget ? context.rules.furthestCut(previous, candidates) : null;
+        return cut == null ? null : restartFrom(cut.source(), ViewRecord.Origin.RESTART_CUT,
+                Trim.upTo(cut.order(), previous.members().size()), !cut.fromCopy(), around);
     }
 
     private Proposal restartWhole(List<Rules.Candidate> candidates, List<MemberId> around) {

@@ -6,15 +6,23 @@ import org.lockstep.ensemble.core.context.Context;
  * Whether a learner's disk answers. The view stands still from the moment a learner is to be admitted until it has staged the base, or
  * until the coordinator gives it up; one whose disk is stuck would stop the view again and again, since each rival learns only by an
  * attempt of its own. So a learner shows first that it can: it has its disk flush now and then, and asks to be admitted only
- * while that comes back in the time that a coordinator would give it. It serves liveness only.
+ * while that comes back in the time that a coordinator would give it. With a slower disk it asks only to be admitted if needed. It serves
+ * liveness only.
  *
  * <p>The flush is not for show: what was copied so far is on the medium then, and is not left for when the view stands still.
  */
 final class DiskProbe {
+    /** An fsync is overdue after this many times as long as the last one, plus the failure timeout. */
+    private static final int OVERDUE_FACTOR = 4;
+    /** A slow disk is probed less often, or every step of a view change would queue behind a probe. */
+    private static final int REST_FACTOR = 3;
+
     private final Context context;
     private long token;
+    private long restNanos;
     private long askedAt = Long.MIN_VALUE / 2;
     private long answeredAt = Long.MIN_VALUE / 2;
+    private long worksUntil = Long.MIN_VALUE / 2;
 
     DiskProbe(Context context) {
         this.context = context;
@@ -22,7 +30,7 @@ final class DiskProbe {
 
     /** Has the disk flush again if it is time to, and no flush is under way. */
     void tick() {
-        if (token == 0 && context.now - askedAt >= context.options.failureTimeoutNanos() / 2) {
+        if (token == 0 && context.now - askedAt >= context.options.failureTimeoutNanos() / 2 + restNanos) {
             token = context.out.flushAll();
             askedAt = context.now;
         }
@@ -33,13 +41,22 @@ final class DiskProbe {
         return context.now - answeredAt < context.options.failureTimeoutNanos();
     }
 
+    /** Whether the disk has completed an fsync, however slowly, and the next one is not overdue. */
+    boolean works() {
+        return answers() || context.now < worksUntil && context.rules.slowSpareAsksToJoin();
+    }
+
     /** Everything asked for up to the flush {@code done} is on the medium. */
     void flushedAll(long done) {
         if (token == 0 || done < token) {
             return;
         }
         token = 0;
-        if (context.now - askedAt < context.options.failureTimeoutNanos()) {
+        long tookNanos = context.now - askedAt;
+        boolean inTime = tookNanos < context.options.failureTimeoutNanos();
+        restNanos = inTime ? 0 : Math.min(REST_FACTOR * tookNanos, context.options.slowTimeoutNanos());
+        worksUntil = context.now + restNanos + context.options.failureTimeoutNanos() + OVERDUE_FACTOR * tookNanos;
+        if (inTime) {
             answeredAt = context.now;
         }
     }

@@ -64,6 +64,11 @@ public final class Outside {
         undelivered.forEach(forwards::submit);
     }
 
+    /** The position of the last slot or view that was delivered. */
+    public Position applied() {
+        return follower.applied();
+    }
+
     /** The number of the last subscription. */
     public long stream() {
         return follower.stream();
@@ -214,8 +219,8 @@ public final class Outside {
         }
         probe.tick();
         links.look(decided);
-        if (probe.answers()) {
-            context.broadcast(new Message.JoinRequest(decided.viewId(), !links.areWhole() || isOnProbation(decided)));
+        if (probe.works()) {
+            context.broadcast(new Message.JoinRequest(decided.viewId(), !probe.answers() || !links.areWhole() || isOnProbation(decided)));
         }
     }
 
