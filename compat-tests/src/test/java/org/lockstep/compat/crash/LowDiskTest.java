@@ -297,7 +297,7 @@ class LowDiskTest {
         }
     }
 
-    /** Whether the server on the small disk applies all writes so far, and has room for the checkpoint of a clean stop. */
+    /** Whether the server on the small disk applies all writes so far, and has room for a last checkpoint. */
     private boolean catchesUp() throws Exception {
         int version = client.setData("/", null, -1).getVersion();
         long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();

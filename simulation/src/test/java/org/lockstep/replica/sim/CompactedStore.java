@@ -3,7 +3,10 @@ package org.lockstep.replica.sim;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.state.Checkpoint;
 
-/** A store whose checkpoints leave work behind. Each step of the compaction does half of it. Its disk may be nearly full. */
+/**
+ * A store whose checkpoints leave work behind. Each step of the compaction does half of it. Its disk may be nearly
+ * full.
+ */
 final class CompactedStore implements CheckpointStore {
     /** On a full disk, a checkpoint has room for eight znodes. */
     private static final long COPIED_BYTES_PER_ZNODE = 32 << 10;
