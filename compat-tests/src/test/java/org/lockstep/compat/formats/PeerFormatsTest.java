@@ -127,7 +127,9 @@ class PeerFormatsTest {
             assertNull(ProtocolVersions.translate(message, 2));
         }
         for (int version = 2; version <= 3; version++) {
-            assertEquals(promise(Progress.NONE), ProtocolVersions.translate(promise(new Progress(513, OptionalLong.empty())), version));
+            assertEquals(
+                    promise(Progress.NONE),
+                    ProtocolVersions.translate(promise(new Progress(513, OptionalLong.empty())), version));
         }
         messagesOfLevel2().forEach(message -> assertEquals(message, ProtocolVersions.translate(message, 3)));
     }

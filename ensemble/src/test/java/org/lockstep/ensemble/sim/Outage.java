@@ -28,7 +28,9 @@ final class Outage {
         simulation.begin();
         runFor(SECOND);
         simulation.clients().stay();
-        simulation.clients().spread(IntStream.rangeClosed(1, config.members()).boxed().toList());
+        simulation
+                .clients()
+                .spread(IntStream.rangeClosed(1, config.members()).boxed().toList());
         runFor(7 * SECOND); // the lag timeout starts long
     }
 
