@@ -5,7 +5,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * What a voter knows about the last view besides its {@link Report}. It matters only to a restart that must cut the
- * log. Both values are positions ({@link Order}) in that view. Everything applied is stable, so this need not be frozen.
+ * log. Both values are positions ({@link Order}) in that view. Everything applied is stable, so this need not be
+ * frozen.
  *
  * @param applied how far this process has applied the view from outside it, or {@link Order#NONE}
  * @param formerMark the {@link Report#flushedMark} that this disk reported before it gave up its log for a copied state

@@ -53,7 +53,7 @@ public final class DiskPace {
         return context.rules.countsCostOfViewChange() ? WAITS_PER_VIEW_CHANGE * usualNanos() : 0;
     }
 
-    /** How long a disk may make no progress: {@code slowTimeout}, unless this server's own disk usually needs as long. */
+    /** How long a disk may make no progress: {@code slowTimeout}, unless this server's disk usually needs as long. */
     public long slowTimeoutNanos() {
         return Math.max(context.options.slowTimeoutNanos(), WAITS_PER_SLOW_TIMEOUT * usualNanos());
     }

@@ -139,7 +139,7 @@ public final class LagMeter {
         server(serverId).delays.add(nanos);
     }
 
-    /** How long this server may hold back commits: much longer than a view without it usually would, and than a view change. */
+    /** How long this server may hold back commits: much longer than the others do, and at least a view change. */
     public long timeoutOf(int serverId, ViewRecord view) {
         long configured = context.options.lag().timeoutNanos();
         if (configured != LagOptions.MEASURED) {

@@ -24,7 +24,7 @@ final class Deadlines {
     private long ownPromiseDueAt = NEVER;
     private boolean hasOwnPromise;
 
-    /** @param earlierTimeouts how many attempts to elect this view ran out of time while they waited for a slow server */
+    /** @param earlierTimeouts how many attempts to elect this view ran out of time waiting for a slow server */
     Deadlines(Context context, int earlierTimeouts) {
         this.context = context;
         this.earlierTimeouts = earlierTimeouts;
