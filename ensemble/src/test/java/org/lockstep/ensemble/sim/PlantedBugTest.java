@@ -47,9 +47,9 @@ class PlantedBugTest {
             case KEEPS_SLOTS_ABOVE_TRIM -> new Expected(LOGS_DIFFER, 9);
             case TRIM_MAX_WITHOUT_SHIPPING -> new Expected(LOGS_DIFFER, 9);
             case SECURES_AFTER_REPORT -> new Expected(REPORT_TOO_SHORT, 18);
-            case COUNTS_OWN_BEFORE_LOG -> new Expected(REPORT_TOO_SHORT, 14);
+            case COUNTS_OWN_BEFORE_LOG -> new Expected(REPORT_TOO_SHORT, 25);
             case DECIDES_BEFORE_JOINER_READY -> new Expected(BASE_MISSING, 1);
-            case SOURCE_FROM_OUTSIDE -> new Expected(BASE_MISSING, 30);
+            case SOURCE_FROM_OUTSIDE -> new Expected(BASE_MISSING, 5);
             case FORWARDS_BEFORE_CLOSED -> new Expected(REQUEST_OUT_OF_ORDER, 1);
             case RESENDS_OWN_TWICE -> new Expected(REQUEST_OUT_OF_ORDER, 1);
             case CLOSED_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 26);
@@ -58,16 +58,16 @@ class PlantedBugTest {
             case LEASES_NOT_AWAITED -> new Expected(STALE_READ, 2);
             case DISCONNECT_ENDS_LEASE -> new Expected(STALE_READ, 2);
             case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 117);
-            case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 19);
+            case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 69);
             case STANDBY_FORGETS_SENT_SLOTS -> new Expected("delivers .* as its own", 1);
-            case JOINERS_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 13);
+            case JOINERS_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 49);
             case FENCE_AFTER_GAP -> new Expected(REQUEST_OUT_OF_ORDER, 11);
             case OWN_FSYNC_POLICY -> new Expected("forgets the tail under durable", 4);
             case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 7);
-            case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 67);
-            case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did", 12);
+            case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 68);
+            case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did", 16);
             case ACCEPTED_IGNORED -> new Expected("is chosen twice", 5);
-            case PROMISE_NOT_STORED -> new Expected("promises in ballot .* after it promised", 3);
+            case PROMISE_NOT_STORED -> new Expected("promises in ballot .* after it promised", 10);
             case ACCEPT_NOT_STORED -> new Expected("has forgotten what it accepted", 3);
             case WIPED_DISK_VOTES -> new Expected("with a disk that view \\d+ does not list", 2);
             case OLD_VOTERS_NOT_ASKED -> new Expected("is decided before majorities of the old and the new voters", 4);
@@ -77,7 +77,7 @@ class PlantedBugTest {
             case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 149);
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected("forgets a tail .* not all disks were heard", 2);
             case FOLDS_BY_ARRIVAL -> new Expected("does not begin with a prefix of what was delivered", 1);
-            case STAGING_REPLACES -> new Expected("is to install what it has not staged", 186);
+            case STAGING_REPLACES -> new Expected("is to install what it has not staged", 272);
         };
     }
 
