@@ -94,7 +94,12 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
 
     /** Whether this disk may vote on the successor. */
     public boolean listsDisk(int serverId, UUID diskId) {
-        return voters.contains(new Voter(serverId, diskId));
+        for (int i = 0; i < voters.size(); i++) { // checked for every row, so without allocating
+            if (voters.get(i).serverId() == serverId && voters.get(i).diskId().equals(diskId)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
