@@ -92,12 +92,19 @@ public final class ClockExchange {
         Offset agreed = reading.agreedMicros() == Message.ClockReading.NOT_AGREED
                 ? null
                 : Offset.ofMicros(reading.agreedMicros(), reading.queriedAt(), now);
-        samples.put(serverId, new Sample(new EnsembleClock.Reading(wall, agreed), now));
+        Sample last = samples.get(serverId);
+        // A reading that a pause has delayed says less than the one before it.
+        if (wall.isPrecise() || last == null || !last.reading().wall().isPrecise()) {
+            samples.put(serverId, new Sample(new EnsembleClock.Reading(wall, agreed), now));
+        }
         update(now);
     }
 
     private void update(long now) {
-        samples.values().removeIf(sample -> now - sample.receivedAt() > EXPIRY_MICROS);
+        // Until a time is agreed, only the last readings keep this server from trusting its own clock.
+        if (clock.isAgreed()) {
+            samples.values().removeIf(sample -> now - sample.receivedAt() > EXPIRY_MICROS);
+        }
         List<Integer> voters = voterIds.get();
         List<EnsembleClock.Reading> readings = new ArrayList<>();
         for (int serverId : voters) {

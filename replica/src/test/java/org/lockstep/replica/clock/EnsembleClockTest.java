@@ -157,6 +157,22 @@ class EnsembleClockTest {
         assertTrue(running.get(1).clock.isAgreed());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void withoutAnAgreementAPauseDoesNotLeaveAServerToItsOwnClock(int pausedId) {
+        start(1, -HOUR);
+        start(2, HOUR);
+        run(1000);
+        for (int i = 0; i < 6000; i++) {
+            running.get(pausedId).paused = i < 5000;
+            run(1);
+            for (Server server : running.values()) {
+                assertEquals(HOUR, server.timeError(), 1000 + NOISE, "server " + server.id);
+                assertEquals(-HOUR, server.clock.earliestMillis() - trueMillis, 1000 + NOISE, "server " + server.id);
+            }
+        }
+    }
+
     @Test
     void threeOfFiveVotersOutvoteOneWrongClockAtTheirStart() {
         voterIds = List.of(1, 2, 3, 4, 5);
