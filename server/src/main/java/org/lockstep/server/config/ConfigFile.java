@@ -89,6 +89,19 @@ final class ConfigFile {
 
     /** Reads a file, but leaves the keys of {@code ignored} as they are written. Its values say why. */
     static ConfigFile read(Path path, Path home, Map<String, String> ignored) throws ConfigException {
+        return read(path, home, ignored, ConfigSyntax.BadLines.REFUSE);
+    }
+
+    /** Reads a file, but a line that cannot be decoded is only one of the {@link #errors}. */
+    static ConfigFile readLeniently(Path path, Path home) throws ConfigException {
+        Map<String, String> skipped = new LinkedHashMap<>();
+        ConfigFile file = read(path, home, Map.of(), (key, e) -> skipped.put(key, String.valueOf(e.getMessage())));
+        file.errors.putAll(skipped);
+        return file;
+    }
+
+    private static ConfigFile read(Path path, Path home, Map<String, String> ignored, ConfigSyntax.BadLines badLines)
+            throws ConfigException {
         byte[] bytes;
         String text;
         try {
@@ -103,7 +116,7 @@ final class ConfigFile {
                     path + ": cannot be read (" + IoErrors.reason(e) + "); make it a readable text file", e);
         }
         ConfigFile file = new ConfigFile(path.toString());
-        file.addAll(ConfigSyntax.parse(file.name, text), ignored);
+        file.addAll(ConfigSyntax.parse(file.name, text, badLines), ignored);
         file.keepPathsInUse(literalReadings(bytes), home);
         return file;
     }

@@ -22,7 +22,7 @@ public final class ConfigQuery {
 
     /** Returns the settings of a file without validating them, so the file may belong to another machine. */
     public static Properties values(Path file) throws ConfigException {
-        return read(file.toString()).values();
+        return ConfigFile.read(file, ConfigReader.home(System.getProperties())).values();
     }
 
     private static String answer(List<String> arguments) throws ConfigException {
@@ -33,8 +33,9 @@ public final class ConfigQuery {
         };
     }
 
+    /** A bad edit of another line must not keep the scripts from finding and stopping a running server. */
     static ConfigFile read(String file) throws ConfigException {
-        return ConfigFile.read(ConfigReader.path(file), ConfigReader.home(System.getProperties()));
+        return ConfigFile.readLeniently(ConfigReader.path(file), ConfigReader.home(System.getProperties()));
     }
 
     /** Like {@link #value}, but makes a relative path absolute. */

@@ -34,8 +34,21 @@ final class ConfigSyntax {
      */
     record Entry(int line, String key, String literal, String plain) {}
 
+    /** Decides whether a line that cannot be decoded fails the whole file, or is skipped. */
+    interface BadLines {
+        BadLines REFUSE = (key, error) -> {
+            throw error;
+        };
+
+        void accept(String key, ConfigException error) throws ConfigException;
+    }
+
     /** Returns the entries of {@code text} in order. {@code name} is the file's name, for messages. */
     static List<Entry> parse(String name, String text) throws ConfigException {
+        return parse(name, text, BadLines.REFUSE);
+    }
+
+    static List<Entry> parse(String name, String text, BadLines badLines) throws ConfigException {
         List<Entry> entries = new ArrayList<>();
         List<String> lines = text.lines().toList();
         int next = 0;
@@ -47,7 +60,12 @@ final class ConfigSyntax {
             while (next < lines.size() && isContinued(lines.get(next - 1))) {
                 next++;
             }
-            entries.addAll(parseLine(name, first + 1, String.join("\n", lines.subList(first, next))));
+            String line = String.join("\n", lines.subList(first, next));
+            try {
+                entries.addAll(parseLine(name, first + 1, line));
+            } catch (ConfigException e) {
+                badLines.accept(KeySpelling.canonical(strip(line).split("[=:\\s]", 2)[0]), e);
+            }
         }
         return entries;
     }

@@ -21,6 +21,7 @@ class ConfigOutlineTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             clientPort=5 fsyncPolicy=typo server.9=typo,              localhost, 5, false
+            clientPort=5 ssl.keyStore.location=C:\\users,              localhost, 5, false
             clientPort=5 dynamicConfigFile=/missing,                  localhost, 5, false
             clientPort=5 server.2=b:1:2;0.0.0.0:5,                    localhost, 5, false
             server.1=a:1:2;a:4 server.2=b:1:2;[::1]:5,                ::1,       5, false
@@ -38,6 +39,12 @@ class ConfigOutlineTest {
     void reportsABadLineThatShouldHaveThePort() {
         ConfigException e = assertThrows(ConfigException.class, () -> read("server.2=typo"));
         assertTrue(String.valueOf(e.getMessage()).contains("server.2=typo is not a valid server line"), e::toString);
+    }
+
+    @Test
+    void reportsABadEscapeInTheDataDirectory() {
+        ConfigException e = assertThrows(ConfigException.class, () -> read("clientPort=5 dataDir=C:\\users"));
+        assertTrue(String.valueOf(e.getMessage()).contains("line 3: \\u must be followed by"), e::toString);
     }
 
     private ConfigOutline read(String lines) throws Exception {
