@@ -240,8 +240,9 @@ system_properties() {
 run_java() (
     require_cli
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-    exec "$JAVA" -Xmx64m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "-Dlockstep.home=$LOCKSTEP_HOME" \
-        -cp "$TOOLS_CLASSPATH:$USERS_CLASSPATH" "$@"
+    # Callers read the standard output, where the JVM would print its own warnings.
+    exec "$JAVA" -Xlog:disable -Xlog:all=warning:stderr -Xmx64m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+        -XX:-UsePerfData "-Dlockstep.home=$LOCKSTEP_HOME" -cp "$TOOLS_CLASSPATH:$USERS_CLASSPATH" "$@"
 )
 
 # cfg_value KEY FILE: prints the value of a key in zoo.cfg as the server reads it; empty when absent. Fails with a message if the

@@ -163,6 +163,16 @@ class ScriptHabitsTest {
         }
     }
 
+    /** A JVM prints its warnings to standard output. Those depend on the machine, so another line stands in. */
+    @Test
+    void theJvmsOwnLogIsNotTakenForTheDataDirectory() throws Exception {
+        standalone("zoo.cfg");
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        write("jdk/bin/java", "#!/bin/sh", "exec '" + java + "' -Xlog:gc \"$@\"");
+        Run run = shell("chmod +x jdk/bin/java; JAVA_HOME=$PWD/jdk \"$BIN/zkServer.sh\" stop ./zoo.cfg");
+        assertTrue(run.out().contains("file " + directory.resolve("data/zookeeper_server.pid")), run.toString());
+    }
+
     @Test
     void jmxDisableKeepsTheJmxPortClosed() throws Exception {
         Run run = shell("JMXDISABLE=true JMXPORT=9999 \"$BIN/zkServer.sh\" print-cmd");
