@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
  * frozen.
  *
  * @param applied how far this process has applied the view from outside it, or {@link Order#NONE}
- * @param formerMark the {@link Report#flushedMark} that this disk reported before it gave up its log for a copied state
+ * @param formerMark a position that reaches the {@link Report#flushedMark} of some member: what this disk reported
+ *     before it gave up its log for a copied state, or the cut of a view that it has staged
  */
 @NullMarked
 public record Progress(long applied, OptionalLong formerMark) {

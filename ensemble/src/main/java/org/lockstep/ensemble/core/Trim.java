@@ -84,6 +84,15 @@ public final class Trim {
         return true;
     }
 
+    /** The last place ({@link Order}) that this trim covers: the inverse of {@link #upTo}. */
+    public long lastOrder() {
+        long last = Order.NONE;
+        for (int k = 0; k < lastIndexes.length; k++) {
+            last = Math.max(last, Order.of(lastIndexes[k], k));
+        }
+        return last;
+    }
+
     public int ranks() {
         return lastIndexes.length;
     }

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.election;
 
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Kept;
@@ -167,10 +168,19 @@ public final class Acceptor {
             return Progress.NONE;
         }
         Position applied = followed.get();
+        boolean isInLast = applied.viewId() == last.viewId() && applied.index() >= 0;
+        return new Progress(isInLast ? Order.of(applied) : Order.NONE, formerMark(last));
+    }
+
+    /**
+     * A member that gives up its log for a copied state reports the mark that it had, but not before protocol version
+     * 4. A cut that is staged here stands in for that mark, because every proposed cut reaches some member's mark.
+     */
+    private OptionalLong formerMark(ViewRecord last) {
         boolean hadMark = lostBase && record.report().kept() == Kept.STABLE
                 && context.rules.isSource(last, new Rules.Candidate(context.self, record.report()));
-        return new Progress(applied.viewId() == last.viewId() && applied.index() >= 0 ? Order.of(applied) : Order.NONE,
-                hadMark ? OptionalLong.of(record.report().flushedMark()) : OptionalLong.empty());
+        LongStream own = hadMark ? LongStream.of(record.report().flushedMark()) : LongStream.empty();
+        return LongStream.concat(own, disk.stagedCuts(record.viewId())).min();
     }
 
     void onAccept(int from, Message.Accept accept, ActiveView active) {

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.election;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
@@ -83,6 +84,13 @@ public final class DiskState {
     boolean reaches(Report reported) {
         Report now = report(reported.viewId());
         return now.holdsBase() && now.viewId() == reported.viewId() && now.last().reaches(reported.last());
+    }
+
+    /** Where the values of {@code viewId} that are staged here cut the log of the view before. */
+    LongStream stagedCuts(long viewId) {
+        return staged.stream()
+                .filter(view -> view.viewId() == viewId && view.origin() == ViewRecord.Origin.RESTART_CUT)
+                .mapToLong(view -> view.trim().lastOrder());
     }
 
     boolean holdsStaged(ViewRecord view) {

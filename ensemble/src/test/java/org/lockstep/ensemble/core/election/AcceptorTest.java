@@ -1,0 +1,88 @@
+package org.lockstep.ensemble.core.election;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.Ballot;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.Report;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.ViewRecord.Origin;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Rules;
+import org.lockstep.fsync.FsyncPolicy;
+
+/**
+ * A standby's promise in a restart that cuts the log. The only member that answers has given up its log for the
+ * standby's state. It runs an earlier release, so it does not report the mark that it had.
+ */
+class AcceptorTest {
+    private static final UUID ENSEMBLE = new UUID(9, 9);
+    private static final MemberId STANDBY = server(1);
+    private static final MemberId MEMBER = server(2);
+    private static final List<Voter> VOTERS = List.of(voter(1), voter(2), voter(3));
+    private static final ViewRecord LAST = new ViewRecord(
+            2, ENSEMBLE, List.of(MEMBER, server(3)), VOTERS, Origin.SURVIVORS, MEMBER, Trim.nothing(3));
+    private static final long FIRST_CUT = Order.of(7, 1);
+
+    private final Context context =
+            new Context(STANDBY, EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.WRITE_BARRIER, ENSEMBLE), new Rules());
+    private final DiskState disk = new DiskState(STANDBY, Recovered.BLANK);
+
+    @Test
+    void aCutThatWasStagedCanBeChosenAgain() {
+        disk.staged(cutView(3));
+
+        assertEquals(new Rules.Cut(STANDBY, FIRST_CUT, true), cutWithStandbyAt(FIRST_CUT));
+    }
+
+    @Test
+    void aStandbyThatRestartedBelowTheStagedCutMayLackABarrier() {
+        disk.staged(cutView(3));
+
+        assertNull(cutWithStandbyAt(Order.of(7, 0)));
+    }
+
+    @Test
+    void aCutOfAnEarlierViewProvesNothing() {
+        disk.staged(cutView(2));
+
+        assertNull(cutWithStandbyAt(FIRST_CUT));
+    }
+
+    private Rules.Cut cutWithStandbyAt(long applied) {
+        Acceptor acceptor = new Acceptor(context, disk, null, LAST, () -> Position.of(LAST.viewId(), applied));
+        acceptor.onPrepare(1, new Message.Prepare(3, new Ballot(2, 1, 1), LAST), null);
+        acceptor.onFlushedAll(context.out.flushToken(), null);
+        Message.Promise promise = (Message.Promise) ((Effect.Send) context.out.get(context.out.size() - 1)).message();
+        return context.rules.furthestCut(
+                LAST,
+                List.of(
+                        new Rules.Candidate(STANDBY, promise.report(), promise.progress()),
+                        new Rules.Candidate(MEMBER, Report.withoutBase(LAST.viewId()))));
+    }
+
+    private static ViewRecord cutView(long viewId) {
+        Trim trim = Trim.upTo(FIRST_CUT, 2);
+        return new ViewRecord(viewId, ENSEMBLE, List.of(STANDBY, MEMBER), VOTERS, Origin.RESTART_CUT, STANDBY, trim);
+    }
+
+    private static MemberId server(int serverId) {
+        return new MemberId(serverId, new UUID(serverId, 0), 1);
+    }
+
+    private static Voter voter(int serverId) {
+        return new Voter(serverId, server(serverId).diskId());
+    }
+}
