@@ -74,6 +74,22 @@ class LivenessTest {
         assertEquals(List.of(3 - member, 3), outage.members());
     }
 
+    /** Until the new view has begun, the replaced member and the standby are a majority outside any view. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aReplacedMemberLetsTheNewViewBegin(int member) {
+        Outage outage = threeVoters(PlantedBug.NONE);
+        outage.standBy(3);
+        slowDownDisks(outage, 3, 200 * MILLI);
+        long viewId = outage.simulation.checker().lastDecided().viewId();
+
+        outage.node(member).stickDisk();
+        outage.runFor(8 * SECOND);
+
+        assertEquals(List.of(3 - member, 3), outage.members());
+        assertEquals(viewId + 1, outage.simulation.checker().lastDecided().viewId());
+    }
+
     @Test
     void aBlankDiskDoesNotCountTowardsAMajority() {
         Outage outage = threeVoters(PlantedBug.NONE);

@@ -153,7 +153,7 @@ public final class Outside {
         if (observer) {
             return Wish.NOTHING;
         }
-        if (follower.feederId() != Peers.NOBODY) {
+        if (follower.feederId() != Peers.NOBODY || hasLiveMember(decided)) {
             aloneSince = context.now;
             return Wish.NOTHING;
         }
@@ -161,6 +161,13 @@ public final class Outside {
             firstView.tick();
         }
         return mayCoordinate(decidedViewId, status.blank()) ? Wish.COORDINATE : Wish.NOTHING;
+    }
+
+    /** A survivor feeds nobody until it has installed the view. A ballot meanwhile would wedge that view at once. */
+    private boolean hasLiveMember(ViewRecord decided) {
+        Peers peers = context.peers;
+        return decided != null && decided.members().stream().anyMatch(
+                member -> peers.hears(member, context.now) && peers.liveViewOf(member.serverId(), context.now) > 0);
     }
 
     private boolean isOnProbation(ViewRecord decided) {
