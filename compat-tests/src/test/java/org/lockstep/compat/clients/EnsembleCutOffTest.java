@@ -26,6 +26,9 @@ class EnsembleCutOffTest {
     private static final int READ_ONLY_SERVER = 0;
     private static final int PLAIN_SERVER = 2;
     private static final int TIMEOUT_MILLIS = 4_000;
+    /** Usually enough for two servers to connect. If it is not, the test proves less, but still passes. */
+    private static final int CONNECT_MILLIS = 2_000;
+
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     @RegisterExtension
@@ -58,6 +61,26 @@ class EnsembleCutOffTest {
         assertEquals(id, zk.getSessionId());
         assertNotNull(zk.exists("/waiting", false));
         assertTrue(!states.contains(KeeperState.Expired), states.toString());
+    }
+
+    /** A blank disk has no vote, so the two running servers are no majority. */
+    @Test
+    void aWipedPeerDoesNotMakeItServe() throws Exception {
+        assumeTrue(EnsembleExtension.KIND == Kind.LOCKSTEP, "Apache ZooKeeper lets a blank disk vote");
+        ENSEMBLE.server(0).kill();
+        ENSEMBLE.server(1).kill();
+        Await.until("refusals", () -> ENSEMBLE.wordIfAny(PLAIN_SERVER, "srvr").strip().equals(NOT_SERVING));
+
+        ENSEMBLE.server(1).wipe();
+        ENSEMBLE.server(1).launch();
+        Await.until("the wiped server's start", () -> ENSEMBLE.wordIfAny(1, "ruok").strip().equals("imok"));
+        Thread.sleep(CONNECT_MILLIS);
+
+        for (int server : List.of(1, PLAIN_SERVER)) {
+            assertEquals(NOT_SERVING, ENSEMBLE.word(server, "srvr").strip());
+            assertEquals("null", ENSEMBLE.word(server, "isro").strip());
+        }
+        ENSEMBLE.restartAll();
     }
 
     @Test

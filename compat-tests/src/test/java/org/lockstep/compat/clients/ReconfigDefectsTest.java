@@ -348,6 +348,29 @@ class ReconfigDefectsTest {
         zk.create("/goes-on", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }
 
+    /** Only a member that remains a voter can change the voters, so the standby has to be admitted first. */
+    @Test
+    void aChangeMayKeepOnlyAStandby() throws Exception {
+        start(1, 1, 2, 3);
+        start(2, 1, 2, 3);
+        settings.add("standby=true");
+        start(3, 1, 2, 3);
+        settings.clear();
+        for (int id = 4; id <= 5; id++) {
+            start(id, 1, 2, 3, 4, 5);
+        }
+        Await.until("server 3 on standby", () -> servers.get(3).log().contains("is standby from view"));
+        awaitUp(4);
+        awaitUp(5);
+
+        connect(3).reconfigure(line(4) + "," + line(5), "1,2", null, -1, null);
+
+        servers.get(1).kill();
+        servers.get(2).kill();
+        servers.get(4).awaitServing(PATIENCE);
+        connect(4).create("/goes-on", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    }
+
     /** 3 -> 1 is ordered, and no view made for it, when all others stand still and this server starts again. */
     @Test
     void theLastServerStartsAgainBeforeItIsAlone() throws Exception {

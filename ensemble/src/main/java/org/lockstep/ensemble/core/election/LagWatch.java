@@ -48,7 +48,7 @@ final class LagWatch {
         report.clear();
         long lagging = meter.isEnabledIn(view.record()) ? findLagging() : 0;
         StandbyReason wish = context.lagReports.ownWish();
-        boolean leaves = wish != null && isEnough(suspected | 1L << view.me(), 0);
+        boolean leaves = wish != null && mayLeave(wish, suspected | 1L << view.me());
         if (leaves) {
             report.put(context.self.serverId(), wish);
         }
@@ -152,11 +152,16 @@ final class LagWatch {
             if (rank != view.me()
                     && reason != null
                     && reason.isVoluntary()
-                    && isEnough(suspected | found | 1L << rank, 0)) {
+                    && mayLeave(reason, suspected | found | 1L << rank)) {
                 found |= 1L << rank;
             }
         }
         return found & ~suspected;
+    }
+
+    /** A volunteer that a pending change of voters needs would be admitted again at once, unless it is stopping. */
+    private boolean mayLeave(StandbyReason wish, long out) {
+        return isEnough(out, 0) && (wish == StandbyReason.STOPPING || leavesOneThatStays(out));
     }
 
     /** Whether all remaining members report all of {@code lagging}, and can form a view. */
