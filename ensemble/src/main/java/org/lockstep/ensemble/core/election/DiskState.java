@@ -25,6 +25,7 @@ public final class DiskState {
     private boolean damaged;
     private boolean superseded;
     private long flushedMark;
+    private long stagingCutFor;
     private final List<ViewRecord> staged;
 
     public DiskState(MemberId self, Recovered found) {
@@ -84,6 +85,17 @@ public final class DiskState {
     boolean reaches(Report reported) {
         Report now = report(reported.viewId());
         return now.holdsBase() && now.viewId() == reported.viewId() && now.last().reaches(reported.last());
+    }
+
+    void beginStaging(ViewRecord view) {
+        if (view.origin() == ViewRecord.Origin.RESTART_CUT) {
+            stagingCutFor = view.viewId();
+        }
+    }
+
+    /** Whether a value of {@code viewId} that cuts the log is staged here, or is being staged. */
+    public boolean holdsCut(long viewId) {
+        return stagingCutFor == viewId || !staged.isEmpty() && stagedCuts(viewId).findAny().isPresent();
     }
 
     /** Where the values of {@code viewId} that are staged here cut the log of the view before. */

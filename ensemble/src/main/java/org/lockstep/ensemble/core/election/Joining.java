@@ -41,7 +41,7 @@ public final class Joining {
         boolean isOwn = request.joinerId() == context.self.serverId();
         if (fromCopy && !disk.holdsStaged(request.value())) {
             if (isOwn) {
-                context.out.add(new Effect.Stage(new Message.Transfer(request.ballot(), request.attempt(), request.value(), null)));
+                stage(new Message.Transfer(request.ballot(), request.attempt(), request.value(), null));
             }
         } else if (mayGive && isOwn) {
             sayReady(request.ballot(), request.attempt(), request.value());
@@ -72,8 +72,13 @@ public final class Joining {
             mending.join(transfer);
             onMended();
         } else {
-            context.out.add(new Effect.Stage(transfer));
+            stage(transfer);
         }
+    }
+
+    private void stage(Message.Transfer transfer) {
+        disk.beginStaging(transfer.value());
+        context.out.add(new Effect.Stage(transfer));
     }
 
     /** Everything asked for up to the flush {@code token} is on the medium. */

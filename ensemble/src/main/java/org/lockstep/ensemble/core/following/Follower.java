@@ -122,13 +122,17 @@ final class Follower {
     private void choose(long decidedViewId) {
         int live = context.peers.liveMember(decidedViewId, context.now, context.self.serverId() + changes);
         if (live == Peers.NOBODY) {
-            phase = Phase.IDLE;
-            feederId = Peers.NOBODY;
+            leaveFeeder();
         } else {
             changes++;
             abreastAt = context.now;
             follow(live);
         }
+    }
+
+    void leaveFeeder() {
+        phase = Phase.IDLE;
+        feederId = Peers.NOBODY;
     }
 
     private void follow(int serverId) {

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.following;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
@@ -27,6 +28,7 @@ public final class Outside {
     private final boolean observer;
     private final Links links;
     private final Probation probation;
+    private final BooleanSupplier awaitsCut;
     private final Follower follower;
     private final Forwards forwards;
     private final DiskProbe probe;
@@ -41,8 +43,15 @@ public final class Outside {
     private long nearAt = Long.MIN_VALUE / 2;
     private boolean serves;
 
-    /** {@code applied}: where the state machine stands; {@code stream}: the last that this process has used. */
-    public Outside(Context context, Position applied, long stream, Links links, Probation probation) {
+    /**
+     * {@code applied}: where the state machine stands; {@code stream}: the last that this process has used.
+     *
+     * @param awaitsCut whether this process stages an undecided view that cuts the log. It then follows no member that
+     *     returns: if every state passed the cut and that view were decided, nobody could begin it.
+     */
+    public Outside(Context context, Position applied, long stream, Links links, Probation probation,
+            BooleanSupplier awaitsCut) {
+        this.awaitsCut = awaitsCut;
         this.probation = probation;
         this.context = context;
         this.links = links;
@@ -139,7 +148,11 @@ public final class Outside {
             askToJoin(decided);
         }
         long before = follower.stream();
-        follower.tick(decidedViewId);
+        if (awaitsCut.getAsBoolean()) {
+            follower.leaveFeeder();
+        } else {
+            follower.tick(decidedViewId);
+        }
         pauseIfChanged(before);
         if (onlyFollows() || serves || (links.keepOut() || isOnProbation(decided)) && probe.answers()) {
             serveIfNear(decided);
@@ -220,7 +233,8 @@ public final class Outside {
 
     /** A learner that has nearly caught up, and whose disk answers, asks to be admitted; at once, if the members hear it. */
     private void askToJoin(ViewRecord decided) {
-        if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !follower.isNear()
+        boolean isNear = follower.isNear() || awaitsCut.getAsBoolean() && hasLiveMember(decided);
+        if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !isNear
                 || context.lagReports.ownWish() == StandbyReason.STOPPING) {
             return;
         }
@@ -261,7 +275,7 @@ public final class Outside {
     /** A message of a feeder; false: it is none. */
     public boolean onMessage(MemberId from, Message message) {
         if (message instanceof Message.Feed feed) {
-            if (follower.isFromFeeder(from, feed.stream())) {
+            if (follower.isFromFeeder(from, feed.stream()) && !awaitsCut.getAsBoolean()) {
                 long before = follower.stream();
                 follower.onFeed(feed, deliver);
                 pauseIfChanged(before);

@@ -156,10 +156,15 @@ final class Lifecycle {
     }
 
     void start() {
-        outside = new Outside(context, applied, stream, new Links(context, exclusions), probation);
+        outside = new Outside(context, applied, stream, new Links(context, exclusions), probation,
+                this::awaitsCut);
         if (decided != null && !disk.hasInstalled(decided)) {
             installOnDisk(decided);
         }
+    }
+
+    private boolean awaitsCut() {
+        return disk.holdsCut(decidedViewId() + 1);
     }
 
     /** A view is decided: install it if it names this incarnation; who lived in the view before and is not named is out. */
@@ -203,7 +208,8 @@ final class Lifecycle {
         context.out.add(new Effect.Standby(view));
         context.leases.giveBack();
         disk.supersede();
-        outside = new Outside(context, active.delivered(), stream, new Links(context, exclusions), probation);
+        outside = new Outside(context, active.delivered(), stream, new Links(context, exclusions), probation,
+                this::awaitsCut);
         outside.standBy(active.leave());
         active = null;
         duties = null;
