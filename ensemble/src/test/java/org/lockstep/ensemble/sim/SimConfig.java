@@ -104,7 +104,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
 
     /** The same with members that move to standby. */
     SimConfig withStandby() {
-        return with(false, SICKNESS, trouble.crashPerStep(), trouble.unequalDisks());
+        return with(false, EnumSet.copyOf(SICKNESS), trouble.crashPerStep(), trouble.unequalDisks());
     }
 
     /** Busy servers that are often sick; in every other seed, that is all that goes wrong. */
