@@ -36,8 +36,8 @@ class AcceptorTest {
             2, ENSEMBLE, List.of(MEMBER, server(3)), VOTERS, Origin.SURVIVORS, MEMBER, Trim.nothing(3));
     private static final long FIRST_CUT = Order.of(7, 1);
 
-    private final Context context =
-            new Context(STANDBY, EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.WRITE_BARRIER, ENSEMBLE), new Rules());
+    private final Context context = new Context(
+            STANDBY, EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.WRITE_BARRIER, ENSEMBLE), new Rules());
     private final DiskState disk = new DiskState(STANDBY, Recovered.BLANK);
 
     @Test
