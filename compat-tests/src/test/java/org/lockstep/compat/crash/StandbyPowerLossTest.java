@@ -38,11 +38,13 @@ class StandbyPowerLossTest {
                 Kind.LOCKSTEP, 3, Place.LOOPBACK, directory, options -> configure(options, bootId, hasShortCopy))) {
             ensemble.start();
             awaitLog(ensemble.server(2), "is standby from view");
-            try (BenchClient client = new BenchClient(ensemble.addresses().get(2), PATIENCE_MILLIS)) {
-                for (int i = 0; i < ZNODES; i += 100) {
-                    client.putAll("/n" + i + "-", 100, new byte[hasShortCopy ? 10_000 : 10]);
-                    Thread.sleep(hasShortCopy ? 100 : 0); // lets the standby checkpoint and shorten its copy
-                }
+            for (int i = 0; i < ZNODES; i += 100) {
+                String stem = "/n" + i + "-";
+                withClient(ensemble, 2, client -> {
+                    client.putAll(stem, 100, new byte[hasShortCopy ? 10_000 : 10]);
+                    return 0;
+                });
+                Thread.sleep(hasShortCopy ? 100 : 0); // lets the standby checkpoint and shorten its copy
             }
 
             ensemble.server(0).freeze();
@@ -84,12 +86,20 @@ class StandbyPowerLossTest {
         }
     }
 
-    /** A server drops its clients when it learns of the cut. */
     private static int countChildren(EnsembleProcesses ensemble, int server) throws Exception {
+        return withClient(ensemble, server, client -> client.countChildren("/"));
+    }
+
+    private interface Call {
+        int run(BenchClient client) throws IOException;
+    }
+
+    /** Retries, because a server drops its clients when it learns of the cut, or lags as a standby. */
+    private static int withClient(EnsembleProcesses ensemble, int server, Call call) throws Exception {
         long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
         while (true) {
             try (BenchClient client = new BenchClient(ensemble.addresses().get(server), PATIENCE_MILLIS)) {
-                return client.countChildren("/");
+                return call.run(client);
             } catch (IOException e) {
                 assertTrue(System.nanoTime() < deadline, ensemble.server(server)::logTail);
                 Thread.sleep(100);

@@ -32,8 +32,8 @@ class AcceptorTest {
     private static final MemberId STANDBY = server(1);
     private static final MemberId MEMBER = server(2);
     private static final List<Voter> VOTERS = List.of(voter(1), voter(2), voter(3));
-    private static final ViewRecord LAST = new ViewRecord(
-            2, ENSEMBLE, List.of(MEMBER, server(3)), VOTERS, Origin.SURVIVORS, MEMBER, Trim.nothing(3));
+    private static final ViewRecord LAST =
+            new ViewRecord(2, ENSEMBLE, List.of(MEMBER, server(3)), VOTERS, Origin.SURVIVORS, MEMBER, Trim.nothing(3));
     private static final long FIRST_CUT = Order.of(7, 1);
 
     private final Context context = new Context(
