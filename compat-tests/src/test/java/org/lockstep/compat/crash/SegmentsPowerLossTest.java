@@ -107,15 +107,17 @@ class SegmentsPowerLossTest {
                         SharedSettings.of(SharedSettings.LEVEL_REPLICATED, FsyncPolicy.DURABLE));
                 log.install(view, self, Effect.Base.EMPTY, Trim.nothing(0));
                 RecordedSteps.reportDone();
+                boolean usedSegments = false;
                 for (int index = 0; index < SLOTS; index++) {
                     log.secure(List.of(slot(index)));
+                    usedSegments |= log.hasRoomForLargeWrites(); // false whenever no spare segment is ready yet
                     log.sync();
                     if (deletedAfter(index + 1) >= 0) {
                         log.deleteBelow(slot(deletedAfter(index + 1)).position());
                     }
                     RecordedSteps.reportDone();
                 }
-                assertTrue(log.hasRoomForLargeWrites(), "no segment is in use");
+                assertTrue(usedSegments, "no segment was used");
             }
         }
     }
