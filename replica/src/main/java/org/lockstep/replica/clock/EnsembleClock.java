@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class EnsembleClock {
     /** A wall clock this close to the ensemble's time is used as it is: the difference is measuring error. */
     private static final long NOISE_MILLIS = 5;
-    /** How long stamps may stand still so as not to go back. A larger difference is a correction, or a wrong clock. */
+    /** How long a timestamp is repeated to avoid going backwards. A larger gap is a correction or a wrong clock. */
     private static final long HOLD_MILLIS_MAX = 1000;
 
     private final LongSupplier nanoTime;

@@ -354,13 +354,14 @@ public enum Setting {
             + " at most to 800 ms"),
     LAG_TIMEOUT(ENSEMBLE, "lagTimeout", text("auto, off, or 50 to `failureTimeout`"), "auto", RESTART,
         "A member that delays commits this long (ms) becomes [standby](operations.md#standby-voters). `auto` is four times"
-            + " the others' usual delay, and at least 50. Unless `off`, it also shortens the read lease, to as little as 80 ms"),
+            + " the others' usual delay, at least 50, and at least six usual fsyncs. Unless `off`, it also shortens the read"
+            + " lease, to as little as 80 ms"),
     STANDBY(ENSEMBLE, "standby", either("true", "false"), "false", RESTART,
         "Keep this voter out of the view unless the view needs it"),
     HEARTBEAT_MILLIS(ENSEMBLE, "heartbeatMillis", number(25, 60_000), "50", RESTART, "Interval (ms) between heartbeats"),
     SLOW_TIMEOUT(ENSEMBLE, "slowTimeout", number(100, 3_600_000), "5000", RESTART,
         "A server whose log, or whose fsync for a `write-barrier` `sync`, delays the others this long (ms) is removed from"
-            + " the view"),
+            + " the view. On slow disks it grows to four usual fsyncs"),
     MIN_VIEW(ENSEMBLE, "minView", text("1 to the number of voters"), "a majority", RESTART,
         "[Smallest view](operations.md#minview) allowed"),
     BOOTSTRAP_EXPECT(ENSEMBLE, "bootstrap.expect", text("a majority up to all voters"), "all voters", RESTART,

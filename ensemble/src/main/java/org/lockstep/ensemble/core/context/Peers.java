@@ -188,7 +188,7 @@ public final class Peers {
                 || peer != null && peer.status != null && isFresh(peer.statusAt, now) && peer.status.decidedViewId() == 0;
     }
 
-    /** Whether a majority of the voters, with this one, was heard of late. A server with a new disk has no vote yet. */
+    /** Whether a majority of the voters, including this one, was heard from recently. A server with a new disk has no vote yet. */
     public boolean hearsMajority(long now) {
         int count = electorate.counts(self.serverId()) ? 1 : 0;
         for (Peer peer : peers) {
