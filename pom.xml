@@ -24,6 +24,9 @@
     <module>zookeeper-files</module>
     <module>migration</module>
     <module>backup</module>
+    <module>config</module>
+    <module>tls</module>
+    <module>admin</module>
     <module>server</module>
     <module>simulation</module>
     <module>testing</module>
@@ -92,6 +95,9 @@
       <dependency><groupId>org.lockstep</groupId><artifactId>replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>migration</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.lockstep</groupId><artifactId>config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.lockstep</groupId><artifactId>tls</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.lockstep</groupId><artifactId>admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>harness</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>

@@ -5,7 +5,7 @@
   <parent><groupId>org.lockstep</groupId><artifactId>lockstep</artifactId><version>0.4.0</version></parent>
   <artifactId>server</artifactId>
   <name>Lockstep server</name>
-  <description>Wiring, configuration, main, the admin surface.</description>
+  <description>Wires the modules into a server process.</description>
 
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>wire-compat</artifactId></dependency>
@@ -21,29 +21,17 @@
     <dependency><groupId>org.lockstep</groupId><artifactId>backup</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>replica</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>frontend</artifactId></dependency>
+    <dependency><groupId>org.lockstep</groupId><artifactId>config</artifactId></dependency>
+    <dependency><groupId>org.lockstep</groupId><artifactId>tls</artifactId></dependency>
+    <dependency><groupId>org.lockstep</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- BoringSSL for Netty, on the machines that this server runs on. -->
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId></dependency>
-    <dependency>
-      <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <finalName>lockstep-server</finalName>
-    <resources>
-      <resource><directory>src/main/resources</directory><filtering>true</filtering><includes><include>*.properties</include></includes></resource>
-      <resource><directory>src/main/resources</directory><excludes><exclude>*.properties</exclude></excludes></resource>
-    </resources>
     <plugins>
       <plugin><artifactId>maven-antrun-plugin</artifactId></plugin>
       <plugin>

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Keeps docs/troubleshooting.md in step with the server's messages and exit codes. */
 class TroubleshootingPageTest {
     private static final Path ROOT = Path.of("..");
-    private static final List<String> MODULES =
-            List.of("server", "frontend", "replica", "log", "ensemble", "rdma", "wire-compat");
+    private static final List<String> MODULES = List.of(
+            "server", "config", "tls", "admin", "frontend", "replica", "log", "ensemble", "rdma", "wire-compat");
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");

@@ -31,7 +31,7 @@ class DynamicConfigFileTest {
                 "# gr\u00f6\u00dfe\nDynamicConfigFile = \\\n " + dynamic + "\ndataDir=" + dir + "\n"
                         + String.join("\n", keys),
                 StandardCharsets.ISO_8859_1);
-        return ConfigFiles.read(zooCfg);
+        return ConfigReader.readFile(zooCfg, System.getProperties());
     }
 
     private Optional<Path> update(ServerConfig config, String lines) throws Exception {
@@ -51,7 +51,7 @@ class DynamicConfigFileTest {
         assertEquals(List.of("# gr\u00f6\u00dfe", "dataDir=" + dir, "reconfigEnabled=true"), text.subList(0, 3));
         assertTrue(text.size() == 4 && text.get(3).startsWith("dynamicConfigFile="), text.toString());
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(zooCfg)));
-        ServerConfig restarted = ConfigFiles.read(zooCfg);
+        ServerConfig restarted = ConfigReader.readFile(zooCfg, System.getProperties());
         assertEquals(lines + "version=200000005", restarted.ensemble().membershipText());
 
         Files.writeString(written, "edited");
@@ -65,7 +65,7 @@ class DynamicConfigFileTest {
                 "server.1=0.0.0.0:2888:3888", "reconfigEnabled=true", "clientPort=2181", "clientPortAddress=127.0.0.1");
         Path written = update(config, "server.1=zk1:2888:3888;2181\n" + SECOND).orElseThrow();
         assertEquals("server.1=0.0.0.0:2888:3888:participant;127.0.0.1:2181\n" + SECOND, Files.readString(written));
-        assertEquals(2181, ConfigFiles.read(zooCfg).clientPort());
+        assertEquals(2181, ConfigReader.readFile(zooCfg, System.getProperties()).clientPort());
     }
 
     @Test

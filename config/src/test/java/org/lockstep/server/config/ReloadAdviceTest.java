@@ -29,7 +29,8 @@ class ReloadAdviceTest {
 
     private ServerConfig read(String text) throws Exception {
         Files.writeString(dir.resolve("myid"), "1");
-        return ConfigFiles.read(Files.writeString(dir.resolve("zoo.cfg"), "dataDir=" + dir + "\n" + text));
+        return ConfigReader.readFile(
+                Files.writeString(dir.resolve("zoo.cfg"), "dataDir=" + dir + "\n" + text), System.getProperties());
     }
 
     private ServerConfig readDynamic(String lines) throws Exception {
@@ -43,7 +44,7 @@ class ReloadAdviceTest {
     private ServerConfig rewritten(ServerConfig started, String lines) throws Exception {
         Path zooCfg = dir.resolve("zoo.cfg");
         DynamicConfigFile.of(started, zooCfg, directory -> {}).update(ServerList.read(lines), VERSION);
-        return ConfigFiles.read(zooCfg);
+        return ConfigReader.readFile(zooCfg, System.getProperties());
     }
 
     @Test
@@ -128,8 +129,8 @@ class ReloadAdviceTest {
 
     @Test
     void anUnreadableFileIsReportedWithoutAClassName() {
-        String message =
-                assertThrows(ConfigException.class, () -> ConfigFiles.read(dir)).getMessage();
+        String message = assertThrows(ConfigException.class, () -> ConfigReader.readFile(dir, System.getProperties()))
+                .getMessage();
         assertFalse(message.contains("java."), message);
     }
 }
