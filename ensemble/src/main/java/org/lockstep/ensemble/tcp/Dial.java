@@ -201,7 +201,8 @@ final class Dial {
                 connected = false;
                 helloSent = false;
                 answered.close();
-                connect(dialed);
+                // Not from this callback: the new socket could reuse a descriptor whose events are still being dispatched.
+                transport.execute(() -> connect(dialed));
                 return;
             }
             String objection = hello.kind() == Hello.Kind.REFUSED ? null : transport.objection(hello, address);

@@ -10,6 +10,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
+import java.nio.channels.NotYetConnectedException;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -151,7 +152,7 @@ abstract class HelloReader extends ByteToMessageDecoder {
             return;
         }
         ctx.close();
-        if (!(thrown instanceof IOException)) {
+        if (!(thrown instanceof IOException || thrown instanceof NotYetConnectedException)) {
             LOG.error("Error during a handshake with another server", thrown);
         }
         if (end()) {
