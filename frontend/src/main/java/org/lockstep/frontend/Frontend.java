@@ -187,7 +187,7 @@ public final class Frontend implements Reception, ViewListener {
         authenticator = new Authenticator(this::options, stats);
         admission = new Admission(state, options, clock, tasks, this::isDiskLow, order::isShortOfMemory, audit::refused);
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
-        pipeline = new Pipeline(order, authenticator, admission, replies, largeReplyQueue, audit, tasks, clock);
+        pipeline = new Pipeline(order, authenticator, sessions.expiryGuard(), admission, replies, largeReplyQueue, audit, tasks, clock);
 
         state.limitWatches(options.limits().watches());
         state.setSessionListener(sessions);
@@ -652,6 +652,7 @@ public final class Frontend implements Reception, ViewListener {
             stats.pipeline().connectionsPerDelivery.update(answered);
         }
         roomMade();
+        sessions.expiryGuard().retry();
         if (drain != null) {
             drain.closeAnswered();
         }

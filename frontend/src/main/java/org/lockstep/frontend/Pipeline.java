@@ -18,6 +18,7 @@ import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.RequestQueue;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.connection.Stage.Outcome;
+import org.lockstep.frontend.session.ExpiryGuard;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.Reply;
 import org.lockstep.wire.OpCode;
@@ -27,8 +28,10 @@ import org.lockstep.wire.door.ClientConnection.Pause;
  * Moves each connection's requests through the stages, and answers them in the order of their arrival.
  *
  * <pre>
- * read:   authenticate, admit, prepare, fix what it waits for;  then, in its turn: read the state and reply
- * write:  authenticate, admit, submit to the replica;           then, when applied: reply
+ * read:   authenticate, confirm the session, admit, prepare, fix what it waits for;
+ *         then, in its turn: read the state and reply
+ * write:  authenticate, admit, submit to the replica;
+ *         then, when applied: reply
  * </pre>
  *
  * A stage may say "not yet". The request then stays in its connection's {@link RequestQueue}, and the socket is not read
@@ -42,6 +45,7 @@ final class Pipeline {
     private static final int QUEUED_BEHIND_RECONFIG_MAX = 100;
 
     private final Authenticator authenticator;
+    private final ExpiryGuard expiryGuard;
     private final Admission admission;
     private final LongReads longReads;
     private final Replies replies;
@@ -55,6 +59,7 @@ final class Pipeline {
     Pipeline(
             RequestOrder order,
             Authenticator authenticator,
+            ExpiryGuard expiryGuard,
             Admission admission,
             Replies replies,
             LargeReplyQueue largeReplyQueue,
@@ -62,11 +67,12 @@ final class Pipeline {
             BackgroundTasks tasks,
             FrontendClock clock) {
         this.authenticator = authenticator;
+        this.expiryGuard = expiryGuard;
         this.admission = admission;
         this.replies = replies;
         this.longReads = new LongReads(order.state(), tasks);
         this.streams = new ReplyStreams(tasks, clock);
-        this.reads = new ReadStage(order, replies, streams, largeReplyQueue, tasks, clock);
+        this.reads = new ReadStage(order, expiryGuard, replies, streams, largeReplyQueue, tasks, clock);
         this.writes = new WriteStage(order, audit, this::answerReads);
         listStages();
     }
@@ -80,6 +86,7 @@ final class Pipeline {
         forReads.add(authenticator);
         List<Stage> forWrites = new ArrayList<>(forReads);
 
+        forReads.add(expiryGuard);
         forReads.addAll(admission.readStages());
         forReads.add(longReads);
         forReads.add(reads);

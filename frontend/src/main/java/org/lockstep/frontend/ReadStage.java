@@ -13,6 +13,7 @@ import org.lockstep.frontend.connection.LargeReplyQueue;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.connection.UnreadOutput;
+import org.lockstep.frontend.session.ExpiryGuard;
 import org.lockstep.replica.FreshReads;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.Identities;
@@ -49,6 +50,7 @@ final class ReadStage implements Stage {
     private final RequestOrder order;
     private final StateMachine state;
     private final FreshReads fresh;
+    private final ExpiryGuard expiryGuard;
     private final Replies replies;
     private final ReplyStreams streams;
     private final LargeReplyQueue largeReplyQueue;
@@ -61,6 +63,7 @@ final class ReadStage implements Stage {
 
     ReadStage(
             RequestOrder order,
+            ExpiryGuard expiryGuard,
             Replies replies,
             ReplyStreams streams,
             LargeReplyQueue largeReplyQueue,
@@ -69,6 +72,7 @@ final class ReadStage implements Stage {
         this.order = order;
         this.state = order.state();
         this.fresh = order.freshReads();
+        this.expiryGuard = expiryGuard;
         this.replies = replies;
         this.streams = streams;
         this.largeReplyQueue = largeReplyQueue;
@@ -131,6 +135,9 @@ final class ReadStage implements Stage {
             order.whenWhole(read::resume);
             return false;
         } else if (read.opcode() == OpCode.PING) {
+            if (expiryGuard.closeIfInDoubt(read.connection)) {
+                return false;
+            }
             read.connection.channel.reply(PING_XID, state.lastZxid(), ErrorCode.OK, null);
             replies.readAnswered(read, state.lastZxid());
         } else if (!read.type().isFromClients()) {

@@ -399,8 +399,10 @@ final class FrontendRig implements AutoCloseable {
             deliver();
             servers.forEach(server -> server.state.beginView(viewId, 0)); // who is outside learns it too
             for (Server member : members) {
+                member.fresh.setLeased(true);
                 member.frontend.viewBegan(new EnsembleView(viewId, member.self(), ids));
             }
+            observers.forEach(observer -> observer.fresh.setLeased(false));
             observers.forEach(observer -> observer.frontend.viewBegan(new EnsembleView(viewId, observer.self(), ids)));
         });
         settle();

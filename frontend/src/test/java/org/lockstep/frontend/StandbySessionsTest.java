@@ -52,18 +52,6 @@ class StandbySessionsTest {
     }
 
     @Test
-    void aLiveSessionSurvivesWhileItsStandbyCannotWriteToTheLog() throws Exception {
-        leave();
-        mover.hold();
-
-        keepAlive(3 * TIMEOUT);
-        assertTrue(member.hasSession(client.sessionId));
-
-        rig.advance(2 * TIMEOUT);
-        assertExpiredBy(member);
-    }
-
-    @Test
     void aStandbyThatStopsServingLeavesItsClientsAFullTimeoutToReconnect() throws Exception {
         leave();
         keepAlive(TIMEOUT);

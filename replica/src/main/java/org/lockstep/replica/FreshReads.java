@@ -166,6 +166,11 @@ public final class FreshReads {
         return shared && lease.test(clock.getAsLong());
     }
 
+    /** Whether no view without this server can have been decided by now. Unlike {@link #isLeased}, whatever reads need. */
+    public boolean isCertainlyMember() {
+        return lease.test(clock.getAsLong());
+    }
+
     /** The state can say whether they matter to a read only if nothing else is about to change what that looks at. */
     private void awaitSessionEnds(int opcode, byte[] record, int offset, int length) {
         long lastEnd = writes.lastTouchingSome();

@@ -149,11 +149,12 @@ public final class Handshakes {
         }
         long sessionId = drawn;
         sessions.self().writeTo(body.reset().writeInt(timeoutMillis));
-        submit(reply -> created(connection, sessionId, timeoutMillis, reply), OpCode.CREATE_SESSION, sessionId, 0,
+        long submittedNanos = clock.exactNanos();
+        submit(reply -> created(connection, sessionId, timeoutMillis, submittedNanos, reply), OpCode.CREATE_SESSION, sessionId, 0,
                 connection.identities());
     }
 
-    private void created(Connection connection, long sessionId, int timeoutMillis, Reply reply) {
+    private void created(Connection connection, long sessionId, int timeoutMillis, long submittedNanos, Reply reply) {
         if (reply.err != ErrorCode.OK) {
             LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
                     "Closing {}: its session 0x{} could not be created: error {}", connection.channel.remoteAddress(),
@@ -161,15 +162,16 @@ public final class Handshakes {
             connection.channel.close();
             return;
         }
-        begin(connection, new LocalSession(sessionId, timeoutMillis, 0, clock.nowMillis()));
+        begin(connection, new LocalSession(sessionId, timeoutMillis, 0, clock.nowMillis()), submittedNanos);
     }
 
-    private void begin(Connection connection, LocalSession session) {
+    private void begin(Connection connection, LocalSession session, long submittedNanos) {
         if (!sessions.areKept()) {
             // Asked for from outside a view, and ordered when this server served there no more.
             connection.close(Refusal.NOT_SERVING, "this server has stopped serving");
             return;
         }
+        session.confirmed(submittedNanos, clock.exactNanos());
         sessions.guard(session);
         session.welcome(connection, options.get().passwords());
     }
@@ -228,14 +230,15 @@ public final class Handshakes {
 
     private void attach(Connection connection, long sessionId, int timeoutMillis, int attempt) {
         sessions.self().writeTo(body.reset().writeInt(timeoutMillis));
-        submit(reply -> attached(connection, sessionId, timeoutMillis, attempt, reply), OpCode.ATTACH_SESSION, sessionId,
-                expectedAttach(sessionId), connection.identities());
+        long submittedNanos = clock.exactNanos();
+        submit(reply -> attached(connection, sessionId, timeoutMillis, attempt, submittedNanos, reply), OpCode.ATTACH_SESSION,
+                sessionId, expectedAttach(sessionId), connection.identities());
     }
 
-    private void attached(Connection connection, long sessionId, int timeoutMillis, int attempt, Reply reply) {
+    private void attached(Connection connection, long sessionId, int timeoutMillis, int attempt, long submittedNanos, Reply reply) {
         switch (reply.err) {
             case ErrorCode.OK -> begin(connection,
-                    new LocalSession(sessionId, timeoutMillis, counterOf(reply), clock.nowMillis()));
+                    new LocalSession(sessionId, timeoutMillis, counterOf(reply), clock.nowMillis()), submittedNanos);
             case ErrorCode.SESSION_EXPIRED -> connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
             case ErrorCode.SESSION_MOVED -> {
                 // Another attach came first. If that client's latest connection is this one, it is still open.

@@ -1,5 +1,6 @@
 package org.lockstep.frontend.session;
 
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.config.SessionPasswords;
@@ -13,6 +14,9 @@ import org.lockstep.frontend.session.ReadOnlySessions.Origin;
  */
 @NullMarked
 final class LocalSession implements ClientSession {
+    /** A time before any that the monotonic clock gives. */
+    static final long NEVER = Long.MIN_VALUE / 2;
+
     final long id;
     final int timeoutMillis;
     final int attach;
@@ -35,6 +39,12 @@ final class LocalSession implements ClientSession {
     boolean closing;
     /** Whether this server has let go of it: it is closed, has moved, or has another guardian. */
     boolean released;
+    /** No other server expires it within a timeout from this time. See {@link ExpiryGuard}. */
+    long confirmedNanos = NEVER;
+    /** Until when that confirmation lets its pings and reads be answered. */
+    long answerUntilNanos = NEVER;
+    /** Whether a request waits for a report that was submitted for this session alone. */
+    boolean confirming;
 
     LocalSession(long id, int timeoutMillis, int attach, long nowMillis) {
         this(id, timeoutMillis, attach, null, nowMillis);
@@ -94,6 +104,19 @@ final class LocalSession implements ClientSession {
         if (connection == closed) {
             connection = null;
         }
+    }
+
+    long thirdOfTimeoutNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 3;
+    }
+
+    /**
+     * A request that restarts its timeout has come back through the log. The third counts from now, or a slow log would
+     * let nothing be answered.
+     */
+    void confirmed(long submittedNanos, long nowNanos) {
+        confirmedNanos = Math.max(confirmedNanos, submittedNanos);
+        answerUntilNanos = Math.min(nowNanos, confirmedNanos + thirdOfTimeoutNanos()) + thirdOfTimeoutNanos();
     }
 
     /** Whether this server may still have to expire it. */

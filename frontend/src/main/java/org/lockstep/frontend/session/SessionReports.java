@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.EnsembleView;
+import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.Identities;
 import org.lockstep.wire.OpCode;
@@ -25,24 +27,68 @@ final class SessionReports {
     private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
 
     private final RequestOrder order;
+    private final FrontendClock clock;
     /** Submitted, and neither applied here nor overdue; oldest first. */
     private final ArrayDeque<Report> inFlight = new ArrayDeque<>();
+
+    /** Submitted and not applied here, overdue or not; oldest first. */
+    private final ArrayDeque<Report> unapplied = new ArrayDeque<>();
+    /** When a report last came back, or the first of those that are unapplied was submitted. */
+    private long progressMillis;
 
     @SuppressWarnings("ArrayRecordComponent") // compared by identity
     private record Report(byte[] body, long dueMillis) {}
 
-    SessionReports(RequestOrder order) {
+    SessionReports(RequestOrder order, FrontendClock clock) {
         this.order = order;
+        this.clock = clock;
     }
 
     /** Reports through the log. The report is overdue if it has not come back by {@code dueMillis}. */
     void submit(List<LocalSession> sessions, long dueMillis) {
-        for (byte[] body : encode(sessions)) {
-            Report report = new Report(body, dueMillis);
+        for (List<LocalSession> part : split(sessions)) {
+            Report report = new Report(encode(part), dueMillis);
             inFlight.add(report);
-            byte[] ids = Identities.NONE.encoded();
-            order.submit(reply -> inFlight.remove(report), OpCode.SESSIONS_HEARD, 0, 0, 0, ids, body, 0, body.length);
+            submit(report, part);
         }
+    }
+
+    /** Reports a session at once, because a request waits for that. The regular report has it too. */
+    void confirm(LocalSession session) {
+        if (!session.confirming) {
+            session.confirming = true;
+            submit(new Report(encode(List.of(session)), Long.MAX_VALUE), List.of(session));
+        }
+    }
+
+    private void submit(Report report, List<LocalSession> sessions) {
+        if (unapplied.isEmpty()) {
+            progressMillis = clock.nowMillis();
+        }
+        unapplied.add(report);
+        long submittedNanos = clock.exactNanos();
+        Pending applied = reply -> applied(report, sessions, submittedNanos);
+        byte[] body = report.body();
+        order.submit(applied, OpCode.SESSIONS_HEARD, 0, 0, 0, Identities.NONE.encoded(), body, 0, body.length);
+    }
+
+    private void applied(Report report, List<LocalSession> sessions, long submittedNanos) {
+        inFlight.remove(report);
+        unapplied.remove(report);
+        progressMillis = clock.nowMillis();
+        long nowNanos = clock.exactNanos();
+        for (LocalSession session : sessions) {
+            session.confirmed(submittedNanos, nowNanos);
+            if (session.confirming && session.connection != null) {
+                session.connection.resumeLater();
+            }
+            session.confirming = false;
+        }
+    }
+
+    /** For how long no report has come back although one is awaited. */
+    long stuckMillis(long nowMillis) {
+        return unapplied.isEmpty() ? 0 : nowMillis - progressMillis;
     }
 
     /** Sends the overdue reports directly, once each. */
@@ -55,7 +101,8 @@ final class SessionReports {
     /** Sends the reports in flight and a last one directly, because this server no longer writes to the log. */
     void sendLast(EnsembleView view, List<LocalSession> sessions) {
         sendOverdue(view, Long.MAX_VALUE);
-        encode(sessions).forEach(body -> send(view, body));
+        unapplied.clear();
+        split(sessions).forEach(part -> send(view, encode(part)));
     }
 
     private void send(EnsembleView view, byte[] body) {
@@ -67,16 +114,19 @@ final class SessionReports {
         }
     }
 
-    private static List<byte[]> encode(List<LocalSession> sessions) {
-        List<byte[]> bodies = new ArrayList<>();
+    private static List<List<LocalSession>> split(List<LocalSession> sessions) {
+        List<List<LocalSession>> parts = new ArrayList<>();
         for (int from = 0; from < sessions.size(); from += MAX_SESSIONS) {
-            List<LocalSession> part = sessions.subList(from, Math.min(sessions.size(), from + MAX_SESSIONS));
-            ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + part.size() * SESSION_BYTES);
-            out.putInt(part.size());
-            part.forEach(session -> out.putLong(session.id).putInt(session.attach));
-            bodies.add(out.array());
+            parts.add(sessions.subList(from, Math.min(sessions.size(), from + MAX_SESSIONS)));
         }
-        return bodies;
+        return parts;
+    }
+
+    private static byte[] encode(List<LocalSession> sessions) {
+        ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + sessions.size() * SESSION_BYTES);
+        out.putInt(sessions.size());
+        sessions.forEach(session -> out.putLong(session.id).putInt(session.attach));
+        return out.array();
     }
 
     /** Passes on each session's id and attach counter. A report of the wrong length is ignored. */

@@ -69,6 +69,7 @@ public final class Sessions implements SessionListener {
     private final Map<Long, LocalSession> guarded = new HashMap<>();
     private final List<LocalSession> suspects = new ArrayList<>();
     private final SessionReports reports;
+    private final ExpiryGuard guard;
     private final long tickMillis;
     private EnsembleView view;
     private boolean suspended;
@@ -96,13 +97,19 @@ public final class Sessions implements SessionListener {
         this.options = options;
         this.lastTickMillis = clock.nowMillis();
         this.lastReportMillis = lastTickMillis;
-        this.reports = new SessionReports(order);
+        this.reports = new SessionReports(order, clock);
+        this.guard = new ExpiryGuard(order.freshReads()::isCertainlyMember, reports, clock);
         order.setSessionReportListener(report -> SessionReports.decode(report, this::heardDirectly));
     }
 
     /** How often {@link #tick} is to be called. */
     public long tickMillis() {
         return tickMillis;
+    }
+
+    /** The stage that holds back replies for sessions that other servers may expire. */
+    public ExpiryGuard expiryGuard() {
+        return guard;
     }
 
     // ---- whose sessions
@@ -116,6 +123,7 @@ public final class Sessions implements SessionListener {
         stoodStill = true;
         long now = clock.nowMillis();
         mustReport = false;
+        guard.resumeAll();
         state.forEachSession(sessionId -> {
             SessionOwner owner = state.sessionOwner(sessionId);
             boolean mine = !state.isForeign(sessionId) && (owner.equals(self()) || isGuardian(sessionId, owner));
@@ -307,6 +315,7 @@ public final class Sessions implements SessionListener {
             report(now);
         }
         reports.sendOverdue(view, now);
+        guard.tick(guarded.values(), view.isMember(), options.get().minSessionTimeoutMillis());
         if (view.isMember() && !confirming) {
             findSilent(now);
         }
