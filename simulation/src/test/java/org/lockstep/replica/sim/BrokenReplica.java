@@ -13,6 +13,7 @@ import java.util.Map;
 final class BrokenReplica extends ClassLoader {
     private static final String REPLICA = "org.lockstep.replica.";
     private static final String LOG = "org.lockstep.log.";
+    private static final String ENSEMBLE = "org.lockstep.ensemble.";
     private static final String FRONTEND = "org.lockstep.frontend.";
 
     private final Map<String, byte[]> changed;
@@ -26,7 +27,7 @@ final class BrokenReplica extends ClassLoader {
     /** The rooms' classes are defined here, so that all of them see the changed ones. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(REPLICA) && !name.startsWith(LOG) && !name.startsWith(FRONTEND)) {
+        if (!name.startsWith(REPLICA) && !name.startsWith(LOG) && !name.startsWith(FRONTEND) && !name.startsWith(ENSEMBLE)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

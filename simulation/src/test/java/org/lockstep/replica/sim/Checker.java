@@ -36,6 +36,9 @@ final class Checker {
     private final Map<Long, Long> answeredAt = new HashMap<>();
     private final Set<Long> expired = new HashSet<>();
     private final Set<Long> silent = new HashSet<>();
+    /** When each successful write was acknowledged, by zxid. */
+    private final TreeMap<Long, Long> writes = new TreeMap<>();
+    private long syncedZxid;
     private long acknowledged;
     private long barriers;
     private long expiries;
@@ -154,6 +157,9 @@ final class Checker {
         long since = simulation.world().now() - answeredAt.getOrDefault(sessionId, 0L);
         // What an observer says for its clients goes through a feeder, which it may have to look for first.
         long noticeNanos = simulation.config().observers() > 0 ? 2 * NOTICE_NANOS : NOTICE_NANOS;
+        if (simulation.config().seed() >= Timeouts.FIRST_DRAWN_SEED) {
+            noticeNanos = 2 * timeoutMillis * World.MILLI / 3; // what holds with any timeouts and any disks
+        }
         require(since >= timeoutMillis * World.MILLI - noticeNanos,
                 "session 0x%x expires %d ms after an answer, its timeout is %d ms", sessionId,
                 since / World.MILLI, timeoutMillis);
@@ -186,6 +192,22 @@ final class Checker {
         return false;
     }
 
+    /** The acknowledged writes that the servers report as lost: when each was acknowledged, by zxid. */
+    TreeMap<Long, Long> lostWrites() {
+        TreeMap<Long, Long> lost = new TreeMap<>(writes);
+        lost.keySet().removeIf(zxid -> !isLost(zxid));
+        return lost;
+    }
+
+    /** A sync was answered with this zxid. */
+    void synced(long zxid) {
+        syncedZxid = Math.max(syncedZxid, zxid);
+    }
+
+    long syncedZxid() {
+        return syncedZxid;
+    }
+
     /** Who has seen {@code zxidSeen}, and asks an observer, sees this write or a later one; -1 for none. */
     long floorOf(String path, long zxidSeen) {
         Long known = of(path).known.floor(zxidSeen);
@@ -209,6 +231,7 @@ final class Checker {
         require(stat.mzxid() == zxid, "a write to %s is answered with 0x%x, and stands there as 0x%x", path, zxid, stat.mzxid());
         require(expected < 0 || stat.version() == expected + 1, "a write to %s that asks for version %d makes %d", path, expected,
                 stat.version());
+        writes.put(zxid, simulation.world().now());
         note(path, stat);
     }
 
@@ -244,6 +267,7 @@ final class Checker {
     // ---- nodes of one client
 
     void keeps(String path, long sessionId, long zxid) {
+        writes.put(zxid, simulation.world().now());
         if (!expired.contains(sessionId)) {
             nodes.put(path, new Kept(path.startsWith("/e") ? sessionId : 0, zxid));
         }

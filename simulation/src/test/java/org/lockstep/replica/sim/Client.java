@@ -222,7 +222,7 @@ final class Client {
             case 9 -> create(EPHEMERAL);
             case 10 -> lookAtOwn();
             case 12, 13 -> writeTogether(register, "/r" + random.nextInt(simulation.config().registers()));
-            default -> send(OpCode.SYNC, new JuteWriter().writeString(register), (err, zxid, body) -> {});
+            default -> send(OpCode.SYNC, new JuteWriter().writeString(register), (err, zxid, body) -> checker.synced(zxid));
         }
     }
 

@@ -27,7 +27,10 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
         REAL_LOG(20),
         SEGMENTS(20, SimConfig.FIRST_SEGMENTS_SEED),
         FRONTEND(100),
-        STANDBY(200, SimConfig.FIRST_STANDBY_SEED);
+        STANDBY(200, SimConfig.FIRST_STANDBY_SEED),
+        LASTING_FAULTS(300),
+        STANDBY_POWER_LOSS(20),
+        RETURNING_VOTER(3);
 
         private final long seeds;
         private final long seedOffset;
@@ -77,7 +80,15 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
     private static Optional<String> violationOf(long seed, String modeName) {
         Mode mode = Mode.valueOf(modeName);
         try {
-            new Simulation(SimConfig.of(seed, RUN_NANOS), null, mode == Mode.REAL_LOG || mode == Mode.SEGMENTS).run();
+            switch (mode) {
+                case LASTING_FAULTS -> new LastingFaults(seed, null).run();
+                case STANDBY_POWER_LOSS -> PowerLossBesideStandby.run(seed);
+                case RETURNING_VOTER -> ReturningVoter.run(seed);
+                default -> {
+                    boolean realLog = mode == Mode.REAL_LOG || mode == Mode.SEGMENTS;
+                    new Simulation(SimConfig.of(seed, RUN_NANOS), null, realLog).run();
+                }
+            }
             return Optional.empty();
         } catch (SimulationFailure failure) {
             // The simulator also wraps whatever a server throws, linkage errors included. Only its own checks count.

@@ -78,6 +78,21 @@ final class LogDisk {
         copy.losePower(random);
     }
 
+    /** The volume drops what was not fsynced, and nothing shows that. */
+    void loseUnsynced(SplittableRandom random) {
+        boolean lostPowerBefore = lostPowerInView;
+        losePower(random);
+        lostPowerInView = lostPowerBefore;
+    }
+
+    /** The slots after {@code kept} are gone, fsynced or not, and nothing shows that. */
+    void truncate(Position kept) {
+        main.tailMap(kept, false).clear();
+        tail.tailMap(kept, false).clear();
+        arrival.removeIf(at -> at.compareTo(kept) > 0);
+        flushedMark = Math.min(flushedMark, kept.index() < 0 ? Order.NONE : Order.of(kept));
+    }
+
     /** The real log has found {@code found} on its files: after a failure the model has lost what that has lost. */
     void follow(Recovered found) {
         if (!filesDecideLoss) {

@@ -47,6 +47,7 @@ final class Machine {
     private StateMachine state;
     private SimFrontend frontend;
     private long diskNanos;
+    private long fsyncNanos;
     private long copies;
     /** What a server that starts over has to tell its next core. */
     private int exclusionsBefore;
@@ -108,7 +109,12 @@ final class Machine {
 
     /** How long the next thing takes that waits for the disk. */
     long diskNanos() {
-        return 10_000 + world.some(diskNanos);
+        return fsyncNanos > 0 ? fsyncNanos : 10_000 + world.some(diskNanos);
+    }
+
+    /** From now on everything that waits for the disk takes exactly this long; 0 ends that. */
+    void setFsyncNanos(long nanos) {
+        fsyncNanos = nanos;
     }
 
     /** How long the next checkpoint takes. */

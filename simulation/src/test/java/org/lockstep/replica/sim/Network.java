@@ -18,6 +18,7 @@ final class Network {
     private final Way[][] ways;
     private final boolean[][] connected;
     private final End[] ends;
+    private final long[] distanceNanos;
 
     /** One direction of a pair. */
     private static final class Way {
@@ -33,6 +34,7 @@ final class Network {
         this.world = world;
         this.delay = () -> 2000 + world.some(delayNanos) + (world.oneIn(200) ? 10 * delayNanos : 0);
         ends = new End[servers + 1];
+        distanceNanos = new long[servers + 1];
         ways = new Way[servers + 1][servers + 1];
         connected = new boolean[servers + 1][servers + 1];
         for (Way[] row : ways) {
@@ -99,13 +101,18 @@ final class Network {
             way.held.add(arrival);
             return;
         }
-        way.lastArrival = Math.max(way.lastArrival + 1, world.now() + delay.getAsLong());
+        way.lastArrival = Math.max(way.lastArrival + 1, world.now() + delay.getAsLong() + distanceNanos[from] + distanceNanos[to]);
         long epoch = way.epoch;
         world.at(way.lastArrival, () -> {
             if (way.epoch == epoch) {
                 arrival.run();
             }
         });
+    }
+
+    /** Everything to and from that server takes this much longer. */
+    void setDistance(int serverId, long nanos) {
+        distanceNanos[serverId] = nanos;
     }
 
     void breakLink(int a, int b) {

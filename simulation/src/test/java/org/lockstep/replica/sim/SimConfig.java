@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.lockstep.ensemble.core.EnsembleOptions;
-import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.ReplicaOptions;
 
@@ -73,6 +72,13 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
                 endNanos);
     }
 
+    /** A run without random faults, for a script to inflict its own. {@code number} picks the timeouts and the schedule. */
+    static SimConfig scripted(long number, int voters, FsyncPolicy policy, int clients, long thinkNanos) {
+        long seed = Timeouts.FIRST_DRAWN_SEED + 60 * number + 12; // none of the variants that go by the seed's remainders
+        return new SimConfig(seed, voters, 0, policy, List.of(), World.SECOND, 0, 0, 2 * MILLI, MILLI / 2, thinkNanos, clients, 2,
+                1 << 20, ReplicaOptions.ZXIDS_PER_VIEW, 1, 16, voters, Lasting.NOTHING, 0);
+    }
+
     static boolean hasSegments(long seed) {
         return seed >= FIRST_SEGMENTS_SEED && seed < FIRST_STANDBY_SEED;
     }
@@ -110,10 +116,11 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
             ids.add(id);
         }
         List<Integer> observerIds = observers == 0 ? List.of() : List.of(voters + 1);
-        long slowTimeoutNanos = (hasLongLags() ? 4000 : 1500) * MILLI;
-        EnsembleOptions options = new EnsembleOptions(ids, policy, 50 * MILLI, 400 * MILLI, slowTimeoutNanos, 1000 * MILLI, 100 * MILLI, 300 * MILLI,
+        Timeouts timeouts = Timeouts.of(this);
+        EnsembleOptions options = new EnsembleOptions(ids, policy, timeouts.heartbeatNanos(), timeouts.failureNanos(), timeouts.slowNanos(),
+                1000 * MILLI, 100 * MILLI, timeouts.patienceNanos(),
                 voters / 2 + 1, bootstrapExpect, window, 1 << 20, 1 << 20, new UUID(seed, 1)).withObservers(observerIds);
-        return hasStandby() ? options.withLag(new LagOptions(50 * MILLI, false)) : options;
+        return options.withLag(timeouts.lag());
     }
 
     ReplicaOptions replicaOptions() {

@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.lockstep.ensemble.core.ViewRecord;
 
 /** One run of some servers and their clients: trouble first, then calm, in which everything must come right. */
@@ -110,8 +111,21 @@ final class Simulation {
     }
 
     Result run() {
+        return runAndClean(this::runAll);
+    }
+
+    /** Starts the servers and clients, and runs {@code script} once they have formed a view. */
+    <T> T runScript(Supplier<T> script) {
+        return runAndClean(() -> {
+            begin();
+            require(world.runTo(this::isWhole, MEND_NANOS), "no first view%n%s", this);
+            return script.get();
+        });
+    }
+
+    private <T> T runAndClean(Supplier<T> steps) {
         try {
-            return runAll();
+            return steps.get();
         } finally {
             world.end();
             Arrays.stream(machines).skip(1).forEach(Machine::deleteFiles);
@@ -122,32 +136,46 @@ final class Simulation {
         return realLog;
     }
 
-    private Result runAll() {
-        wallClocks.start();
+    private void begin() {
         for (int id = 1; id <= servers(); id++) {
             world.after(world.some(STARTS_NANOS), machines[id]::start);
         }
         for (int i = 0; i < config.clients(); i++) {
             addClient();
         }
+    }
+
+    private Result runAll() {
+        wallClocks.start();
+        begin();
         nemesis.start();
         settings.start();
         world.runUntil(config.calmNanos());
         calm();
         world.runUntil(config.endNanos());
-        require(world.runTo(this::isWhole, MEND_NANOS), "no view of all after the faults have ended%n%s", this);
+        awaitWhole();
         divergence.runUnderLoad();
+        finish();
+        wallClocks.requireOneTime(counted());
+        divergence.runTies();
+        return new Result(world.hash(), checker.acknowledged(), machines[1].replica().applied().viewId(), checker.barriers(),
+                checker.expiries(), copies());
+    }
+
+    private void awaitWhole() {
+        require(world.runTo(this::isWhole, MEND_NANOS), "no view of all after the faults have ended%n%s", this);
+    }
+
+    /** The faults have ended: every client is answered again and leaves, and then the states and histories are checked. */
+    void finish() {
+        awaitWhole();
         long[] before = clients.stream().mapToLong(Client::answered).toArray();
         require(world.runTo(() -> allAnswered(before), MEND_NANOS), "a client is not answered after the faults have ended%n%s",
                 this);
         clients.forEach(Client::fallSilent);
         require(world.runTo(this::isQuiet, MEND_NANOS), "sessions do not end, or the states differ%n%s", this);
         counted().forEach(machine -> checker.finalState(machine.serverId(), machine.state()));
-        wallClocks.requireOneTime(counted());
         histories.requireLinearizable(checker::isLost);
-        divergence.runTies();
-        return new Result(world.hash(), checker.acknowledged(), machines[1].replica().applied().viewId(), checker.barriers(),
-                checker.expiries(), copies());
     }
 
     private long copies() {
