@@ -6,6 +6,9 @@ readonly NEWER_JDKS=(25 21)
 # shellcheck disable=SC2034
 readonly SIMULATOR_TESTS='**/sim/*Test.java'
 
+# Page faults and TLB misses are expensive in virtual machines.
+has_huge_pages() { grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; }
+
 step() { printf '\n== %s (%s s)\n' "$*" "$SECONDS"; }
 
 fail() {
@@ -64,12 +67,13 @@ jdk_home() {
     return 1
 }
 
-# Installs JDK 17 and Maven if they are missing, and exports JAVA_HOME.
+# Installs JDK 17 and Maven if they are missing. Exports JAVA_HOME, and options that make every Maven run cheaper.
 require_jdk_and_maven() {
     jdk_home 17 >/dev/null || require_packages openjdk-17-jdk-headless
     command -v mvn >/dev/null || require_packages maven
     JAVA_HOME=$(jdk_home 17)
-    export JAVA_HOME
+    export JAVA_HOME MAVEN_OPTS="${MAVEN_OPTS:-} -XX:+UseSerialGC"
+    ! has_huge_pages || MAVEN_OPTS+=' -XX:+UseTransparentHugePages'
 }
 
 # Prints the home of the newest JDK that is installed or can be.

@@ -12,8 +12,6 @@
     <test.forks>3</test.forks>
     <surefire.runOrder>random</surefire.runOrder>
     <surefire.runOrder.random.seed>1</surefire.runOrder.random.seed>
-    <!-- Most servers here live for seconds. They compile little, and do not start the flight recorder for Netty's events. -->
-    <servers.flags>-XX:TieredStopAtLevel=1,-XX:CompileThresholdScaling=4,-Dio.netty.jfr.enabled=false</servers.flags>
     <!-- Always the build's own JDK, so that the slow tier covers it too. -->
     <test.java>${java.home}/bin/java</test.java>
   </properties>
@@ -42,7 +40,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.processArgs} -Dservers.jvmFlags=${servers.flags}</argLine>
+          <argLine>${test.processArgs}</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -27,7 +27,7 @@ import org.apache.zookeeper.client.ZKClientConfig;
 final class Clients {
     private static final int COUNT = 6;
     private static final int SESSION_MILLIS = 40_000;
-    private static final int PAUSE_MILLIS = 20;
+    private static final int PAUSE_MILLIS = 100;
 
     private final Cluster cluster;
     private final List<Writer> writers = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -32,6 +33,7 @@ final class Cluster {
 
     private final Path directory = Files.createTempDirectory(Path.of("/run"), "cluster");
     private final Duration dnsDelay;
+    private final Map<Pod, Integer> failedProbes = new ConcurrentHashMap<>();
     private final Map<String, Map<String, String>> sources = new HashMap<>();
     private final NavigableMap<Integer, Pod> pods = new ConcurrentSkipListMap<>();
     private final List<Pod> allPods = new CopyOnWriteArrayList<>();
@@ -56,11 +58,26 @@ final class Cluster {
     private void probe() {
         List<Pod> before = ready;
         ready = pods.values().stream()
-                .filter(pod -> pod.passes("readinessProbe"))
+                .filter(pod -> passesProbe(pod) || before.contains(pod) && isForgiven(pod))
                 .toList();
         if (!ready.equals(before)) {
             writeHosts();
         }
+    }
+
+    private boolean passesProbe(Pod pod) {
+        boolean passes = pod.passes("readinessProbe");
+        if (passes) {
+            failedProbes.remove(pod);
+        } else {
+            failedProbes.merge(pod, 1, Integer::sum);
+        }
+        return passes;
+    }
+
+    /** Like Kubernetes, this keeps a running pod ready through a few seconds of failed probes. */
+    private boolean isForgiven(Pod pod) {
+        return pod.isAlive() && !pod.isTerminating() && failedProbes.getOrDefault(pod, 0) * POLL_MILLIS < 4000;
     }
 
     /** The endpoints of the clients' Service. */

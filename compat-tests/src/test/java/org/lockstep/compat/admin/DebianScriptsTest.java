@@ -149,7 +149,8 @@ class DebianScriptsTest {
                 .replace("found: " + port, "found: PORT")
                 .replaceAll(
                         "out: Client port not found in static config file.*\n"
-                                + "out: Client port not found in the server configs\n|err: grep: .*\n",
+                                + "out: Client port not found in the server configs\n|err: grep: .*\n"
+                                + "|err: The server is running, but .*\n",
                         "");
     }
 }

@@ -51,6 +51,9 @@ public final class ScriptRunner {
         this.script = BIN.resolve(script);
         // The scripts split JVMFLAGS at blanks, which the path of the archive may have.
         fastStart.jvmFlags().stream().filter(flag -> !flag.contains(" ")).forEach(jvmFlags::add);
+        if (!script.equals("zkEnsemble.sh")) {
+            jvmFlags.add("-XX:CompileThresholdScaling=4"); // most tools end before compiling pays off
+        }
         if (FastStart.isEnabled()) {
             install(Files.createSymbolicLink(directory.resolve("server.jar.new"), Path.of(fastStart.classPath())));
         } else {

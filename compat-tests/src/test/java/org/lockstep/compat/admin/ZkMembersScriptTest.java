@@ -32,7 +32,7 @@ class ZkMembersScriptTest {
         int port = FreePorts.next();
         Run start = new ScriptRunner(directory, "zkEnsemble.sh").run("start", "-n", "3", "-p", Integer.toString(port), "-s",
                 "reconfigEnabled=true", "-s", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=",
-                "-s", "lagTimeout=off", directory.resolve("three").toString());
+                "-s", "lagTimeout=off", "-s", "failureTimeout=6000", directory.resolve("three").toString());
         assertEquals(0, start.code(), start.toString());
         Path password = Files.writeString(Files.createFile(directory.resolve("password"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))), "secret\n");

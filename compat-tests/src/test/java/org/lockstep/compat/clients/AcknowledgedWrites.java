@@ -15,7 +15,7 @@ final class AcknowledgedWrites implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final int RETRY_MILLIS = 20;
     /** At full speed the writer would take the processor from the servers that are starting. */
-    private static final int PACE_MILLIS = 15;
+    private static final int PACE_MILLIS = 60;
     private static final String PARENT = "/acknowledged";
 
     private final ZooKeeper client;

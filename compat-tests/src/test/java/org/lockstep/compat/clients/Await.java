@@ -14,6 +14,7 @@ final class Await {
     /** Long enough for any healthy server on a busy machine: only a failing test waits so long. */
     static final Duration LIMIT = Duration.ofSeconds(120);
 
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Await() {}
@@ -40,12 +41,14 @@ final class Await {
 
     /** Returns once {@code condition} holds; fails naming {@code what} when it does not within {@code limit}. */
     static void until(String what, Duration limit, Callable<Boolean> condition) throws Exception {
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        long beganNanos = System.nanoTime();
+        long deadlineNanos = beganNanos + limit.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadlineNanos) {
                 fail("not within " + limit + ": " + what);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            // Many conditions ask a server, so the pause grows with the wait.
+            LockSupport.parkNanos(Math.min(PAUSE_NANOS_MAX, PAUSE_NANOS + (System.nanoTime() - beganNanos) / 10));
         }
     }
 

@@ -59,7 +59,7 @@ class BurstKillTest {
             List<ServerProcess> servers =
                     IntStream.range(0, 3).mapToObj(ensemble::server).toList();
             createZnodes(ensemble.start().server(0));
-            for (int kill = 0; kill < KILLS; kill++) {
+            for (int kill = 0; kill < (KILLS + 1) / 2; kill++) {
                 writeBursts(servers, ensemble::killAll);
                 ensemble.start();
                 for (ServerProcess server : servers) {

@@ -18,7 +18,7 @@ final class Bystander implements AutoCloseable {
     private static final long LATENCY_MILLIS_MAX = 20_000;
     /** The client gives its server up after two thirds of it, which must not come first. */
     private static final int SESSION_TIMEOUT_MILLIS = 40_000;
-    private static final int PACE_MILLIS = 20;
+    private static final int PACE_MILLIS = 100;
 
     private final ZooKeeper zk;
     private final String path;

@@ -30,7 +30,7 @@ import org.apache.zookeeper.KeeperException;
  */
 public final class CuratorAtWork implements AutoCloseable {
     private static final int RETRY_PAUSE_MILLIS = 100;
-    private static final int HOLD_MILLIS = 20;
+    private static final int HOLD_MILLIS = 50;
 
     private final List<CuratorFramework> curators = new ArrayList<>();
     private final Map<String, Future<Void>> recipes = new HashMap<>();
@@ -155,7 +155,7 @@ public final class CuratorAtWork implements AutoCloseable {
                 assertTrue(leading.size() < 2 || !leading.get(0).hasLeadership() || !leading.get(1).hasLeadership(),
                         "two leaders");
                 leading.forEach(latch -> leaders.add(latches.indexOf(latch)));
-                Thread.sleep(1);
+                Thread.sleep(5);
             }
             Await.until("one leader", () -> latches.stream().filter(LeaderLatch::hasLeadership).count() == 1);
             assertTrue(!leaders.isEmpty(), "nobody ever led");
@@ -189,7 +189,7 @@ public final class CuratorAtWork implements AutoCloseable {
                     writer.create().orSetData().forPath(path, value.getBytes(UTF_8));
                     expected.put(path, value);
                 }
-                Thread.sleep(5);
+                Thread.sleep(25);
             }
             for (CuratorCache cache : caches) {
                 Await.until("a cache that shows " + expected, () -> shown(cache).equals(expected));

@@ -40,13 +40,14 @@ class EnsembleObserverTest {
     private static final int OBSERVER = 3;
     private static final int FAILURE_TIMEOUT_MILLIS = 3_000;
     private static final int DOWN_MILLIS = 2_000;
-    private static final int TIMEOUT_MILLIS = 2_000;
+    private static final int TIMEOUT_MILLIS = 5_000;
     private static final int STEPS = 400;
     private static final int STEPS_AT_ONCE = 50;
 
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(1,
-            options -> options.set("failureTimeout", Integer.toString(FAILURE_TIMEOUT_MILLIS)).set("slowTimeout", "30000"));
+            options -> options.set("failureTimeout", Integer.toString(FAILURE_TIMEOUT_MILLIS)).set("slowTimeout", "30000")
+                    .set("heartbeatMillis", "125"));
 
     @Test
     void monitorsSeeWhatItIs() throws Exception {

@@ -35,11 +35,12 @@ import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 @Tag("slow")
 class EnsembleSessionsTest {
     @RegisterExtension
-    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> {});
+    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0,
+            options -> options.set("failureTimeout", "3000").set("heartbeatMillis", "125"));
 
-    private static final int TIMEOUT_MILLIS = 4_000;
+    private static final int TIMEOUT_MILLIS = 8_000;
     /** Of a session that is to end after one of {@link #TIMEOUT_MILLIS}, whatever a view change and ticks add to both. */
-    private static final int LATER_TIMEOUT_MILLIS = 10_000;
+    private static final int LATER_TIMEOUT_MILLIS = 16_000;
     /** Longer than a bare client waits for a connection to be closed: that is not done because the session has ended. */
     private static final int LONG_MILLIS = EnsembleExtension.SESSION_TIMEOUT_MILLIS;
 

@@ -181,7 +181,7 @@ class OpenFilesTest {
                 while (writing) {
                     client.setData("/written", new byte[writes.get() % 4 == 0 ? 900_000 : 100], writes.get());
                     writes.incrementAndGet();
-                    Thread.sleep(10);
+                    Thread.sleep(100);
                 }
             } finally {
                 client.close();

@@ -10,10 +10,10 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 
-/** A client that knows one server only and writes there without a pause, on a thread of its own; it counts when it succeeds. */
+/** A client that knows one server only and writes there several times per tenth of a second, on a thread of its own; it counts when it succeeds. */
 final class PinnedWriter implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MILLIS = 10_000;
-    private static final int PACE_MILLIS = 10;
+    private static final int PACE_MILLIS = 30;
     private static final int RETRY_MILLIS = 10;
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

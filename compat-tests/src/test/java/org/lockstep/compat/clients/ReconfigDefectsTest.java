@@ -73,7 +73,7 @@ class ReconfigDefectsTest {
         Path place = Files.createDirectories(directory.resolve("server-" + id + "/data")).getParent();
         Files.writeString(place.resolve("data/myid"), id + "\n");
         List<String> config = new ArrayList<>(List.of("tickTime=500", "maxSessionTimeout=30000", "initLimit=20", "syncLimit=6",
-                "lagTimeout=off", "dataDir=" + place.resolve("data"),
+                "lagTimeout=off", "slowTimeout=30000", "heartbeatMillis=125", "dataDir=" + place.resolve("data"),
                 "admin.enableServer=false", "4lw.commands.whitelist=*", "standaloneEnabled=false", "reconfigEnabled=true", "skipACL=yes"));
         config.addAll(settings);
         for (int other : listed) {
@@ -367,6 +367,8 @@ class ReconfigDefectsTest {
 
         servers.get(1).kill();
         servers.get(2).kill();
+        Await.until("server 4 in a view of the new voters", () -> FourLetterWord.ask("127.0.0.1", ports.get(4), "srvr", 30_000)
+                .matches("(?s).*View: \\d+ \\(members ([35],)*4(,[35])*;.*"));
         servers.get(4).awaitServing(PATIENCE);
         connect(4).create("/goes-on", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }

@@ -65,7 +65,7 @@ class ReconfigTest {
         Path place = Files.createDirectories(directory.resolve(home + "-" + id + "/data")).getParent();
         Files.writeString(place.resolve("data/myid"), id + "\n");
         List<String> config = new ArrayList<>(List.of("tickTime=500", "maxSessionTimeout=30000", "initLimit=20", "syncLimit=6",
-                "lagTimeout=off", "dataDir=" + place.resolve("data"),
+                "lagTimeout=off", "failureTimeout=3000", "heartbeatMillis=125", "dataDir=" + place.resolve("data"),
                 "admin.enableServer=false", "4lw.commands.whitelist=*", "standaloneEnabled=false", "reconfigEnabled=true", "skipACL=yes"));
         IntStream.of(listed).mapToObj(this::line).forEach(config::add);
         ServerOptions options = new ServerOptions(place).zooCfg(Files.write(place.resolve("zoo.cfg"), config)).port(ports.get(id))
@@ -114,7 +114,7 @@ class ReconfigTest {
             CountDownLatch changed = new CountDownLatch(1);
             assertEquals(text(1) + "version=100000000", new String(zk.getConfig(event -> changed.countDown(), null), UTF_8));
 
-            start(2, 1, 2);
+            start(2, 1, 2).awaitServing(PATIENCE);
             Stat stat = new Stat();
             byte[] two = zk.reconfigure(line(2), null, null, -1, stat);
             assertEquals(text(1, 2) + "version=" + Long.toHexString(stat.getMzxid()), new String(two, UTF_8));

@@ -23,7 +23,7 @@ final class ConsistencyRun implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MILLIS = 8000;
     private static final int LOCKERS = 3;
     private static final int BEGIN_ATTEMPTS = 10;
-    private static final int PAUSE_MILLIS = Integer.getInteger("consistency.pauseMillis", 0);
+    private static final int PAUSE_MILLIS = Integer.getInteger("consistency.pauseMillis", 20);
     /** Client numbers of those who only prepare and look. */
     static final int OBSERVER = 1000;
     private static final int VIOLATIONS_SHOWN = 20;

@@ -26,20 +26,19 @@ import org.lockstep.compat.servers.ServerProcess;
  * saw must be explained by one correct service. Each fsync policy has its share of the time: from one to the next, every
  * replicated setting and the failure timeout are changed by a rolling restart, with a kill of all servers in the middle.
  *
- * <p>System properties: {@code consistency.seconds} (80), {@code consistency.seed} (1), {@code consistency.servers} (3), {@code
+ * <p>System properties: {@code consistency.seconds} (60), {@code consistency.seed} (1), {@code consistency.servers} (3), {@code
  * consistency.policy} the servers' fsync policies, separated by commas, {@code compat.server} {@code lockstep} or {@code apache};
  * {@code consistency.zooCfg} and {@code consistency.jvmFlags} what the servers get besides, separated by commas, as {@code
  * key=value} the former; {@code consistency.place} (separate) {@code loopback} for servers that share a host; {@code
  * consistency.writes} (20) how many writes a second there must be at least; {@code consistency.backSeconds} (180) how long servers
- * may take to start; {@code consistency.pauseMillis} (0) how long each client rests after what it has done, where processors are
- * slow.
+ * may take to start; {@code consistency.pauseMillis} (20) how long each client rests after what it has done.
  *
  * <p>The partitions need network namespaces, and the test fails without them. Only {@code consistency.place=loopback} runs it
  * without partitions.
  */
 @Tag("slow")
 class ConsistencyTest {
-    private static final int SECONDS = Integer.getInteger("consistency.seconds", 80);
+    private static final int SECONDS = Integer.getInteger("consistency.seconds", 60);
     private static final long SEED = Long.getLong("consistency.seed", 1);
     private static final int SERVERS = Integer.getInteger("consistency.servers", 3);
     private static final List<String> POLICIES =

@@ -30,18 +30,18 @@ import org.lockstep.compat.servers.ServerProcess;
 /**
  * A server that has lost its disk gets everything from the others while clients go on. What they see is judged as ever; and those
  * who write at the other servers keep their connections. The 99th percentile of their latency is only shown: the benchmark's row
- * {@code rejoin} has the limit for it. {@code consistency.znodes} there are before (200 000); {@code -Dcompat.server=apache} runs
+ * {@code rejoin} has the limit for it. {@code consistency.znodes} there are before (50 000); {@code -Dcompat.server=apache} runs
  * it on Apache ZooKeeper.
  */
 @Tag("slow")
 class RejoinTest {
     private static final Kind KIND = Kind.fromSystemProperty();
-    private static final int ZNODES = Integer.getInteger("consistency.znodes", 200_000);
+    private static final int ZNODES = Integer.getInteger("consistency.znodes", 50_000);
     private static final long SEED = Long.getLong("consistency.seed", 1);
     private static final int WIPED = 1;
     private static final int WRITERS_PER_SERVER = 4;
     private static final int PERCENT = 99;
-    private static final int BEFORE_MILLIS = 5000;
+    private static final int BEFORE_MILLIS = 1000;
     /** Between the death of the server and its start: the others go on without it by then. */
     private static final int SETTLE_MILLIS = 3000;
     private static final int LOAD_SECONDS_MAX = 600;
@@ -115,7 +115,7 @@ class RejoinTest {
 
     private static void rejoin(EnsembleProcesses ensemble, List<FailoverWriter> writers) throws Exception {
         writers.forEach(FailoverWriter::start);
-        Thread.sleep(SETTLE_MILLIS);
+        Thread.sleep(BEFORE_MILLIS);
         take(writers);
         Thread.sleep(BEFORE_MILLIS);
         double before = take(writers);

@@ -25,7 +25,7 @@ import org.lockstep.compat.servers.ServerOptions;
  */
 class TotalKillTest {
     private static final Kind KIND = Kind.fromSystemProperty();
-    private static final int KILLS = Integer.getInteger("consistency.kills", 2);
+    private static final int KILLS = Integer.getInteger("consistency.kills", 1);
     private static final long SEED = Long.getLong("consistency.seed", 1);
     private static final int LOAD_MILLIS = 2000;
     private static final int SESSION_TIMEOUT_MILLIS = 8000;

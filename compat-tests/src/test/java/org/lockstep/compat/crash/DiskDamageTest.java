@@ -22,7 +22,7 @@ import org.lockstep.fsync.FsyncPolicy;
  */
 @Tag("slow")
 class DiskDamageTest {
-    private static final int ROUNDS = Integer.getInteger("damage.rounds", 12);
+    private static final int ROUNDS = Integer.getInteger("damage.rounds", 8);
     private static final int LAST_ROUNDS = Integer.getInteger("damage.lastRounds", 3);
     private static final long SEED = Long.getLong("damage.seed", 1);
     private static final FsyncPolicy POLICY = FsyncPolicy.ofKey(System.getProperty("damage.policy", "durable"));

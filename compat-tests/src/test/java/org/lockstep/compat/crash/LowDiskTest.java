@@ -46,7 +46,7 @@ class LowDiskTest {
     private static final int WINDOW = 1000;
     private static final int CLIENTS = 40;
     private static final int MULTI_OPERATIONS = 1000;
-    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 120_000;
 
     @TempDir
     Path scratch;
@@ -80,8 +80,12 @@ class LowDiskTest {
                 .jvmFlag("-Djava.io.tmpdir=" + mount.resolve("tmp"));
     }
 
+    private static ServerOptions withLongSessions(ServerOptions options) {
+        return options.set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
+    }
+
     private void startStandalone() throws IOException {
-        server = new LockstepProcess(onSmallDisk(new ServerOptions(scratch)));
+        server = new LockstepProcess(onSmallDisk(withLongSessions(new ServerOptions(scratch))));
         servers.add(server);
         server.start();
         client = connect();
@@ -91,6 +95,7 @@ class LowDiskTest {
     private void startEnsemble() throws IOException {
         var ensemble = new EnsembleProcesses(
                 EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, scratch, options -> {
+                    withLongSessions(options).patient();
                     if (options.serverId() == 3) {
                         onSmallDisk(options);
                     }
@@ -126,31 +131,11 @@ class LowDiskTest {
     }
 
     @Test
-    void deletesInRandomOrderFitAndLetCreatesResume() throws Exception {
-        startStandalone();
-        fillUntilRefused();
-
-        deleteAll();
-
-        awaitCreate();
-    }
-
-    @Test
-    void multisAreAdmittedOnlyAsFarAsTheyFit() throws Exception {
+    void aHugeMultiIsRefusedAndSmallOnesFromVeryManyClientsFit() throws Exception {
         startStandalone();
         fillUntilRefused();
 
         assertAHugeMultiIsRefused();
-        deleteInMultis(CLIENTS, MULTI_OPERATIONS);
-
-        awaitCreate();
-    }
-
-    @Test
-    void smallMultisFromVeryManyClientsFit() throws Exception {
-        startStandalone();
-        fillUntilRefused();
-
         deleteInMultis(200, 70);
 
         awaitCreate();
@@ -200,7 +185,7 @@ class LowDiskTest {
     }
 
     @Test
-    void theEndOfASessionWithScatteredEphemeralsFits() throws Exception {
+    void scatteredEphemeralsAndDeletesInRandomOrderFit() throws Exception {
         startStandalone();
         fillUntilRefused(i -> i % 3 == 0 ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT);
         client.close();

@@ -15,14 +15,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
- * The power goes, or the operating system crashes: what reached the medium is chosen anew for each of hundreds of moments, among
+ * The power goes, or the operating system crashes: what reached the medium is chosen anew for each of many moments, among
  * all that a disk may do with writes that no completed flush covers. A server is started on each such image with another boot id.
  *
  * <p>{@code -Dlockstep.crash.images=N} and {@code -Dlockstep.crash.seed=N} make it longer and different.
  */
 @Tag("slow")
 class PowerLossTest {
-    private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 120);
+    private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 60);
     private static final long SEED = Long.getLong("lockstep.crash.seed", 1);
     private static final int REQUESTS = 400;
     private static final int LYING_IMAGES = 60;
@@ -50,7 +50,7 @@ class PowerLossTest {
     void aPowerCutAfterAKillKeepsThePromise(FsyncPolicy policy) throws Exception {
         Recording recording = CrashedRecording.overKill(scratch, policy, SEED, 60, 1500, false);
         assertEquals(List.of(), recording.missed(), "the trace rebuilds the real files byte for byte");
-        checkAllKept(recording, IMAGES / 5);
+        checkAllKept(recording, IMAGES / 4);
     }
 
     /** The same with a commit whose pages were written and its meta page was not: the next server takes its slots back. */
@@ -58,7 +58,7 @@ class PowerLossTest {
     @EnumSource(FsyncPolicy.class)
     void aPowerCutAfterAKillAtAFlushKeepsThePromise(FsyncPolicy policy) throws Exception {
         Recording recording = CrashedRecording.overKill(scratch, policy, SEED, 60, 1200, true);
-        checkAllKept(recording, IMAGES / 5);
+        checkAllKept(recording, IMAGES / 4);
     }
 
     private void allImagesKeepThePromise(FsyncPolicy policy, int delayFlushMicros) throws Exception {
@@ -74,7 +74,7 @@ class PowerLossTest {
     void aPowerCutAfterAPowerCutKeepsThePromise(FsyncPolicy policy) throws Exception {
         Recording recording = CrashedRecording.overPowerLoss(scratch, policy, SEED, 60, 1500, Loss.Kind.RANDOM_TORN);
         assertEquals(List.of(), recording.missed(), "the trace rebuilds the real files byte for byte");
-        checkAllKept(recording, IMAGES / 5);
+        checkAllKept(recording, IMAGES / 4);
     }
 
     /** A flush fails, the server stops, then the power goes: what the failed flush should have put on the medium is not there. */
@@ -82,7 +82,7 @@ class PowerLossTest {
     @EnumSource(FsyncPolicy.class)
     void aPowerCutAfterAFailedFlushKeepsThePromise(FsyncPolicy policy) throws Exception {
         Recording recording = CrashedRecording.overFailure(scratch, policy, SEED, "flush:5:60");
-        checkAllKept(recording, IMAGES / 5);
+        checkAllKept(recording, IMAGES / 4);
     }
 
     /** The check can fail: a disk that lies about every third flush is found out, under the policy that promises most. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,9 @@ class SegmentsPowerLossTest {
                         log.deleteBelow(slot(deletedAfter(index + 1)).position());
                     }
                     RecordedSteps.reportDone();
+                    if (!usedSegments) {
+                        LockSupport.parkNanos(200_000_000); // a background thread prepares the spares
+                    }
                 }
                 assertTrue(usedSegments, "no segment was used");
             }

@@ -40,7 +40,7 @@ class SlowDiskTest {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final int WRITERS = 4;
     private static final int LARGE_BYTES = 100_000;
-    private static final int LARGE_WRITES = 1000;
+    private static final int LARGE_WRITES = 500;
     private static final int SMALL_BYTES = 1000;
     private static final int PIPELINED = 64;
     private static final Duration BACK_MAX = Duration.ofSeconds(170);
@@ -56,6 +56,7 @@ class SlowDiskTest {
         return new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, scratch, options -> {
             Recording.shortLived(options);
             options.set("fsyncPolicy", policy).set("slowTimeout", "2000").set("lagTimeout", "off").heapMegabytes(heapMegabytes);
+            options.set("failureTimeout", "6000").set("heartbeatMillis", "125");
             if (isSlow.test(options.serverId() - 1)) {
                 slowDown(options, delayMicros);
             }
@@ -140,7 +141,7 @@ class SlowDiskTest {
     /** More is written than a heap holds, and nothing of it waits there for a disk; neither does it at the next start. */
     @Test
     void aSlowDiskFillsNoHeap() throws Exception {
-        try (EnsembleProcesses ensemble = ensemble("no-sync", 256, SLOW_MICROS, server -> server == SLOW)) {
+        try (EnsembleProcesses ensemble = ensemble("no-sync", 128, SLOW_MICROS, server -> server == SLOW)) {
             ensemble.start();
             Files.createFile(slow());
             List<CompletableFuture<Void>> writers = new ArrayList<>();

@@ -15,7 +15,8 @@ import org.lockstep.wire.OpCode;
 /** What servers do by themselves as time passes: sessions expire, empty containers and outlived TTL nodes go. */
 @Tag("slow")
 class PassingTimeTest {
-    private static final int EXPIRING_MILLIS = 400;
+    /** Long enough for the steps before the silence, on a busy machine too. */
+    private static final int EXPIRING_MILLIS = 5000;
     private static final int LASTING_MILLIS = 30_000;
     /** Several rounds of the reaper. */
     private static final int UNTOUCHED_MILLIS = 1000;
@@ -42,19 +43,16 @@ class PassingTimeTest {
                 burst(0, Requests.pathType(OpCode.ADD_WATCH, Requests.bytes("/p"), 1)),
                 connect(1, 1, EXPIRING_MILLIS),
                 burst(1, Requests.create(Requests.bytes("/p/e"), null, Requests.OPEN_ACL, 1)),
-                new Step.Drop(1),
-                new Step.Await(0),
+                new Step.Await(0, new Step.Drop(1)),
                 new Step.Connect(1, 1, true, LASTING_MILLIS, Step.Password.RIGHT, true, false, 0, List.of()));
-        assertShown(comparison, 5, "event type=2 state=3 path='/p/e'");
-        assertShown(comparison, 6, "timeout=0 session=0 password=16 bytes of 0");
+        assertShown(comparison, 4, "event type=2 state=3 path='/p/e'");
+        assertShown(comparison, 5, "timeout=0 session=0 password=16 bytes of 0");
     }
 
     @Test
     void aSilentConnectionIsClosedWhenItsSessionExpires() throws IOException {
-        Comparison comparison = run(
-                connect(0, 0, EXPIRING_MILLIS),
-                new Step.Await(0));
-        assertShown(comparison, 1, "slot 0 was closed by the server");
+        Comparison comparison = run(new Step.Await(0, connect(0, 0, EXPIRING_MILLIS)));
+        assertShown(comparison, 0, "slot 0 was closed by the server");
     }
 
     @Test
@@ -67,9 +65,8 @@ class PassingTimeTest {
                 burst(0, Requests.create(child, null, Requests.OPEN_ACL, 0)),
                 burst(0, Requests.read(OpCode.EXISTS, container, true)),
                 new Step.Pause(2, UNTOUCHED_MILLIS),
-                burst(0, Requests.pathVersion(OpCode.DELETE, child, -1)),
-                new Step.Await(0));
-        assertShown(comparison, 6, "event type=2 state=3 path='/p/c'");
+                new Step.Await(0, burst(0, Requests.pathVersion(OpCode.DELETE, child, -1))));
+        assertShown(comparison, 5, "event type=2 state=3 path='/p/c'");
     }
 
     @Test
@@ -78,14 +75,14 @@ class PassingTimeTest {
         byte[] child = Requests.bytes("/p/t/x");
         Comparison comparison = run(
                 connect(0, 0, LASTING_MILLIS),
-                burst(0, Requests.create(OpCode.CREATE_TTL, node, null, Requests.OPEN_ACL, 5, 300),
-                        Requests.create(child, null, Requests.OPEN_ACL, 0)),
+                burst(0, Requests.multi(OpCode.MULTI, List.of( // or it might be gone before it has a child
+                        Requests.create(OpCode.CREATE_TTL, node, null, Requests.OPEN_ACL, 5, 300),
+                        Requests.create(child, null, Requests.OPEN_ACL, 0)))),
                 burst(0, Requests.read(OpCode.EXISTS, node, true)),
                 new Step.Pause(2, UNTOUCHED_MILLIS),
                 burst(0, Requests.read(OpCode.EXISTS, node, true)),
-                burst(0, Requests.pathVersion(OpCode.DELETE, child, -1)),
-                new Step.Await(0));
-        assertShown(comparison, 6, "event type=2 state=3 path='/p/t'");
+                new Step.Await(0, burst(0, Requests.pathVersion(OpCode.DELETE, child, -1))));
+        assertShown(comparison, 5, "event type=2 state=3 path='/p/t'");
     }
 
     private static Comparison run(Step... steps) throws IOException {

@@ -90,25 +90,30 @@ final class Side implements AutoCloseable {
             return lines;
         }
         try {
-            if (step instanceof Step.Connect connect) {
-                connect(connect);
-            } else if (step instanceof Step.Burst burst) {
-                burst(burst);
-            } else if (step instanceof Step.Garbage garbage) {
-                garbage(garbage);
-            } else if (step instanceof Step.Await) {
-                await(step.slot());
-            } else if (step instanceof Step.Pause pause) {
-                sleep(pause.millis());
-            } else {
-                drop(step.slot());
-            }
+            perform(step, true);
             settle(step);
         } catch (IOException e) {
             stuck = true;
             lines.add("no answer: " + e);
         }
         return lines;
+    }
+
+    private void perform(Step step, boolean mayPing) throws IOException {
+        if (step instanceof Step.Connect connect) {
+            connect(connect);
+        } else if (step instanceof Step.Burst burst) {
+            burst(burst, mayPing);
+        } else if (step instanceof Step.Garbage garbage) {
+            garbage(garbage);
+        } else if (step instanceof Step.Await await) {
+            perform(await.cause(), false);
+            await(step.slot());
+        } else if (step instanceof Step.Pause pause) {
+            sleep(pause.millis());
+        } else {
+            drop(step.slot());
+        }
     }
 
     /** Sessions of the program, by number, closed ones included. */
@@ -199,14 +204,14 @@ final class Side implements AutoCloseable {
         }
     }
 
-    private void burst(Step.Burst step) throws IOException {
+    private void burst(Step.Burst step, boolean mayPing) throws IOException {
         RawConnection connection = slots[step.slot()];
         if (connection == null) {
             lines.add("slot " + step.slot() + " is closed");
             return;
         }
         List<Request> requests = new ArrayList<>(step.requests());
-        if (step.endsWithPing()) {
+        if (mayPing && step.endsWithPing()) {
             requests.add(Request.ping());
         }
         JuteWriter out = new JuteWriter();

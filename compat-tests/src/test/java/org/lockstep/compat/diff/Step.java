@@ -85,11 +85,14 @@ sealed interface Step {
         }
     }
 
-    /** Reads the slot until the server sends something by itself or closes the connection. */
-    record Await(int slot) implements Step {
+    /**
+     * Runs {@code cause}, then reads the slot until the server sends something by itself or closes the connection. As two steps,
+     * a quick server's event would show in the first.
+     */
+    record Await(int slot, Step cause) implements Step {
         @Override
         public String text() {
-            return "slot " + slot + ": wait for the server";
+            return cause.text() + "; then slot " + slot + ": wait for the server";
         }
     }
 

@@ -261,12 +261,7 @@ class EnsembleUpgradeTest {
         for (int index = 0; index < SERVERS; index++) {
             ServerProcess server = ensemble.server(index);
             assertTrue(server.isAlive(), server::logTail);
-            assertEquals(
-                    List.of(),
-                    server.log()
-                            .lines()
-                            .filter(line -> line.contains(" ERROR "))
-                            .toList());
+            assertEquals(List.of(), server.errors());
             ZooKeeper client = TwoEnsembles.connect(server.connectString());
             try {
                 client.sync("/");

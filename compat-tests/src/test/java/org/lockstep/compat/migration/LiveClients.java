@@ -20,7 +20,7 @@ final class LiveClients implements AutoCloseable {
     /** Asked for; servers grant 40 s unless they are told otherwise. A machine under load takes its time to start them. */
     static final int TIMEOUT_MILLIS = 180_000;
     /** A few clients must leave the processors to six servers and the tools. */
-    private static final int WRITE_PAUSE_MILLIS_MIN = 20;
+    private static final int WRITE_PAUSE_MILLIS_MIN = 80;
     private static final int PAUSE_MILLIS = 5;
 
     private final List<ZooKeeper> clients = new ArrayList<>();

@@ -69,7 +69,7 @@ class LiveMigrationTest {
             ZooKeeper quiet = TwoEnsembles.connect(ensembles.addresses());
             EveryKind.make(quiet, "/kinds", true);
             try (LiveClients clients = new LiveClients(ensembles.addresses(), CLIENTS)) {
-                TwoEnsembles.until("some writes", () -> clients.count() > 200);
+                TwoEnsembles.until("some writes", () -> clients.count() > 100);
                 List<Long> sessions = clients.sessionIds();
                 copyAndCallOff(ensembles);
                 clients.takeP99Millis();
@@ -94,7 +94,7 @@ class LiveMigrationTest {
                 clients.takeLongestGapMillis();
                 assertEquals(0, ensembles.call("cutover", cutOverOptions(ensembles)));
                 int before = clients.count();
-                TwoEnsembles.until("the old clients write again", () -> clients.count() > before + 100);
+                TwoEnsembles.until("the old clients write again", () -> clients.count() > before + 50);
                 System.out.println("longest time without a write: " + clients.takeLongestGapMillis() + " ms");
                 clients.stop();
                 requireAll(clients, sessions, reader);

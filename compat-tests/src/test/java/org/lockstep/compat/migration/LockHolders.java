@@ -15,7 +15,7 @@ import org.apache.curator.retry.RetryForever;
 
 /** Curator clients that compete for one lock, and notice if two of them hold it or one loses its session. */
 final class LockHolders implements AutoCloseable {
-    private static final int HOLD_MILLIS = 20;
+    private static final int HOLD_MILLIS = 100;
 
     private final List<CuratorFramework> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();

@@ -144,7 +144,7 @@ class OperatorsDayTest {
 
     private void moveToLockstep(LiveClients clients) throws Exception {
         run("zkEnsemble.sh", "start", "-p", Integer.toString(port), "-s", "maxSessionTimeout=" + SESSION_MILLIS,
-                "-s", "failureTimeout=6000", "-s", "slowTimeout=30000", "-s", "lagTimeout=off", "-s",
+                "-s", "failureTimeout=6000", "-s", "slowTimeout=30000", "-s", "lagTimeout=off", "-s", "heartbeatMillis=125", "-s",
                 "DigestAuthenticationProvider.superDigest=" + TwoEnsembles.SUPER_DIGEST, "-s", "extendedTypesEnabled=true", lockstep.toString());
         begin("zkMigrate.sh", "--from", apache.connectString(), "--to", young);
         TwoEnsembles.until("the copy is whole, and equal", () -> {

@@ -135,9 +135,7 @@ class StandaloneUpgradeTest {
         Release.installThisBuild(options).set("featureLevel", "2");
         assertSurvivesRestart(false);
         TwoEnsembles.until("feature level 2 is active", () -> Release.metric(server, "zk_feature_level") == 2);
-        assertEquals(
-                List.of(),
-                server.log().lines().filter(line -> line.contains(" ERROR ")).toList());
+        assertEquals(List.of(), server.errors());
         client.close();
         server.stop();
         old.assertRefusesDirectory(server, options);

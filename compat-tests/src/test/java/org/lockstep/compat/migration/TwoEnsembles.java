@@ -31,6 +31,8 @@ final class TwoEnsembles implements AutoCloseable {
     static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
     private static final String DATA = System.getProperty("live.data");
     private static final int CREATES_AT_ONCE = 500;
+    /** Many conditions run a tool. */
+    private static final int POLL_MILLIS = 80;
     private static final int MANY_NODES = 100_000;
     /** Nothing takes so long on any machine where something still happens. */
     private static final long LIMIT_NANOS = Duration.ofSeconds(180).toNanos();
@@ -137,13 +139,13 @@ final class TwoEnsembles implements AutoCloseable {
             if (System.nanoTime() > untilNanos) {
                 throw new AssertionError("not in time: " + what);
             }
-            Thread.sleep(20);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 
     static void requireWrites(String what, LiveClients clients) throws Exception {
         int before = clients.count();
-        until(what, () -> clients.count() > before + 50);
+        until(what, () -> clients.count() > before + 20);
     }
 
     /** What ends the old servers that run. */

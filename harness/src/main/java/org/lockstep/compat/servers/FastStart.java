@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  */
 public final class FastStart {
     private static final String DIRECTORY = System.getProperty("servers.fastStart");
+    private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
     private static final int TRIAL_HEAP_MEGABYTES = 512;
     /** For all servers that this JVM starts: {@code -Dservers.jvmFlags=FLAG,...}. Those of {@link ServerOptions} outweigh them. */
     private static final List<String> JVM_FLAGS = Stream.of(System.getProperty("servers.jvmFlags", "").split(","))
@@ -90,8 +91,12 @@ public final class FastStart {
                 tryStart(jars, directory, archive, trial);
             }
             // At a random address, each JVM would rewrite most pages of the archive.
-            return new FastStart(jars, List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds=off",
+            List<String> flags = new ArrayList<>(List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds=off",
                     "-Xlog:class+path=off", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
+            if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
+                flags.add("-XX:+UseTransparentHugePages");
+            }
+            return new FastStart(jars, flags);
         }
     }
 

@@ -60,9 +60,12 @@ public final class ServerOptions {
         return this;
     }
 
-    /** For an ensemble in which nobody is meant to fail: a busy machine does not pass for a dead or lagging server. */
+    /**
+     * For an ensemble in which nobody is meant to fail: a busy machine does not pass for a dead or lagging server. Such servers
+     * need fewer heartbeats, which saves processor time.
+     */
     public ServerOptions patient() {
-        return set("failureTimeout", "6000").set("slowTimeout", "30000").set("lagTimeout", "off");
+        return set("failureTimeout", "6000").set("slowTimeout", "30000").set("lagTimeout", "off").set("heartbeatMillis", "125");
     }
 
     /** For a server on loopback that is sent SIGHUP: it would not hear that when whoever has started the tests ignores it. */

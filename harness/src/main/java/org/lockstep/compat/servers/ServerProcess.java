@@ -235,6 +235,11 @@ public abstract class ServerProcess implements AutoCloseable {
         return new String(Files.readAllBytes(logFile()), StandardCharsets.UTF_8);
     }
 
+    /** The log's ERROR lines, each with the lines that continue it, such as a stack trace. */
+    public final List<String> errors() throws IOException {
+        return Stream.of(log().split("\n(?=\\d{4}-\\d\\d-\\d\\d )")).filter(entry -> entry.contains(" ERROR ")).toList();
+    }
+
     /** The last lines of the log, for a message. */
     public final String logTail() {
         try {

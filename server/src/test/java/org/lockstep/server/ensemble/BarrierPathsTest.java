@@ -60,7 +60,7 @@ class BarrierPathsTest {
     @Test
     @Tag("slow")
     void barriersHoldThroughAnObserverAndAcrossViewChanges() throws Exception {
-        configure("no-sync", OBSERVER).withObserver(OBSERVER).with("barrierPaths", "/locks");
+        configure("no-sync", OBSERVER).withObserver(OBSERVER).patient().with("barrierPaths", "/locks");
         ensemble.form();
         List<DiskSnapshot> disks = new ArrayList<>();
         try (TestClient client = ensemble.client(OBSERVER)) {

@@ -25,7 +25,7 @@ final class DiskSnapshot {
 
     /** A server that has just joined a view fsyncs on its next 25 ms tick, whatever maxUnsyncedMillis says. */
     static void letFirstFsyncPass() throws InterruptedException {
-        Thread.sleep(50);
+        Thread.sleep(1000);
     }
 
     static DiskSnapshot of(Path dataDir) throws IOException {

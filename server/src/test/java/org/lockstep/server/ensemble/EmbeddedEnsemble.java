@@ -82,7 +82,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /** Nobody is voted out for standing still some seconds. Each change of view takes seconds then: for tests that have none. */
     public EmbeddedEnsemble patient() {
-        return with("failureTimeout", "6000");
+        return with("failureTimeout", "6000").with("lagTimeout", "off");
     }
 
     /** Lets any client change the membership, down to one server. */

@@ -23,8 +23,9 @@ class GuestSessionTest {
     @Tag("slow")
     void theMembersKeepAGuestsSessionAliveUntilTheGuestStops() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 3)) {
-            ensemble.with("minSessionTimeout", "1500")
-                    .with("maxSessionTimeout", "1500")
+            ensemble.with("minSessionTimeout", "5000")
+                    .with("maxSessionTimeout", "5000")
+                    .patient()
                     .form();
             ensemble.listing(4, 1, 2, 3, 4).start(4);
             try (TestClient active = ensemble.client(4)) {

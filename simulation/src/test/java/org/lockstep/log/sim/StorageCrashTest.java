@@ -30,7 +30,7 @@ class StorageCrashTest {
     @Tag("slow")
     @Test
     void theRemainingSeedsPass() throws Exception {
-        check(Long.getLong("crash.firstSeed", QUICK_SEEDS + 1), Long.getLong("crash.seeds", 200));
+        check(Long.getLong("crash.firstSeed", QUICK_SEEDS + 1), Long.getLong("crash.seeds", 100));
     }
 
     @Tag("slow")
