@@ -76,10 +76,15 @@
     <!-- The JDK that runs the tests. .ci/slow names a newer one. -->
     <test.javaHome>${java.home}</test.javaHome>
     <test.java>${test.javaHome}/bin/java</test.java>
+    <!-- A leak's report says where the buffer was allocated. A stack trace of every later access would cost much more. -->
+    <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.leaks>
+    <test.hugePages />
     <!-- 2 GiB is enough for the largest suite. -->
-    <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} -Dio.netty.leakDetection.level=paranoid</test.jvmArgs>
+    <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} ${test.hugePages} ${test.leaks}</test.jvmArgs>
+    <!-- Servers in tests live for seconds. They skip the optimizing compiler, and the flight recorder for Netty's events. -->
+    <servers.flags>-XX:TieredStopAtLevel=1,-Dio.netty.jfr.enabled=false,-Dio.netty.leakDetection.targetRecords=0</servers.flags>
     <!-- For tests that start servers as processes. -->
-    <test.processArgs>${test.jvmArgs} -Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=-XX:TieredStopAtLevel=1,-XX:CompileThresholdScaling=4</test.processArgs>
+    <test.processArgs>${test.jvmArgs} -Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=${servers.flags}</test.processArgs>
   </properties>
 
   <dependencyManagement>
@@ -236,6 +241,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Page faults and TLB misses are expensive in virtual machines. -->
+      <id>huge-pages</id>
+      <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
+      <properties><test.hugePages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.hugePages></properties>
+    </profile>
     <profile>
       <!-- The slow tier alone. It needs root and system packages, which .ci/slow installs. -->
       <id>slow</id>

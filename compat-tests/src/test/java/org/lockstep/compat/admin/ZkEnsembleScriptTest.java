@@ -93,7 +93,8 @@ class ZkEnsembleScriptTest {
     @Test
     void theLifeOfAnEnsembleOfThree() throws Exception {
         int port = FreePorts.next();
-        Run start = script("start", "-p", Integer.toString(port), "-s", "fsyncPolicy=no-sync", "-s", "lagTimeout=off");
+        Run start = script("start", "-p", Integer.toString(port), "-s", "fsyncPolicy=no-sync", "-s", "lagTimeout=off",
+                "-s", "failureTimeout=6000", "-s", "heartbeatMillis=125");
         assertEquals(0, start.code(), start.toString());
         String clients = "127.0.0.1:" + port + ",127.0.0.1:" + (port + 1) + ",127.0.0.1:" + (port + 2);
         assertTrue(start.out().endsWith("connect with: bin/zkCli.sh -server " + clients + "\n"), start.toString());
@@ -136,7 +137,8 @@ class ZkEnsembleScriptTest {
     @Test
     void nobodyMayBeRestartedWhereAllAreNeeded() throws Exception {
         int port = FreePorts.next();
-        Run start = script("start", "-p", Integer.toString(port), "-s", "fsyncPolicy=no-sync", "-s", "minView=3");
+        Run start = script("start", "-p", Integer.toString(port), "-s", "fsyncPolicy=no-sync", "-s", "minView=3",
+                "-s", "failureTimeout=6000", "-s", "lagTimeout=off");
         assertEquals(0, start.code(), start.toString());
         for (String target : List.of("127.0.0.1:" + port, ensemble.resolve("1/zoo.cfg").toString())) {
             Run all = new ScriptRunner(directory, "zkStatus.sh").run(target);
