@@ -60,6 +60,7 @@ class DiskFullTest {
     @ParameterizedTest
     @EnumSource(FsyncPolicy.class)
     void aFullDiskStopsTheServerAndLosesNothing(FsyncPolicy policy) throws Exception {
+        run("mount", "-o", "remount,size=96m", mount.toString());
         ServerOptions options = new ServerOptions(scratch).set("dataDir", mount.resolve("data").toString())
                 .set("diskReserveBytes", "0");
         Recording.config(policy).forEach(options::set);

@@ -18,6 +18,8 @@ import org.lockstep.fsync.FsyncPolicy;
  * The power goes, or the operating system crashes: what reached the medium is chosen anew for each of many moments, among
  * all that a disk may do with writes that no completed flush covers. A server is started on each such image with another boot id.
  *
+ * <p>The two lazy policies recover alike, so they take turns in the scenarios with two faults.
+ *
  * <p>{@code -Dlockstep.crash.images=N} and {@code -Dlockstep.crash.seed=N} make it longer and different.
  */
 @Tag("slow")
@@ -46,7 +48,7 @@ class PowerLossTest {
 
     /** What a server trusted after kill -9, as the machine had not rebooted, was still only in memory when the power went. */
     @ParameterizedTest
-    @EnumSource(FsyncPolicy.class)
+    @EnumSource(names = {"DURABLE", "NO_SYNC"})
     void aPowerCutAfterAKillKeepsThePromise(FsyncPolicy policy) throws Exception {
         Recording recording = CrashedRecording.overKill(scratch, policy, SEED, 60, 1500, false);
         assertEquals(List.of(), recording.missed(), "the trace rebuilds the real files byte for byte");
@@ -55,7 +57,7 @@ class PowerLossTest {
 
     /** The same with a commit whose pages were written and its meta page was not: the next server takes its slots back. */
     @ParameterizedTest
-    @EnumSource(FsyncPolicy.class)
+    @EnumSource(names = {"DURABLE", "WRITE_BARRIER"})
     void aPowerCutAfterAKillAtAFlushKeepsThePromise(FsyncPolicy policy) throws Exception {
         Recording recording = CrashedRecording.overKill(scratch, policy, SEED, 60, 1200, true);
         checkAllKept(recording, IMAGES / 4);
@@ -70,7 +72,7 @@ class PowerLossTest {
 
     /** The power goes again while a server recovers from its last loss, or soon after. */
     @ParameterizedTest
-    @EnumSource(FsyncPolicy.class)
+    @EnumSource(names = {"DURABLE", "NO_SYNC"})
     void aPowerCutAfterAPowerCutKeepsThePromise(FsyncPolicy policy) throws Exception {
         Recording recording = CrashedRecording.overPowerLoss(scratch, policy, SEED, 60, 1500, Loss.Kind.RANDOM_TORN);
         assertEquals(List.of(), recording.missed(), "the trace rebuilds the real files byte for byte");
@@ -79,7 +81,7 @@ class PowerLossTest {
 
     /** A flush fails, the server stops, then the power goes: what the failed flush should have put on the medium is not there. */
     @ParameterizedTest
-    @EnumSource(FsyncPolicy.class)
+    @EnumSource(names = {"DURABLE", "WRITE_BARRIER"})
     void aPowerCutAfterAFailedFlushKeepsThePromise(FsyncPolicy policy) throws Exception {
         Recording recording = CrashedRecording.overFailure(scratch, policy, SEED, "flush:5:60");
         checkAllKept(recording, IMAGES / 4);

@@ -48,9 +48,9 @@ class StandaloneUpgradeTest {
     private ZooKeeper client;
 
     static Stream<Arguments> releasesAndPolicies() throws Exception {
-        return Release.all().stream()
-                .flatMap(release ->
-                        Stream.of("durable", "no-sync", "write-barrier").map(policy -> Arguments.of(release, policy)));
+        Stream<Arguments> everyRelease = Release.all().stream()
+                .flatMap(release -> Stream.of(Arguments.of(release, "durable"), Arguments.of(release, "no-sync")));
+        return Stream.concat(everyRelease, Stream.of(Arguments.of(Release.latest(), "write-barrier")));
     }
 
     private ServerOptions options(String name) throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongUnaryOperator;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,11 @@ class StorageCrashTest {
     private static final long QUICK_SEEDS = 30;
     private static final long MAX_SEEDS_PER_FAULT = 1000;
     private static final long MIN_RECOVERIES_PER_SEED = 8;
+    /** Where the search for a rare fault starts. It wraps around, so an outdated value only costs time. */
+    private static final Map<PlantedStorageFault, Long> FIRST_SEEDS = Map.of(
+            PlantedStorageFault.SEGMENT_IGNORES_THE_CURRENT_BATCH, 47L,
+            PlantedStorageFault.RECOVERED_SLOTS_NOT_FSYNCED, 44L,
+            PlantedStorageFault.DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK, 27L);
 
     @Test
     void noAcknowledgedWriteIsLost() throws Exception {
@@ -39,7 +45,8 @@ class StorageCrashTest {
     void aPlantedFaultIsFound(PlantedStorageFault fault) throws Exception {
         LongUnaryOperator faulty = load(fault.edits);
         Pattern symptom = Pattern.compile(fault.symptom);
-        for (long seed = 1; seed <= MAX_SEEDS_PER_FAULT; seed++) {
+        for (long i = 0; i < MAX_SEEDS_PER_FAULT; i++) {
+            long seed = (FIRST_SEEDS.getOrDefault(fault, 1L) - 1 + i) % MAX_SEEDS_PER_FAULT + 1;
             String failure = failureOf(faulty, seed);
             if (symptom.matcher(failure).find()) {
                 System.out.println(fault + ", seed " + seed + ": " + failure);
