@@ -151,13 +151,14 @@ class EmptyDiskTest {
     @Test
     @Tag("slow")
     void twoEmptyServersDoNotOutvoteASurvivorThatAnswersLate() throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).with("failureTimeout", "400");
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3);
                 LogLines log = new LogLines()) {
             ensemble.form();
             ensemble.create(3, "/old");
             ensemble.stop(3);
             stopAndWipe(ensemble, 1, 2);
 
+            ensemble.with("failureTimeout", "400");
             ensemble.with("bootstrap.expect", "2").with("bootstrap.wait", "120000");
             ensemble.start(1);
             ensemble.start(2);
