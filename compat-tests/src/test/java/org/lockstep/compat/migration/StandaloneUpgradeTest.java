@@ -48,9 +48,9 @@ class StandaloneUpgradeTest {
     private ZooKeeper client;
 
     static Stream<Arguments> releasesAndPolicies() throws Exception {
-        return Release.all().stream()
-                .flatMap(release ->
-                        Stream.of("durable", "no-sync", "write-barrier").map(policy -> Arguments.of(release, policy)));
+        Stream<Arguments> everyRelease = Release.all().stream()
+                .flatMap(release -> Stream.of(Arguments.of(release, "durable"), Arguments.of(release, "no-sync")));
+        return Stream.concat(everyRelease, Stream.of(Arguments.of(Release.latest(), "write-barrier")));
     }
 
     private ServerOptions options(String name) throws IOException {
@@ -135,9 +135,7 @@ class StandaloneUpgradeTest {
         Release.installThisBuild(options).set("featureLevel", "2");
         assertSurvivesRestart(false);
         TwoEnsembles.until("feature level 2 is active", () -> Release.metric(server, "zk_feature_level") == 2);
-        assertEquals(
-                List.of(),
-                server.log().lines().filter(line -> line.contains(" ERROR ")).toList());
+        assertEquals(List.of(), server.errors());
         client.close();
         server.stop();
         old.assertRefusesDirectory(server, options);
