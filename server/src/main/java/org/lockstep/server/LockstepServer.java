@@ -431,7 +431,7 @@ public final class LockstepServer implements AutoCloseable {
     private void begin(DataDirectory directory, LmdbState store, Recovered found, LostWrites lostWrites, ServerMembership membership,
             int formerId) {
         Future<?> reaping = onLoop(() -> {
-            desk = new Frontend(loop, replica, ConfiguredOptions.desk(config), lostWrites, metrics);
+            desk = new Frontend(loop, replica.requests(), ConfiguredOptions.desk(config), lostWrites, metrics);
             keeper = new MembershipKeeper(replica, desk, reporter, formerId);
             if (sasl != null) {
                 desk.offerSasl(sasl, sasl.helpers(), loop);
@@ -441,9 +441,6 @@ public final class LockstepServer implements AutoCloseable {
             }
             if (config.reconfigEnabled() && !config.ensemble().standalone()) {
                 desk.offerReconfig(new Reconfig(keeper::current, replica, config.standaloneEnabled() ? 2 : 1));
-            }
-            if (membership.follows()) {
-                desk.beginCutOff();
             }
             ServerFacts seen = new LiveServerFacts(() -> keeper.shownIn(config), directory, room, store, replica, desk, metrics,
                     this::clientPort);
@@ -457,7 +454,7 @@ public final class LockstepServer implements AutoCloseable {
             facts = seen;
             replica.setViewListener(new Views(keeper));
             replica.setNoteListener((serverId, note) -> noteListener.accept(serverId, note));
-            return new Reaper(loop, replica, desk::isInCharge, config.containerCheckIntervalMillis(), config.containerMaxPerMinute(),
+            return new Reaper(loop, replica.requests(), desk::isInCharge, config.containerCheckIntervalMillis(), config.containerMaxPerMinute(),
                     config.containerMaxNeverUsedIntervalMillis()).start();
         });
         SettingsWatch settings = new SettingsWatch(() -> config, replica, startNanos, directory::markFeatureLevel);
@@ -488,7 +485,8 @@ public final class LockstepServer implements AutoCloseable {
     /** Tells the desk of views, and who waits for the start of the first. */
     private final class Views implements ViewListener {
         private final ViewListener served;
-        private final ViewMetrics measured = new ViewMetrics(metrics, config.ensemble().standalone(), System::nanoTime);
+        private final ViewMetrics measured = new ViewMetrics(metrics, config.ensemble().standalone(), System::nanoTime,
+                replica.status()::role);
 
         Views(ViewListener served) {
             this.served = served;

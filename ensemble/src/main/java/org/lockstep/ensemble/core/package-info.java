@@ -2,23 +2,15 @@
  * The view-synchronous Paxos core. Sans-I/O: inputs in, effects out as data; no thread, clock, socket, file or random source
  * that was not handed in.
  *
- * <p>A process of a server goes this way, {@link org.lockstep.ensemble.core.member.EnsembleMember} holding all of it together:
- *
- * <pre>
- *   start ──► outside ──────► following ──────► joining ─────► live ─────► excluded
- *             finds the       takes the order   has the base   a member    a view was decided
- *             others, votes   from a member     of a view and  of the      without it: the next
- *             on views        (an observer      accepts it     view        process begins outside
- *             │               for ever)                        ▲
- *             └── nobody lives in a view: restart of all ──────┘
- * </pre>
+ * <p>{@link org.lockstep.ensemble.core.member.EnsembleMember} takes all inputs, and {@link org.lockstep.ensemble.core.Role} lists the
+ * roles that a process passes through.
  *
  * <p>This package has the words that core and drivers share: messages, effects, records, and the interfaces to log and transport.
  * Drivers use these and {@code member}. Each package below knows only those that follow it here:
  *
  * <table>
  * <caption>Where to find what</caption>
- * <tr><td>{@code member}</td><td>the phases above, and all inputs</td></tr>
+ * <tr><td>{@code member}</td><td>changes of role, and all inputs</td></tr>
  * <tr><td>{@code following}</td><td>who is outside</td></tr>
  * <tr><td>{@code election}</td><td>voting on the next view, and joining it</td></tr>
  * <tr><td>{@code steady}</td><td>life in a view</td></tr>

@@ -14,6 +14,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Trim;
@@ -460,18 +461,8 @@ final class SimNode {
             queue.add(new Effect.Stage(new Message.Transfer(own.ballot(), own.attempt(), own.value(), copied(own.value().trim()))), process);
         } else if (effect instanceof Effect.Stage stage && !canStage(stage.transfer())) {
             following.fetchToJoin(stage.transfer().value().source().serverId(), process);
-        } else if (effect instanceof Effect.Excluded excluded) {
-            leave(excluded);
-        } else if (effect instanceof Effect.Standby) {
-            if (core.serves() && core.standing().view() == null) {
-                throw new SimulationFailure(self + " serves as standby, but has no view to show in its status");
-            }
-            servesOutside = true;
-            reads.drop(); // they go through the log now, which the replica's simulator checks
-        } else if (effect instanceof Effect.CutOff cut) {
-            servesOutside = core.view() == null && !cut.value();
-            reads.drop();
-            simulation.clients().cutOff(serverId, cut.value());
+        } else if (effect instanceof Effect.RoleChanged change) {
+            changeRole(change);
         } else if (effect instanceof Effect.Peers) {
             simulation.trace(serverId, "knows others", 0); // whom a message does not concern drops it
         } else if (effect instanceof Effect.Note note) {
@@ -521,8 +512,22 @@ final class SimNode {
         }
     }
 
-    private void leave(Effect.Excluded excluded) {
-        simulation.trace(serverId, "is out of view", excluded.view().viewId());
+    private void changeRole(Effect.RoleChanged change) {
+        Role role = change.role();
+        simulation.traceNote(serverId, "is " + role.label() + ": " + change.cause());
+        if (role instanceof Role.Excluded excluded) {
+            leave(excluded);
+        } else if (change.leavesView()) {
+            servesOutside = true;
+            reads.drop(); // they go through the log now, which the replica's simulator checks
+        } else if (!change.joinsView() && role.servesClients() != change.previous().servesClients()) {
+            servesOutside = role.servesClients() && !role.isInView();
+            reads.drop();
+            simulation.clients().cutOff(serverId, !role.servesClients());
+        }
+    }
+
+    private void leave(Role.Excluded excluded) {
         kill(false);
         exclusions = excluded.exclusions();
         simulation.after(SimConfig.MILLI, this::start);
@@ -641,7 +646,7 @@ final class SimNode {
         simulation.settings().checkMember(serverId, begin.view());
         if (begin.fromDisk()) {
             simulation.checker().onStateFollowed(self, applied, disk.base());
-            if (servesOutside && begin.keepsClients()) {
+            if (servesOutside) {
                 keepClients(begin.view().viewId());
             } else {
                 dropClients();

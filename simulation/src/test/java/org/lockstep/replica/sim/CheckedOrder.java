@@ -65,7 +65,7 @@ final class CheckedOrder implements InvocationHandler {
         } else if (method.getName().equals("setAroundDelivery")) {
             arguments[1] = checkedDelivery((Runnable) arguments[1]);
         }
-        return Proxies.pass(replica, method, arguments);
+        return Proxies.pass(replica.requests(), method, arguments);
     }
 
     private Runnable checkedDelivery(Runnable after) {

@@ -8,8 +8,8 @@ import org.lockstep.replica.sim.FaultSearch.Mode;
  * there instead; then the violation that must expose it, and a seed that does.
  */
 enum PlantedFault {
-    EFFECT_BEFORE_ITS_RECORD("Incarnation", "if (send.afterRecord() <= storedUpTo) {\n                send(send);",
-            "if (true) {\n send(send);", "and has (stored nothing|not stored it)", 1),
+    EFFECT_BEFORE_ITS_RECORD("NetworkEffects", "if (send.afterRecord() <= storedUpTo) {", "if (true) {",
+            "and has (stored nothing|not stored it)", 1),
     REPLY_BEFORE_THE_APPLY("Applier", "if (!applyCommand(turn)) {\n                    return false;\n                }\n"
             + "                commandApplied();",
             "if (command.opcode == OpCode.SET_DATA && !state.isHalfApplied()) {\n commandApplied();\n applyCommand(Turn.ENDLESS);\n }"

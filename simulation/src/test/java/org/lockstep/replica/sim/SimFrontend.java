@@ -41,9 +41,6 @@ final class SimFrontend {
         this.frontend = SimFrontends.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
                 simulation.config().seed() % TIGHT_SEEDS == 0);
         this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
-        if (machine.isObserver()) {
-            frontend.beginCutOff();
-        }
         replica.setViewListener(Proxies.of(ViewListener.class, (proxy, method, arguments) -> {
             if (method.getName().equals("viewBegan")) {
                 boolean wasMember = isMember && frontend.isServing();
