@@ -131,8 +131,6 @@ public final class Frontend implements Reception, ViewListener {
     private @Nullable ProviderAuth providers;
     private @Nullable Reconfigurations reconfigurations;
     private @Nullable Drain drain;
-    private @Nullable EnsembleView view;
-    private boolean cutOff;
     private long unservedSinceMillis;
     private boolean inBurst;
     private boolean burstHasWrites;
@@ -303,15 +301,9 @@ public final class Frontend implements Reception, ViewListener {
 
     // ---- the ensemble
 
-    /** To be called before an observer's first view: it serves nobody until it hears that it is not cut off. */
-    public void beginCutOff() {
-        cutOff = true;
-    }
-
     @Override
     public void viewBegan(EnsembleView newView) {
         boolean wasServing = isServing();
-        view = newView;
         sessions.viewBegan(newView);
         if (reconfigurations != null) {
             reconfigurations.tick();
@@ -323,10 +315,6 @@ public final class Frontend implements Reception, ViewListener {
 
     @Override
     public void cutOff(boolean value) {
-        if (value == cutOff) {
-            return;
-        }
-        cutOff = value;
         if (value) {
             warnOfClosing("Lost contact with a majority of the servers");
             unservedSinceMillis = clock.nowMillis();
@@ -340,21 +328,20 @@ public final class Frontend implements Reception, ViewListener {
     @Override
     public void excluded() {
         warnOfClosing("No longer in the view");
-        view = null;
-        cutOff = false;
         unservedSinceMillis = clock.nowMillis();
         sessions.leaveView();
         closeConnections();
     }
 
     private void warnOfClosing(String memberReason) {
+        EnsembleView view = sessions.view();
         String reason = view == null || view.isMember() ? memberReason : "No longer following the log closely enough to serve";
         LOG.warn("{}: closed {} connections, clients must reconnect to another server", reason, connections.size());
     }
 
     /** Whether clients can have sessions that write. */
     public boolean isServing() {
-        return view != null && !cutOff;
+        return sessions.view() != null && order.role().servesClients();
     }
 
     /** Whether only read-only clients are served. */
@@ -365,7 +352,7 @@ public final class Frontend implements Reception, ViewListener {
 
     /** Whether this server runs the tasks that must be done once in the ensemble. */
     public boolean isInCharge() {
-        return view != null && !cutOff && view.rank() == 0;
+        return isServing() && sessions.view().rank() == 0;
     }
 
     /** Whether requests that add data are refused, because this server's disk or another's is nearly full. */

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.frontend.config.AuthRules;
 import org.lockstep.frontend.config.ClientLimits;
 import org.lockstep.frontend.config.FrontendOptions;
@@ -93,6 +94,7 @@ final class FrontendRig implements AutoCloseable {
 
     /** One of the servers: its place in the order, its state, its frontend. */
     final class Server implements RequestOrder, AppliedRequest {
+        private Role role = Role.STARTING;
         final int id;
         final StateMachine state = new StateMachine(new EmptyBase(), StateOptions.DEFAULTS);
         final LostWrites lostWrites = LostWrites.decode(null);
@@ -204,16 +206,22 @@ final class FrontendRig implements AutoCloseable {
         }
 
         void beginCutOff() {
-            run(frontend::beginCutOff);
+            run(() -> role = Role.CUT_OFF);
         }
 
         void cutOff(boolean value) {
-            run(() -> frontend.cutOff(value));
+            run(() -> {
+                role = value ? Role.CUT_OFF : Role.MEMBER;
+                frontend.cutOff(value);
+            });
         }
 
         /** It served from outside the view, and does so no more: what it had submitted is still ordered, and comes back. */
         void endServing() {
-            run(frontend::excluded);
+            run(() -> {
+                role = new Role.CatchingUp(false);
+                frontend.excluded();
+            });
         }
 
         /** Its process is out of the view: what it had submitted is forgotten, and it will come back as another one. */
@@ -223,8 +231,19 @@ final class FrontendRig implements AutoCloseable {
                 held.clear();
                 holding = false;
                 incarnation++;
+                role = new Role.Excluded(0);
                 frontend.excluded();
             });
+        }
+
+        private void viewBegan(Role next, List<MemberId> members) {
+            role = role.equals(Role.CUT_OFF) ? role : next;
+            frontend.viewBegan(new EnsembleView(viewId, self(), members));
+        }
+
+        @Override
+        public Role role() {
+            return role;
         }
 
         @Override
@@ -399,9 +418,9 @@ final class FrontendRig implements AutoCloseable {
             deliver();
             servers.forEach(server -> server.state.beginView(viewId, 0)); // who is outside learns it too
             for (Server member : members) {
-                member.frontend.viewBegan(new EnsembleView(viewId, member.self(), ids));
+                member.viewBegan(Role.MEMBER, ids);
             }
-            observers.forEach(observer -> observer.frontend.viewBegan(new EnsembleView(viewId, observer.self(), ids)));
+            observers.forEach(observer -> observer.viewBegan(Role.OBSERVER, ids));
         });
         settle();
     }

@@ -7,7 +7,9 @@ import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.state.BatchWriter;
@@ -30,7 +32,7 @@ public final class ScriptedReads {
     public void joinView() {
         UUID first = new UUID(0, 1);
         UUID second = new UUID(0, 2);
-        reads.servesOutside(false);
+        reads.roleChanged(Role.MEMBER);
         reads.viewBegan(new ViewRecord(
                 1,
                 new UUID(1, 1),
@@ -42,7 +44,7 @@ public final class ScriptedReads {
     }
 
     public void leaveView() {
-        reads.servesOutside(true);
+        reads.roleChanged(new Role.Standby(StandbyReason.STALLED));
     }
 
     public void setLeased(boolean value) {

@@ -1,7 +1,10 @@
 package org.lockstep.replica;
 
+import java.util.List;
+import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.disk.LogSide;
@@ -31,24 +34,24 @@ final class CurrentView {
     private final LostWrites lostWrites;
     private final LogSide log;
     private final FreshReads freshReads;
+    private final AppliedRole role;
     private final long zxidsPerView;
     private ViewListener listener = NOBODY;
-    private ViewRecord record;
+    private ViewRecord latest;
     private int rank;
     private boolean changing;
     private int unkept;
-    private EnsembleView followed;
-    private boolean servesOutside;
 
     /** @param zxidsPerView requests ordered in one view before it gives way to the next */
     CurrentView(StateMachine state, Applier applier, Barriers barriers, LostWrites lostWrites, LogSide log,
-            FreshReads freshReads, long zxidsPerView) {
+            FreshReads freshReads, AppliedRole role, long zxidsPerView) {
         this.state = state;
         this.applier = applier;
         this.barriers = barriers;
         this.lostWrites = lostWrites;
         this.log = log;
         this.freshReads = freshReads;
+        this.role = role;
         this.zxidsPerView = zxidsPerView;
     }
 
@@ -58,7 +61,12 @@ final class CurrentView {
 
     /** The view that this process is a live member of; null without one. */
     ViewRecord record() {
-        return record;
+        return role.get().isInView() ? latest : null;
+    }
+
+    /** The view that this process is a member of, or has followed last; null before the first. */
+    ViewRecord latest() {
+        return latest;
     }
 
     /** This member's rank; says nothing without a view. */
@@ -68,7 +76,7 @@ final class CurrentView {
 
     /** Whether this process is the only member. */
     boolean isAlone() {
-        return record != null && record.members().size() == 1;
+        return record() != null && latest.members().size() == 1;
     }
 
     /** The end of everything that belongs to the views up to {@code viewId}. */
@@ -76,43 +84,19 @@ final class CurrentView {
         return new Position(viewId, Long.MAX_VALUE, 0);
     }
 
-    /** Whether this voter serves clients from outside the view. */
-    boolean servesOutside() {
-        return servesOutside;
-    }
-
-    /** This member is not in {@code next}, and keeps its clients. */
-    void standBy(ViewRecord next, MemberId self) {
-        record = null;
-        changing = false;
-        servesOutside = true;
-        freshReads.servesOutside(true);
-        standsIn(next, self, false);
-    }
-
-    /** A view is to begin here from the disk at feature level 1, where members may order again what this server has forwarded. */
-    void endServingOutside() {
-        if (servesOutside) {
-            serveOutside(false);
-            barriers.drop();
-        }
-    }
-
-    /** A view begins with {@code self} as a member; its base is applied. */
+    /** A view begins with {@code self} as a member; its base is applied. A process that joins changes its role next. */
     void begin(ViewRecord next, MemberId self) {
         barriers.release(endOf(next.viewId() - 1));
         applier.view(next);
-        record = next;
+        latest = next;
         rank = next.rankOf(self);
-        if (servesOutside) {
-            servesOutside = false;
-            freshReads.servesOutside(false);
-        }
         freshReads.viewBegan(next);
         changing = false;
-        LOG.info("View {} begins: servers {}, this is server {} of rank {}", next.viewId(),
-                next.members().stream().map(MemberId::serverId).toList(), self.serverId(), rank);
-        listener.viewBegan(new EnsembleView(next.viewId(), self, next.members()));
+        LOG.info("View {} begins: servers {}, this is server {} of rank {}, because {}", next.viewId(),
+                next.members().stream().map(MemberId::serverId).toList(), self.serverId(), rank, role.cause());
+        if (role.get().isInView()) {
+            announce(self);
+        }
     }
 
     /**
@@ -133,62 +117,73 @@ final class CurrentView {
     }
 
     /** A view begins in what a member feeds this process, which is not in it. */
-    void follow(ViewRecord next, MemberId self, boolean observer) {
+    void follow(ViewRecord next, MemberId self) {
         applier.view(next);
         barriers.release(endOf(next.viewId() - 1));
-        standsIn(next, self, observer);
+        standsIn(next, self);
     }
 
-    /** What an observer has applied, or a voter that serves as one, stands in this view. */
-    void standsIn(ViewRecord next, MemberId self, boolean observer) {
+    /** What this process has applied from outside stands in this view. */
+    void standsIn(ViewRecord next, MemberId self) {
+        latest = next;
+        if (role.get().servesClients()) {
+            announce(self);
+        }
+    }
+
+    /** Applies a change of role other than an exclusion, and tells the listener what it means for the clients. */
+    void changeRole(Effect.RoleChanged change, MemberId self) {
+        role.apply(change);
+        Role now = change.role();
+        freshReads.roleChanged(now);
+        if (change.leavesView()) {
+            latest = change.decided();
+            announce(self);
+        } else if (change.joinsView()) {
+            announce(self);
+        } else if (now.servesClients() != change.previous().servesClients()) {
+            if (now.isInView()) {
+                listener.cutOff(!now.servesClients());
+            } else if (now.servesClients()) {
+                announce(self);
+            } else {
+                listener.excluded();
+            }
+        }
+    }
+
+    private void announce(MemberId self) {
         // A view that ended before it began here may name this process.
-        followed = new EnsembleView(next.viewId(), self, next.members().stream().filter(member -> !member.equals(self)).toList());
-        if (observer || servesOutside) {
-            listener.viewBegan(followed);
-        }
+        List<MemberId> members = role.get().isInView() ? latest.members()
+                : latest.members().stream().filter(member -> !member.equals(self)).toList();
+        listener.viewBegan(new EnsembleView(latest.viewId(), self, members));
     }
 
-    /** This voter is kept out of the view, and serves clients as an observer does from now on, or does so no more. */
-    private void serveOutside(boolean value) {
-        if (value == servesOutside) {
-            return;
-        }
-        servesOutside = value;
-        freshReads.servesOutside(value);
-        if (value) {
-            LOG.info("This server serves clients from outside view {}: it is a guest or a standby", followed.viewId());
-            listener.viewBegan(followed);
-        } else {
-            listener.excluded();
-        }
+    /** This incarnation is over. */
+    void leave(Role.Excluded excluded, String cause) {
+        role.end(excluded, cause);
+        dropClients();
     }
 
-    /** This process hears too few of the others, or enough again. */
-    void cutOff(boolean value, boolean observer) {
-        if (record == null && !observer) {
-            serveOutside(!value);
-        } else {
-            listener.cutOff(value);
-        }
+    /** The replica has failed. */
+    void abandon() {
+        role.abandon();
+        dropClients();
     }
 
-    /** This process is out of it. */
-    void leave() {
-        record = null;
+    private void dropClients() {
         freshReads.left();
-        servesOutside = false;
-        changing = false;
         listener.excluded();
     }
 
     /** Near the end of a view's zxids the next view is asked for, and what gathers goes there. */
     boolean zxidsAreUsedUp(int inFlight, EnsembleMember core) {
-        if (record == null || (state.lastZxid() & COUNTER_MASK) + inFlight <= zxidsPerView) {
+        if (record() == null || (state.lastZxid() & COUNTER_MASK) + inFlight <= zxidsPerView) {
             return false;
         }
         if (!changing) {
             changing = true;
-            LOG.info("The zxids of view {} are exhausted: requesting a new view", record.viewId());
+            LOG.info("The zxids of view {} are exhausted: requesting a new view", latest.viewId());
             core.planViewChange();
         }
         return true;

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
@@ -18,24 +17,20 @@ import org.lockstep.replica.digest.DigestCheck;
 final class DigestHost implements DigestCheck.Host {
     private static final String REPORT_KEY = "digests";
 
-    private final Replica replica;
-    private final ReplicaResources resources;
-    private final IntSupplier serverId;
+    private final ReplicaParts parts;
 
-    DigestHost(Replica replica, ReplicaResources resources, IntSupplier serverId) {
-        this.replica = replica;
-        this.resources = resources;
-        this.serverId = serverId;
+    DigestHost(ReplicaParts parts) {
+        this.parts = parts;
     }
 
     @Override
     public int serverId() {
-        return serverId.getAsInt();
+        return parts.core().self().serverId();
     }
 
     @Override
     public List<Integer> memberIds() {
-        ViewRecord view = replica.decided();
+        ViewRecord view = parts.status.decided();
         return view == null
                 ? List.of()
                 : view.members().stream().map(MemberId::serverId).toList();
@@ -43,28 +38,28 @@ final class DigestHost implements DigestCheck.Host {
 
     @Override
     public boolean isLive() {
-        return replica.view() != null;
+        return parts.status.view() != null;
     }
 
     @Override
     public boolean isOnlyVoter() {
-        ViewRecord view = replica.view();
+        ViewRecord view = parts.status.view();
         return view != null && view.voters().size() == 1;
     }
 
     @Override
     public void publish(String report) {
-        replica.announce(REPORT_KEY, report);
+        parts.settings.announce(REPORT_KEY, report);
     }
 
     @Override
     public Map<Integer, String> reports() {
-        Set<Integer> others = new TreeSet<>(resources.otherServerIds());
+        Set<Integer> others = new TreeSet<>(parts.resources.otherServerIds());
         others.addAll(memberIds());
         others.remove(serverId());
         Map<Integer, String> reports = new TreeMap<>();
         for (int id : others) {
-            ServerSettings settings = replica.announced(id);
+            ServerSettings settings = parts.settings.announced(id);
             String report = settings == null ? null : settings.details().get(REPORT_KEY);
             if (report != null) {
                 reports.put(id, report);
@@ -75,11 +70,11 @@ final class DigestHost implements DigestCheck.Host {
 
     @Override
     public void checkpoint() {
-        replica.checkpoint();
+        parts.background.checkpoint();
     }
 
     @Override
     public void diverged(Position at, List<Integer> fromServerIds) {
-        replica.fail("the comparison of states failed", new StateDiffersException(at, fromServerIds));
+        parts.fatal.onFatal("the comparison of states failed", new StateDiffersException(at, fromServerIds));
     }
 }

@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.UnappliedWrites;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -235,13 +236,15 @@ public final class FreshReads {
     }
 
     /**
-     * This voter serves clients although it is in no view, or does so no more. No write waits for it, so it cannot know what it
-     * lacks: each read goes behind a marker through the order. So do the reads that were waiting in the view.
+     * No write waits for a standby or a guest, so it cannot know what it lacks: each read goes behind a marker through the order. So
+     * do the reads that were waiting in the view.
      */
-    void servesOutside(boolean value) {
-        outside = value && !local;
-        leftView |= outside;
-        markerIsUnsent = false;
+    void roleChanged(Role role) {
+        if (outside != (role.readsBehindMarker() && !local)) {
+            outside = !outside;
+            leftView |= outside;
+            markerIsUnsent = false;
+        }
     }
 
     /** Out of every view. The clients are dropped. */

@@ -1,7 +1,6 @@
 package org.lockstep.replica;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.BulkReceiver;
@@ -10,14 +9,13 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.Row;
-import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.BaseTransfers;
+import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.clock.ClockExchange;
-import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
@@ -26,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One incarnation of this server in the ensemble: hands the core what comes, and does what it asks, in order. Everything runs on
- * the main event loop.
+ * One incarnation of this server in the ensemble: hands the core what comes, and passes each effect to the executor of its
+ * family. Everything runs on the main event loop.
  *
  * <p>A <b>turn</b> begins at the end of a round of the event loop in which something came. First what concerns peers and the log
  * is done, since others wait for it; the slots that became stable are applied when the own row has left.
  */
-final class Incarnation implements TransportListener {
+final class Incarnation implements TransportListener, Effect.Families {
     private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
     private static final int OWED_MILLIS = 1;
     /** After so long others get their turn: peers above all, who would take this server for dead. */
@@ -40,65 +38,19 @@ final class Incarnation implements TransportListener {
     /** With so much stable and not applied no more is taken into the log, so that the others slow down. */
     private static final long STABLE_BYTES_MAX = 16 << 20;
 
-    /** What the effects mean to the server behind the core. Called on the main event loop, from within a turn. */
-    interface Host {
-        /** A turn begins: what waits to be sent may be submitted. Called again whenever the window may have opened. */
-        void offer();
-
-        /** Whether {@code effect}, the next to be performed, can be now; if not, a turn is scheduled when it can. */
-        boolean isReadyFor(Effect effect);
-
-        /** The effect is one about the order, or the state, or what clients are told. */
-        void perform(Effect effect);
-
-        /** Applies a slot that is stable; false when {@code turn} has ended before it: it is delivered again then. */
-        boolean deliver(Slot slot, boolean isOwn, Turn turn);
-
-        /** Others are served before the rest of what is stable is applied. */
-        void rests();
-
-        /** All that could be applied is: replies may leave. */
-        void turnDone();
-
-        /** This incarnation is over: it sends, takes and answers nothing any more. */
-        void excluded(Effect.Excluded effect);
-
-        /**
-         * Slots for the log. True when it is done with them on return, else {@link #logDone(List)} tells; {@link #secured} hears
-         * before that when they are secured and not flushed yet. The list is reused.
-         */
-        boolean secure(List<Effect> slots);
-
-        /** The own row goes out to another member. */
-        void told(Row row);
-
-        /** Whether what a follower is fed can be taken. What is passed over comes again, as it is not acknowledged. */
-        boolean takesFeeds();
-
-        /** Other effects that concern the log, behind the slots. The list is reused. */
-        void addToLog(List<Effect> effects);
-
-        /** The log has done this effect; before the core hears of it. */
-        void logDone(Effect effect);
-    }
-
     private final MainLoop loop;
     private final EnsembleMember core;
     private final ClockExchange clocks;
-    private final Host host;
+    private final ReplicaParts parts;
+    private final NetworkEffects network;
+    private final FollowedCopy followed;
     private final FatalHandler fatal;
-    private final List<Effect> secures = new ArrayList<>();
-    private final List<Effect> records = new ArrayList<>();
-    private final ArrayDeque<Effect> later = new ArrayDeque<>();
-    private final ArrayDeque<Effect.Send> gated = new ArrayDeque<>();
+    private final ArrayDeque<Effect.Apply> later = new ArrayDeque<>();
     private final Runnable turnTask = this::onPolled;
     private final Runnable payTask = this::payRows;
     private final Runnable wakeTask = this::wake;
     private final Supplier<Turn> turns;
-    private Transport transport;
-    private BaseTransfers transfers;
     private Runnable endTicks;
-    private long storedUpTo;
     private boolean turnScheduled;
     private boolean turnDue;
     private boolean inTurn;
@@ -109,23 +61,22 @@ final class Incarnation implements TransportListener {
     private int beginningViews;
     /** Effects in {@link #later} by which this process leaves the view, or joins it. */
     private int transitions;
-    private boolean unflushed;
     private boolean over;
 
-    Incarnation(MainLoop loop, EnsembleMember core, EnsembleClock clock, SkewLog skewLog, Host host, FatalHandler fatal) {
-        this.loop = loop;
+    Incarnation(ReplicaParts parts, EnsembleMember core, FollowedCopy followed, SkewLog skewLog) {
+        this.parts = parts;
+        this.loop = parts.loop;
         this.turns = loop.newTurns();
         this.core = core;
-        this.clocks = new ClockExchange(clock, skewLog, core.self().serverId(), core::countedVoterIds, this::sendClockMessage);
-        this.host = host;
-        this.fatal = fatal;
+        this.followed = followed;
+        this.network = new NetworkEffects(core, parts.freshReads, () -> loop.schedule(payTask, OWED_MILLIS));
+        this.clocks = new ClockExchange(parts.clock, skewLog, core.self().serverId(), core::countedVoterIds, network::sendClockMessage);
+        this.fatal = parts.fatal;
     }
 
     /** Begins with its connections, which report to this object already; null when nobody else is there. */
-    void start(Transport connections, BaseTransfers moving) {
-        transport = connections;
-        transfers = moving;
-        transfers.start(connections);
+    void start(Transport connections, BaseTransfers transfers) {
+        network.start(connections, transfers);
         loop.execute(this::tick);
         endTicks = loop.repeat(this::tick, core.tickMillis());
     }
@@ -134,12 +85,21 @@ final class Incarnation implements TransportListener {
         return core;
     }
 
-    /** Whether this process is a live member of a view. */
-    boolean isLive() {
-        return !over && core.view() != null;
+    NetworkEffects network() {
+        return network;
     }
 
-    /** Whether the core has left the view or joined it, and the host has not followed yet. */
+    /** What this incarnation has stored of the log while it was outside the view. */
+    FollowedCopy followed() {
+        return followed;
+    }
+
+    /** Whether this process is a live member of a view. */
+    boolean isLive() {
+        return !over && core.role().isInView();
+    }
+
+    /** Whether the core has left the view or joined it, and the applied role has not followed yet. */
     boolean isInTransition() {
         return transitions > 0;
     }
@@ -164,16 +124,12 @@ final class Incarnation implements TransportListener {
         if (endTicks != null) {
             endTicks.run();
         }
-        if (transfers != null) {
-            transfers.end();
-        }
-        secures.clear();
-        records.clear();
+        network.end();
+        parts.logEffects.clear();
         later.clear();
         stableBytes = 0;
         beginningViews = 0;
         transitions = 0;
-        gated.clear();
     }
 
     // ---- inputs
@@ -183,12 +139,13 @@ final class Incarnation implements TransportListener {
             return;
         }
         try {
-            if (transport != null && core.decided() != null) {
-                transport.setFeatureLevel(core.decided().featureLevel());
+            if (core.decided() != null) {
+                network.setFeatureLevel(core.decided().featureLevel());
             }
             clocks.tick();
             core.tick(loop.nanoTime());
             turn();
+            parts.stall.tick();
         } catch (Throwable e) {
             fatal.onFatal("the ensemble's timer failed", e);
         }
@@ -196,15 +153,20 @@ final class Incarnation implements TransportListener {
 
     @Override
     public void onMessage(MemberId from, Message message) {
-        if (!over && message instanceof Message.Feed feed && (isInTransition() || !host.takesFeeds())) {
+        if (!over && message instanceof Message.Feed feed && !takesFeeds()) {
             core.skip(from, feed);
         } else if (!over) {
-            if (message instanceof Message.Follow && transfers != null && isLive()) {
-                transfers.followRequested();
+            if (message instanceof Message.Follow && network.transfers() != null && isLive()) {
+                network.transfers().followRequested();
             }
             hear(from, message);
             scheduleTurn();
         }
+    }
+
+    /** A feed that is passed over comes again, as it is not acknowledged. */
+    private boolean takesFeeds() {
+        return !isInTransition() && !isBehind() && !parts.medium.isBehind() && !followed.isBehind() && !parts.held.isHolding();
     }
 
     private void hear(MemberId from, Message message) {
@@ -241,8 +203,8 @@ final class Incarnation implements TransportListener {
                     clocks.query(serverId);
                 }
                 core.connection(serverId, up);
-                if (up && transfers != null) {
-                    transfers.connected(serverId);
+                if (up && network.transfers() != null) {
+                    network.transfers().connected(serverId);
                 }
             } catch (Throwable e) {
                 fatal.onFatal("handling a connection event for server " + serverId + " failed", e);
@@ -265,7 +227,7 @@ final class Incarnation implements TransportListener {
 
     @Override
     public BulkReceiver onBulk(MemberId from, byte[] head, BulkReceiver.Stream stream) {
-        return over || transfers == null ? null : transfers.onBulk(from, head, stream);
+        return over || network.transfers() == null ? null : network.transfers().onBulk(from, head, stream);
     }
 
     /** The log has these slots; under {@code durable} they may have to be flushed yet. */
@@ -278,39 +240,6 @@ final class Incarnation implements TransportListener {
         }
         if (!inTurn) {
             scheduleTurn();
-        }
-    }
-
-    /** The log has done these, in order. */
-    void logDone(List<Effect> effects) {
-        if (over) {
-            return;
-        }
-        for (int i = 0; i < effects.size(); i++) {
-            logDone(effects.get(i));
-        }
-    }
-
-    private void logDone(Effect effect) {
-        host.logDone(effect);
-        if (effect instanceof Effect.Secure secure) {
-            core.flushed(secure.slot().position());
-        } else if (effect instanceof Effect.Flush flush) {
-            core.flushed(flush.viewId(), flush.upTo());
-        } else if (effect instanceof Effect.FlushAll all) {
-            core.flushedAll(all.token());
-        } else if (effect instanceof Effect.Store store) {
-            recordStored(store.recordNumber());
-        } else if (effect instanceof Effect.Install install) {
-            recordStored(install.recordNumber());
-        }
-    }
-
-    private void recordStored(long number) {
-        storedUpTo = Math.max(storedUpTo, number);
-        core.recordStored(number);
-        while (!over && !gated.isEmpty() && gated.peek().afterRecord() <= storedUpTo) {
-            send(gated.poll());
         }
     }
 
@@ -367,14 +296,12 @@ final class Incarnation implements TransportListener {
         inTurn = true;
         try {
             do {
-                host.offer();
+                parts.requests.offerBatches();
                 performAll();
                 flushPeers();
                 applyLater();
             } while (!over && (!core.effects().list().isEmpty() || canApply()));
-            if (!over) {
-                flushPeers();
-            }
+            flushPeers();
         } finally {
             inTurn = false;
         }
@@ -386,10 +313,10 @@ final class Incarnation implements TransportListener {
         boolean more = true;
         while (more && !over) {
             for (int i = 0; i < asked.size(); i++) {
-                perform(asked.get(i));
+                asked.get(i).sortInto(this);
             }
             core.effects().clear();
-            handToLog();
+            parts.logEffects.handOver();
             if (asked.isEmpty() && !over) {
                 core.endTurn();
             }
@@ -397,113 +324,56 @@ final class Incarnation implements TransportListener {
         }
     }
 
-    private void perform(Effect effect) {
-        if (effect instanceof Effect.Send send) {
-            if (send.afterRecord() <= storedUpTo) {
-                send(send);
-            } else {
-                gated.add(send);
-            }
-        } else if (effect instanceof Effect.Secure) {
-            secures.add(effect);
-        } else if (effect instanceof Effect.Note note) {
-            if (note.isWarning()) {
-                LOG.warn("This server {}", note.text());
-            } else {
-                LOG.info("This server {}", note.text());
-            }
-        } else if (isForLog(effect)) {
-            records.add(effect);
-        } else if (effect instanceof Effect.Peers peers) {
-            if (transport != null) {
-                flushPeers(); // who leaves is to hear why
-                transport.setPeers(peers.addresses());
-            }
-        } else if (effect instanceof Effect.OweRows) {
-            loop.schedule(payTask, OWED_MILLIS);
-        } else if (effect instanceof Effect.SendTransfer transfer) {
-            transfers.send(transfer);
-        } else if (effect instanceof Effect.Stage stage) {
-            transfers.stage(stage);
-        } else if (effect instanceof Effect.FetchState fetch) {
-            transfers.fetch(fetch);
-            later.add(effect); // behind what was delivered before
-        } else if (effect instanceof Effect.StopFetching) {
-            transfers.stopFetching();
-        } else if (effect instanceof Effect.ReadLog read) {
-            transfers.read(read);
-        } else if (effect instanceof Effect.ReadMissing read) {
-            transfers.read(read);
+    @Override
+    public void network(Effect.Network effect) {
+        effect.runOn(network);
+    }
+
+    @Override
+    public void log(Effect.Log effect) {
+        parts.logEffects.add(effect);
+    }
+
+    @Override
+    public void apply(Effect.Apply effect) {
+        later.add(effect);
+        count(effect, 1);
+    }
+
+    @Override
+    public void note(Effect.Note note) {
+        if (note.isWarning()) {
+            LOG.warn("This server {}", note.text());
         } else {
-            later.add(effect);
-            count(effect, 1);
+            LOG.info("This server {}", note.text());
         }
     }
 
     /** An effect has come that waits to be applied, or ({@code change} is -1) waits no more. */
-    private void count(Effect effect, int change) {
+    private void count(Effect.Apply effect, int change) {
         if (effect instanceof Effect.Deliver deliver) {
             stableBytes += change * (long) deliver.slot().payload().length;
-        } else if (effect instanceof Effect.BeginView begin) {
+        } else if (effect instanceof Effect.BeginView) {
             beginningViews += change;
-            transitions += begin.fromDisk() ? change : 0;
-        } else if (effect instanceof Effect.Standby) {
-            beginningViews += change;
+        } else if (effect instanceof Effect.RoleChanged role && (role.joinsView() || role.leavesView())) {
             transitions += change;
         }
     }
 
-    private static boolean isForLog(Effect effect) {
-        return effect instanceof Effect.Flush || effect instanceof Effect.FlushAll || effect instanceof Effect.Store
-                || effect instanceof Effect.Install;
-    }
-
-    private void send(Effect.Send send) {
-        if (send.message() instanceof Message.RowUpdate update) {
-            host.told(update.row());
-        }
-        if (send.serverId() == core.self().serverId()) {
-            core.message(core.self(), send.message());
-        } else {
-            transport.send(send.serverId(), transfers.outgoing(send.message()));
-            unflushed = true;
+    /** Sends what is queued for the other servers. */
+    void flushPeers() {
+        if (!over) {
+            network.flush();
         }
     }
 
-    /** It leaves with the next turn. */
-    private void sendClockMessage(int serverId, Message message) {
-        if (transport != null) {
-            transport.send(serverId, message);
-            unflushed = true;
-        }
-    }
-
-    /** Slots go first: nothing else that may be asked in the same turn is to come before them. */
-    private void handToLog() {
-        if (!secures.isEmpty()) {
-            flushPeers(); // the slots are on their way while the own log takes them
-            boolean flushed = host.secure(secures);
-            for (int i = 0; flushed && i < secures.size(); i++) {
-                logDone(secures.get(i));
-            }
-            secures.clear();
-        }
-        if (!records.isEmpty()) {
-            host.addToLog(records);
-            records.clear();
-        }
-    }
-
-    private void flushPeers() {
-        if (unflushed && !over) {
-            unflushed = false;
-            transport.flush();
-        }
+    /** A read that comes between two views would be measured by the slots of the next, and miss the end of the last. */
+    private boolean mustNotRest() {
+        return beginningViews > 0 || isInTransition();
     }
 
     private boolean canApply() {
-        // A read that comes between two views would be measured by the slots of the next, and miss the end of the last.
-        return !over && (!resting || beginningViews > 0) && !later.isEmpty() && host.isReadyFor(later.peek());
+        return !over && (!resting || mustNotRest()) && !later.isEmpty() && parts.applyEffects.isReadyFor(later.peek());
     }
 
     private void applyLater() {
@@ -511,23 +381,21 @@ final class Incarnation implements TransportListener {
         long end = any ? loop.nanoTime() + APPLY_NANOS_MAX : 0;
         Turn turn = any ? turns.get() : null;
         while (canApply()) {
-            if (later.peek() instanceof Effect.Excluded excluded) {
-                end();
-                host.excluded(excluded);
+            boolean wasInSlot = inSlot; // some wait for its end, and are served before the next one is half applied
+            applyFirst(mustNotRest() ? Turn.ENDLESS : turn);
+            if (over && core.role() instanceof Role.Excluded) {
                 return;
             }
-            boolean wasInSlot = inSlot; // some wait for its end, and are served before the next one is half applied
-            applyFirst(beginningViews > 0 ? Turn.ENDLESS : turn);
             if (!later.isEmpty() && !resting && (inSlot || wasInSlot || loop.nanoTime() > end)) {
                 resting = true;
                 loop.schedule(wakeTask, 0);
             }
         }
         if (resting) {
-            host.rests();
+            parts.freshReads.servedBehind();
         }
         if (any) {
-            host.turnDone();
+            parts.applyEffects.turnDone();
         }
     }
 
@@ -537,27 +405,12 @@ final class Incarnation implements TransportListener {
     }
 
     private void applyFirst(Turn turn) {
-        Effect effect = later.poll();
+        Effect.Apply effect = later.poll();
         count(effect, -1);
-        if (effect instanceof Effect.Deliver deliver) {
-            inSlot = !host.deliver(deliver.slot(), deliver.own(), turn);
-            if (inSlot && !over) {
-                later.addFirst(effect);
-                count(effect, 1);
-            }
-            return;
+        inSlot = !parts.applyEffects.execute(effect, turn);
+        if (inSlot && !over) {
+            later.addFirst(effect);
+            count(effect, 1);
         }
-        if (transport != null && effect instanceof Effect.BeginView begin) {
-            transport.setEnsembleId(begin.view().ensembleId());
-            transport.beginView(begin.view());
-        } else if (transport != null && effect instanceof Effect.Standby standby) {
-            transport.beginView(standby.view());
-        } else if (transport != null && effect instanceof Effect.FollowView follow) {
-            // An old view may have another id: a standalone server draws a new one when it takes another server id.
-            transport.setEnsembleId((core.decided() == null ? follow.view() : core.decided()).ensembleId());
-        } else if (transport != null && effect instanceof Effect.StandsIn standsIn) {
-            transport.setEnsembleId(standsIn.view().ensembleId());
-        }
-        host.perform(effect);
     }
 }

@@ -8,13 +8,13 @@ import org.lockstep.ensemble.core.Slot;
 @NullMarked
 final class JoiningClients implements Replay.Clients {
     private final OwnBatches own;
-    private final CurrentView view;
+    private final AppliedRole role;
     private final Runnable beforeDelivery;
     private final Runnable afterDelivery;
 
-    JoiningClients(OwnBatches own, CurrentView view, Runnable beforeDelivery, Runnable afterDelivery) {
+    JoiningClients(OwnBatches own, AppliedRole role, Runnable beforeDelivery, Runnable afterDelivery) {
         this.own = own;
-        this.view = view;
+        this.role = role;
         this.beforeDelivery = beforeDelivery;
         this.afterDelivery = afterDelivery;
     }
@@ -26,7 +26,7 @@ final class JoiningClients implements Replay.Clients {
 
     @Override
     public void answerAfter(Runnable applying) {
-        if (!view.servesOutside()) {
+        if (!role.get().servesClients()) {
             applying.run();
             return;
         }

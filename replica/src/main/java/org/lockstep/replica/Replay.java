@@ -167,8 +167,8 @@ final class Replay {
     }
 
     private void finish() {
-        LOG.info("Recovered {} znodes; replayed {} slots of the log, up to {}", state.nodeCount(), applier.takeReplayCount(),
-                applier.applied());
+        LOG.info("Recovered {} znodes; replayed {} slots of the log{}", state.nodeCount(), applier.takeReplayCount(),
+                applier.applied().equals(Position.START) ? "" : ", up to " + applier.applied());
         stats.replayedRequests.update(requestCount);
         stats.replayNanos.update(loop.nanoTime() - startNanos);
         Runnable then = done;

@@ -14,7 +14,7 @@ import org.lockstep.fsync.FsyncPolicy;
 
 /** What this server's configuration asks for, across its incarnations, and what is in force. On the main event loop. */
 @NullMarked
-final class ReplicaSettings {
+public final class ReplicaSettings {
     private final FsyncPolicy policyAtStart;
     private final Consumer<SharedSettings> listener;
     private final Map<String, String> details = new TreeMap<>();
@@ -40,7 +40,8 @@ final class ReplicaSettings {
         publish();
     }
 
-    void configure(SharedSettings configured, Activation asked) {
+    /** Sets what this server's configuration asks for. To be called before the start, and again when it changes. */
+    public void configure(SharedSettings configured, Activation asked) {
         wanted = configured;
         activation = asked;
         own = configured.withFeatureLevel(SharedSettings.LEVEL_MIN).withFsyncPolicy(policyAtStart);
@@ -48,9 +49,15 @@ final class ReplicaSettings {
         publish();
     }
 
-    void announce(String key, String value) {
+    /** Sets an entry of the {@link ServerSettings#details} that the other servers receive. */
+    public void announce(String key, String value) {
         details.put(key, value);
         publish();
+    }
+
+    /** What the configuration of a server asks for; null if it is unreachable or an older release. */
+    public @Nullable ServerSettings announced(int serverId) {
+        return core == null ? null : core.settingsOf(serverId);
     }
 
     private void publish() {
@@ -65,7 +72,8 @@ final class ReplicaSettings {
         listener.accept(inForce());
     }
 
-    SharedSettings inForce() {
+    /** The settings for the requests that are applied now; at feature level 1, this server's own. */
+    public SharedSettings inForce() {
         return replicated == null ? own : replicated;
     }
 }

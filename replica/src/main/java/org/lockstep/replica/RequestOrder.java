@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.state.StateMachine;
 
 /**
@@ -11,6 +12,9 @@ import org.lockstep.state.StateMachine;
 public interface RequestOrder {
     /** As much as fits into one slot in any case. */
     int TOGETHER_BYTES_MAX = OwnBatches.BATCH_BYTES_MAX / 2;
+
+    /** This server's role, as far as it is applied here. {@link ViewListener} hears when that affects the clients. */
+    Role role();
 
     /** The state as far as it is applied here. */
     StateMachine state();

@@ -89,6 +89,9 @@ final class ReplicaRig implements ViewListener {
     private Transport connections;
     ThreadLoop loop;
     Replica replica;
+    /** Those of the current incarnation. */
+    EnsembleMember core;
+    TransportListener listener;
     StateMachine state;
 
     ReplicaRig(int serverId, List<Integer> voterIds, FsyncPolicy policy, MemoryNetwork network, long zxidsPerView) {
@@ -150,7 +153,9 @@ final class ReplicaRig implements ViewListener {
             }
 
             @Override
-            public Transport connect(EnsembleMember core, TransportListener listener) {
+            public Transport connect(EnsembleMember member, TransportListener incarnation) {
+                core = member;
+                listener = incarnation;
                 connections = network.connect(core.self(), loop, listener);
                 return connections;
             }
@@ -179,21 +184,21 @@ final class ReplicaRig implements ViewListener {
 
     /** Stops it as a process that ends; the disk stays. */
     void stop() throws InterruptedException {
-        replica.stop();
+        replica.shutdown().stop();
         connections.close();
         loop.end();
     }
 
     long viewId() {
-        return onLoop(() -> replica.view() == null ? 0L : replica.view().viewId());
+        return onLoop(() -> replica.status().view() == null ? 0L : replica.status().view().viewId());
     }
 
     void awaitView(long viewId, int members) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!onLoop(() -> replica.view() != null && replica.view().viewId() >= viewId
-                && replica.view().members().size() == members)) {
+        while (!onLoop(() -> replica.status().view() != null && replica.status().view().viewId() >= viewId
+                && replica.status().view().members().size() == members)) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("server " + serverId + " is in view " + onLoop(() -> replica.view()) + ", not in view "
+                throw new AssertionError("server " + serverId + " is in view " + onLoop(() -> replica.status().view()) + ", not in view "
                         + viewId + " of " + members + "; failures " + failures);
             }
             Thread.sleep(10);
@@ -233,7 +238,7 @@ final class ReplicaRig implements ViewListener {
 
     private CompletableFuture<long[]> submit(int opcode, long sessionId, JuteWriter body) {
         CompletableFuture<long[]> answer = new CompletableFuture<>();
-        loop.execute(() -> replica.submit(reply -> answer.complete(new long[] {reply.zxid, reply.err}), opcode, sessionId,
+        loop.execute(() -> replica.requests().submit(reply -> answer.complete(new long[] {reply.zxid, reply.err}), opcode, sessionId,
                 opcode == OpCode.CREATE_SESSION ? 0 : state.attach(sessionId), 0, Identities.NONE.encoded(), body.array(), 0,
                 body.length()));
         return answer;

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -132,7 +133,7 @@ class ReplicaTest {
         List<ReplicaRig> all = start(3, FsyncPolicy.DURABLE, ReplicaOptions.ZXIDS_PER_VIEW);
         for (ReplicaRig idle : all.subList(1, 3)) {
             idle.onLoop(() -> {
-                idle.replica.setQuiet(() -> true); // no client was heard of
+                idle.replica.requests().setQuiet(() -> true); // no client was heard of
                 return null;
             });
         }
@@ -250,12 +251,13 @@ class ReplicaTest {
         rigs.add(alone);
         alone.start();
         CompletableFuture<long[]> answer = alone.openSession();
-        assertTrue(alone.onLoop(() -> alone.replica.outstandingCount()) > 0);
+        assertTrue(alone.onLoop(() -> alone.replica.status().outstandingCount()) > 0);
         alone.onLoop(() -> {
-            alone.replica.perform(new Effect.FetchState(2, 1));
+            alone.core.effects().add(new Effect.RoleChanged(Role.STARTING, new Role.CatchingUp(true), "its log is too short", null));
+            ((Incarnation) alone.listener).turn();
             return null;
         });
-        assertEquals(0, alone.onLoop(() -> alone.replica.outstandingCount()));
+        assertEquals(0, alone.onLoop(() -> alone.replica.status().outstandingCount()));
         assertFalse(answer.isDone());
     }
 
@@ -303,13 +305,13 @@ class ReplicaTest {
         rig.backlogPerCheckpoint = 1_000_000; // about 1.5 times what the rig's heap allows
         try {
             rig.loop.execute(rig.replica::checkpoint);
-            for (int i = 0; !rig.onLoop(rig.replica::isFull); i++) {
+            for (int i = 0; !rig.onLoop(rig.replica.requests()::isFull); i++) {
                 assertTrue(i < 2000, "the backlog does not hold back writes");
                 Thread.sleep(10);
             }
             rig.compactionSteps.release();
             write(rigs, "beside", 10);
-            assertFalse(rig.onLoop(rig.replica::isFull));
+            assertFalse(rig.onLoop(rig.replica.requests()::isFull));
         } finally {
             rig.compactionSteps.release(1000);
         }

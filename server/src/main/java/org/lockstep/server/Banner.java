@@ -14,10 +14,11 @@ final class Banner {
     private Banner() {}
 
     static void print(ServerConfig config, LockstepServer server) {
-        LOG.info("Lockstep {} serves ZooKeeper clients on {} ({} ms after JVM start)", Version.withCommit(),
+        boolean serves = config.ensemble().standalone() || server.viewId() != 0;
+        LOG.info("Lockstep {} {} ZooKeeper clients on {} ({} ms after JVM start)", Version.withCommit(), serves ? "serves" : "listens for",
                 server.clientAddress(), server.startMillis());
         String who = config.ensemble().standalone() ? "standalone server in view " + server.viewId()
-                : "server " + config.ensemble().myId() + " of an ensemble: it starts serving once it has joined a view";
+                : "server " + config.ensemble().myId() + " of an ensemble" + (serves ? "" : ": it starts serving once it has joined a view");
         LOG.info("{}; zxid 0x{}, {} znodes, data in {}", who, Long.toHexString(server.lastZxid()), server.nodeCount(),
                 config.dataDir());
         FsyncPolicy policy = config.fsyncPolicy();

@@ -13,8 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.frontend.Frontend;
 import org.lockstep.frontend.stats.ConnectionFacts;
@@ -25,6 +27,7 @@ import org.lockstep.log.znodes.LmdbState;
 import org.lockstep.replica.Exposure;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.ReplicaStats;
+import org.lockstep.replica.RoleReport;
 import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Following;
@@ -79,6 +82,14 @@ final class LiveServerFacts implements ServerFacts {
     }
 
     @Override
+    public RoleReport role() {
+        RoleReport report = replica.status().report();
+        // The membership keeps clients away from data that may be a copy of a running server's.
+        return !report.ready() || desk.isServing() ? report : new RoleReport(Role.STARTING.label(),
+                "its data comes from a server with another id, and the other voters have not joined it yet", "Start the other voters.", false);
+    }
+
+    @Override
     public int clientPort() {
         return clientPort.getAsInt();
     }
@@ -92,16 +103,21 @@ final class LiveServerFacts implements ServerFacts {
             return new EnsembleStatus(config.get().serverId(), EnsembleStatus.Role.READ_ONLY, 0, List.of(), List.of(), List.of(),
                     List.of(), -1);
         }
-        Standing standing = replica.standing();
-        List<Integer> members = standing.view().members().stream().map(MemberId::serverId).toList();
+        Role role = replica.status().role();
+        Role serving = role instanceof Role.Installing installing ? installing.meanwhile() : role;
+        ViewRecord view = replica.status().followedView();
+        Standing standing = replica.status().standing();
+        int myId = config.get().serverId();
+        // The view that is followed may still list an earlier incarnation of this server.
+        List<Integer> members = view.members().stream().map(MemberId::serverId).filter(id -> id != myId || role.isInView()).toList();
         Map<Integer, StandbyReason> standbys = new TreeMap<>(standing.standbys());
         standbys.keySet().removeAll(members); // a server's own report may be newer or older than the view that is known here
-        int myId = config.get().serverId();
-        EnsembleStatus.Role role = members.contains(myId) ? EnsembleStatus.Role.MEMBER
-                : standbys.containsKey(myId) ? EnsembleStatus.Role.STANDBY : EnsembleStatus.Role.OBSERVER;
-        return new EnsembleStatus(myId, role, standing.view().viewId(), members, standing.suspected(),
+        standbys.compute(myId, (id, reported) -> serving instanceof Role.Standby standby ? standby.reason() : null);
+        EnsembleStatus.Role mode = role.isInView() ? EnsembleStatus.Role.MEMBER
+                : serving instanceof Role.Standby ? EnsembleStatus.Role.STANDBY : EnsembleStatus.Role.OBSERVER;
+        return new EnsembleStatus(myId, mode, view.viewId(), members, standing.suspected(),
                 standing.learners().stream().filter(id -> !standbys.containsKey(id)).toList(), standing.observers(), standing.feederId(),
-                standing.view().voters().stream().filter(voter -> !voter.hasDisk()).map(Voter::serverId).toList(),
+                view.voters().stream().filter(voter -> !voter.hasDisk()).map(Voter::serverId).toList(),
                 standing.observers().stream().filter(id -> config.get().ensemble().server(id) == null).toList(), standbys);
     }
 
@@ -227,7 +243,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public ReplicaStats replicaStats() {
-        return replica.stats();
+        return replica.status().stats();
     }
 
     @Override
@@ -242,7 +258,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public long outstandingRequests() {
-        return replica.outstandingCount();
+        return replica.status().outstandingCount();
     }
 
     @Override
@@ -257,7 +273,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public Void tell(int serverId, byte[] note) {
-        replica.tell(serverId, note);
+        replica.notes().send(serverId, note);
         return null;
     }
 
@@ -312,7 +328,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public Exposure exposure() {
-        return replica.exposure();
+        return replica.status().exposure();
     }
 
     @Override

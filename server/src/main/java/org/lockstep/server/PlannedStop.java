@@ -26,7 +26,7 @@ final class PlannedStop {
     static void run(Executor loop, Replica replica, Frontend frontend) {
         CountDownLatch drained = new CountDownLatch(1);
         try {
-            loop.execute(() -> replica.leave(() -> frontend.drain(DRAIN_MILLIS, drained::countDown)));
+            loop.execute(() -> replica.shutdown().leave(() -> frontend.drain(DRAIN_MILLIS, drained::countDown)));
             if (!drained.await(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 LOG.warn("Stopping without answering the requests in flight: the main event loop does not respond");
             }

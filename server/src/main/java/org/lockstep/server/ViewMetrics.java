@@ -6,8 +6,10 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.metrics.Meters;
 import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.ViewListener;
@@ -16,21 +18,22 @@ import org.lockstep.replica.ViewListener;
 @NullMarked
 final class ViewMetrics implements ViewListener {
     private final LongSupplier nanoTime;
+    private final Supplier<Role> role;
     private final boolean standalone;
     private final Timer viewChange;
     private final Timer sync;
     private final Counter looking;
 
-    private boolean hasView;
     private boolean hasRankZero;
-    private boolean cutOff;
-    private long outageStartNanos;
+    /** Null while this server serves. */
+    private @Nullable Long outageStartNanos;
     /** The finished outages since the last view began. */
     private long outageNanos;
 
     private volatile @Nullable Long leaderSinceNanos;
 
-    ViewMetrics(MetricRegistry metrics, boolean standalone, LongSupplier nanoTime) {
+    ViewMetrics(MetricRegistry metrics, boolean standalone, LongSupplier nanoTime, Supplier<Role> role) {
+        this.role = role;
         this.nanoTime = nanoTime;
         this.standalone = standalone;
         viewChange = Meters.timer(metrics, "view.change");
@@ -44,30 +47,29 @@ final class ViewMetrics implements ViewListener {
     @Override
     public void viewBegan(EnsembleView view) {
         hasRankZero = !standalone && view.rank() == 0;
-        update(true, cutOff);
+        update();
         viewChange.update(outageNanos, TimeUnit.NANOSECONDS);
         outageNanos = 0;
     }
 
     @Override
     public void cutOff(boolean value) {
-        update(hasView, value);
+        update();
     }
 
     @Override
     public void excluded() {
-        update(false, false);
+        update();
     }
 
-    private void update(boolean nowHasView, boolean nowCutOff) {
-        boolean wasServing = hasView && !cutOff;
-        boolean serving = nowHasView && !nowCutOff;
-        hasView = nowHasView;
-        cutOff = nowCutOff;
-        if (wasServing && !serving) {
+    private void update() {
+        boolean serving = role.get().servesClients();
+        Long start = outageStartNanos;
+        if (start == null && !serving) {
             beginOutage();
-        } else if (serving && !wasServing) {
-            long nanos = nanoTime.getAsLong() - outageStartNanos;
+        } else if (start != null && serving) {
+            long nanos = nanoTime.getAsLong() - start;
+            outageStartNanos = null;
             outageNanos += nanos;
             if (!standalone) {
                 sync.update(nanos, TimeUnit.NANOSECONDS);

@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.metrics.SummarySnapshot;
 import org.lockstep.replica.EnsembleView;
 
@@ -18,10 +19,12 @@ class ViewMetricsTest {
 
     private final MetricRegistry registry = new MetricRegistry();
     private long nowMillis;
-    private final ViewMetrics views = new ViewMetrics(registry, false, () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
+    private Role role = Role.STARTING;
+    private final ViewMetrics views = new ViewMetrics(registry, false, () -> TimeUnit.MILLISECONDS.toNanos(nowMillis), () -> role);
 
     private void beginView(long atMillis, MemberId... members) {
         nowMillis = atMillis;
+        role = Role.MEMBER;
         views.viewBegan(new EnsembleView(atMillis, SELF, List.of(members)));
     }
 
@@ -38,8 +41,10 @@ class ViewMetricsTest {
     void anOutageEndsWhenTheMajorityIsBack() {
         beginView(100, OTHER, SELF);
         assertEquals(100, lastMillis("view.change"));
+        role = Role.CUT_OFF;
         views.cutOff(true);
         nowMillis = 130;
+        role = Role.MEMBER;
         views.cutOff(false);
         beginView(60_000, OTHER, SELF);
         assertEquals(30, lastMillis("view.change"));
@@ -54,6 +59,7 @@ class ViewMetricsTest {
         beginView(200, SELF, OTHER);
         beginView(500, SELF);
         assertEquals(300L, leaderUptime());
+        role = new Role.Excluded(0);
         views.excluded();
         assertNull(leaderUptime());
     }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.fuzz.NoState;
 import org.lockstep.replica.AppliedRequest;
 import org.lockstep.replica.FreshReads;
@@ -38,6 +39,11 @@ final class LoneOrder implements RequestOrder, AppliedRequest {
 
     LoneOrder(EventLoop loop) {
         this.loop = loop;
+    }
+
+    @Override
+    public Role role() {
+        return Role.MEMBER;
     }
 
     @Override

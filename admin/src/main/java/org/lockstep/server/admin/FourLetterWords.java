@@ -17,8 +17,6 @@ public final class FourLetterWords {
 
     /** Words that only make sense while the server serves. */
     private static final Map<String, Function<ServerFacts, String>> WHEN_SERVING = Map.ofEntries(
-        Map.entry("srvr", StatText::srvr),
-        Map.entry("stat", StatText::stat),
         Map.entry("cons", StatText::cons),
         Map.entry("mntr", MntrText::mntr),
         Map.entry("conf", SettingsText::conf),
@@ -36,6 +34,8 @@ public final class FourLetterWords {
 
     private static final Map<String, Function<ServerFacts, String>> ALWAYS = Map.of(
         "ruok", server -> "imok",
+        "srvr", server -> server.isAvailable() ? StatText.srvr(server) : NOT_SERVING + RoleText.lines(server.role()),
+        "stat", server -> server.isAvailable() ? StatText.stat(server) : NOT_SERVING,
         "isro", FourLetterWords::isReadOnly,
         "gtmk", server -> TRACE_MASK,
         "stmk", server -> TRACE_MASK, // nothing is traced here, so there is nothing to set
@@ -64,7 +64,7 @@ public final class FourLetterWords {
     }
 
     private static String isReadOnly(ServerFacts server) {
-        if (!server.isServing()) {
+        if (!server.isAvailable()) {
             return "null";
         }
         return server.mode().equals("read-only") ? "ro" : "rw";

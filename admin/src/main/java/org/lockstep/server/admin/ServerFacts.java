@@ -9,6 +9,7 @@ import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.replica.Exposure;
 import org.lockstep.replica.ReplicaStats;
+import org.lockstep.replica.RoleReport;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.Identities;
 import org.lockstep.wire.JuteWriter;
@@ -27,6 +28,22 @@ public interface ServerFacts {
      * Nothing below is asked for while it is false.
      */
     boolean isServing();
+
+    /** This server's role, and whether its clients can write. It can always be asked for. */
+    RoleReport role();
+
+    /**
+     * Whether requests are answered, if only in read-only mode. Unlike {@link #isServing}, this is false while clients stay connected
+     * but no write can commit.
+     */
+    default boolean isAvailable() {
+        return role().ready() || isServing() && mode().equals("read-only");
+    }
+
+    /** The {@link #mode} of an available server, or {@code not serving}. */
+    default String shownMode() {
+        return isAvailable() ? mode() : "not serving";
+    }
 
     /** The port that clients connect to: the bound one, also when the configuration leaves the choice to the system. */
     int clientPort();

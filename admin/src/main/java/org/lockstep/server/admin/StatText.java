@@ -65,6 +65,7 @@ final class StatText {
         }
         // What ZooKeeper does not have comes last: parsers that go by line number do not meet it.
         if (server.ensemble() != null) {
+            text.append(RoleText.lines(server.role()));
             ensemble(server.ensemble(), text);
         }
         if (server.following() != null) {

@@ -94,7 +94,7 @@ public final class AdminServer {
         MetricRegistry meters = facts.ask(ServerFacts::metrics);
         List<Reading> asked = meters == null ? null : facts.ask(self -> self.isServing() ? Figures.asked(self) : null);
         text.head("lockstep_serving", "gauge", "1 when this server accepts clients, otherwise 0; always present")
-                .line("lockstep_serving", "", asked == null ? 0 : 1);
+                .line("lockstep_serving", "", asked != null && Boolean.TRUE.equals(facts.ask(ServerFacts::isAvailable)) ? 1 : 0);
         if (meters != null) {
             text.add(asked == null ? List.of() : asked).add(Figures.metered(meters));
         }

@@ -36,7 +36,7 @@ record BackupAccess(
         Identities identities = who == null ? Identities.NONE : who.withoutAddress();
         boolean privileged = config.snapshotsIgnoreAcls() || who != null && who.isSuper();
         boolean locksOut = !privileged && ZnodePages.refusal(config, identities) != null;
-        ViewRecord view = server.backupSource().replica().decided();
+        ViewRecord view = server.backupSource().replica().status().decided();
         return new BackupAccess(
                 privileged || server.backupSource().replica().state().options().skipAcl(),
                 identities,

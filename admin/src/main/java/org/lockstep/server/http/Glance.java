@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.replica.Exposure;
+import org.lockstep.replica.RoleReport;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.EnsembleStatus.Role;
+import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.admin.Version;
 import org.lockstep.server.config.EnsembleConfig;
@@ -19,12 +21,12 @@ final class Glance {
 
     /** Asked on the thread that owns {@code view}; takes microseconds. */
     static Map<String, Object> at(ServerFacts self) {
-        boolean serving = self.isServing();
+        boolean serving = self.isAvailable();
         EnsembleStatus status = serving ? self.ensemble() : null;
         EnsembleConfig config = self.config().ensemble();
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("serving", serving);
-        data.put("mode", serving ? self.mode() : "not serving");
+        data.put("mode", self.shownMode());
         data.put("version", Version.full());
         data.put("id", config.myId());
         data.put("view", status == null || status.role() == Role.READ_ONLY ? null : status.viewId());
@@ -33,9 +35,20 @@ final class Glance {
         return data;
     }
 
+    /** This server's role. {@code summary} has it in sentences, unless there is nothing to explain. */
+    static Map<String, Object> role(ServerFacts self) {
+        RoleReport role = self.role();
+        Map<String, Object> data = new LinkedHashMap<>(RoleText.fields(role));
+        data.put("ready", role.ready());
+        if (!role.cause().isEmpty()) {
+            data.put("summary", role.sentences(self.config().ensemble().standalone() ? "This server" : "Server " + self.config().serverId()));
+        }
+        return data;
+    }
+
     /** What the server tells of itself; null while it does not serve. Asked on the thread that owns {@code view}. */
     static Map<String, Object> figures(ServerFacts self) {
-        if (!self.isServing()) {
+        if (!self.isAvailable()) {
             return null;
         }
         EnsembleConfig config = self.config().ensemble();
@@ -65,7 +78,7 @@ final class Glance {
 
     /** Every server, as this one knows it. Likewise. */
     static List<Map<String, Object>> servers(ServerFacts self) {
-        boolean serving = self.isServing();
+        boolean serving = self.isAvailable();
         EnsembleStatus status = serving ? self.ensemble() : null;
         EnsembleConfig config = self.config().ensemble();
         List<Map<String, Object>> servers = new ArrayList<>();
@@ -74,7 +87,7 @@ final class Glance {
             alone.put("id", config.myId());
             alone.put("host", "");
             alone.put("in_view", serving);
-            alone.put("state", serving ? self.mode() : "not serving");
+            alone.put("state", self.shownMode());
             return List.of(alone);
         }
         for (EnsembleServer server : config.servers()) {
@@ -84,7 +97,7 @@ final class Glance {
             data.put("in_view", status != null && status.members().contains(server.id()));
             StandbyReason standby = status == null ? null : status.standbys().get(server.id());
             if (standby == null) {
-                data.put("state", server.id() == config.myId() ? serving ? status.mode() : "not serving" : state(server, status));
+                data.put("state", server.id() == config.myId() ? self.shownMode() : state(server, status));
             } else {
                 data.put("state", "standby");
                 data.put("standby", Map.of("reason", standby.label(), "why", standby.description()));

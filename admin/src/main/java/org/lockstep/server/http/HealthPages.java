@@ -2,13 +2,15 @@ package org.lockstep.server.http;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.lockstep.replica.RoleReport;
 import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.EnsembleConfig;
 
 /**
  * For who starts and stops servers. Alive is a process whose main event loop goes round: to restart a server because it has no view
- * would only make it worse. Ready is one whose clients can write, which takes a view, and that the server has caught up with it.
+ * would only make it worse. Ready is one whose clients can write, which takes a view that commits, and that the server has caught up with it.
  * Stoppable is a ready one that gives the others no reason to keep it running.
  */
 final class HealthPages {
@@ -28,7 +30,7 @@ final class HealthPages {
     Answer answer(Query query) {
         return switch (query.path()) {
             case LIVE -> live(facts.standsStillMillis());
-            case READY -> ready(facts.ask(server -> server.isServing() ? server.mode() : "not serving"));
+            case READY -> ready(facts.ask(HealthPages::readiness));
             case STOPPABLE -> stoppable(facts.ask(HealthPages::stopAdvice));
             default -> null;
         };
@@ -42,7 +44,7 @@ final class HealthPages {
 
     /** Null unless the server is ready. */
     private static RestartAdvice stopAdvice(ServerFacts server) {
-        if (!server.isServing() || server.mode().equals("read-only")) {
+        if (!server.role().ready()) {
             return null;
         }
         EnsembleConfig config = server.config().ensemble();
@@ -56,11 +58,23 @@ final class HealthPages {
         return Answer.json(advice.answer() == RestartAdvice.Answer.NO ? 409 : 200, advice.toMap());
     }
 
-    private static Answer ready(String mode) {
-        boolean ready = mode != null && !mode.equals("not serving") && !mode.equals("read-only");
+    private static Map<String, Object> readiness(ServerFacts server) {
+        RoleReport role = server.role();
         Map<String, Object> data = new LinkedHashMap<>();
-        data.put("ready", ready);
-        data.put("mode", mode == null ? "starting" : mode);
-        return Answer.json(ready ? 200 : 503, data);
+        data.put("ready", role.ready());
+        data.put("mode", server.shownMode());
+        data.putAll(RoleText.fields(role));
+        return data;
+    }
+
+    /** @param readiness null while the server starts */
+    private static Answer ready(Map<String, Object> readiness) {
+        Map<String, Object> data = readiness;
+        if (data == null) {
+            data = new LinkedHashMap<>();
+            data.put("ready", false);
+            data.put("mode", "starting");
+        }
+        return Answer.json(data.get("ready").equals(true) ? 200 : 503, data);
     }
 }

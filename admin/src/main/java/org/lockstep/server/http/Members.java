@@ -53,7 +53,8 @@ final class Members {
     Map<String, Object> all(boolean patient) {
         List<Map<String, Object>> servers = facts.ask(Glance::servers);
         Integer own = facts.ask(server -> server.config().serverId());
-        if (servers == null || own == null) {
+        Map<String, Object> role = facts.ask(Glance::role);
+        if (servers == null || own == null || role == null) {
             return null;
         }
         Map<Object, Map<?, ?>> figures = new TreeMap<>(others(servers, own, patient));
@@ -65,6 +66,7 @@ final class Members {
         servers.forEach(server -> server.put("figures", shown(server, figures.get(server.get("id")), member, ownFigures)));
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("servers", servers);
+        data.put("self", role);
         data.put("top", Busiest.together(figures.values().stream().map(ofOne -> ofOne.get("top")).toList()));
         return data;
     }

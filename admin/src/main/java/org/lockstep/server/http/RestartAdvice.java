@@ -21,9 +21,9 @@ public record RestartAdvice(Answer answer, String why) {
         NO
     }
 
-    /** For a server that serves nobody: it starts, or hears too few of the others. */
+    /** For a server that serves nobody: its role says why. */
     static final RestartAdvice NOT_SERVING = new RestartAdvice(Answer.NO,
-            "This server is not serving yet. It is starting or waiting for other servers, and a restart would only delay it.");
+            "This server is not serving, and a restart would only delay its return.");
 
     /**
      * What {@code status} says.

@@ -5,6 +5,7 @@ import com.codahale.metrics.Snapshot;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -72,10 +73,15 @@ final class Timeline {
 
     void take(long timeMillis) {
         List<SummarySnapshot> now = measure();
-        if (now != null && previous != null) {
-            add(sample(timeMillis, now));
-        }
+        // Every second gets a sample, or the page would show the last one before an outage as the present.
+        add(now != null && previous != null ? sample(timeMillis, now) : emptySample(timeMillis));
         previous = now;
+    }
+
+    private static List<Object> emptySample(long timeMillis) {
+        List<Object> numbers = new ArrayList<>(List.of(timeMillis));
+        MEASURED.forEach(name -> numbers.addAll(Arrays.asList(0L, null, null)));
+        return Collections.unmodifiableList(numbers);
     }
 
     /** Null while the server does not serve. */

@@ -126,6 +126,12 @@ function showEnsemble(status) {
     showAdvice(ANSWERS[status.restart.answer], status.restart.why);
 }
 
+/** Why this server is not simply a member, or cannot write, and what to do about it. */
+function showRole(self) {
+    byId('role').textContent = self?.summary ?? '';
+    byId('role').className = self?.ready ? '' : 'bad';
+}
+
 function showAdvice(answer, why) {
     byId('restart').replaceChildren('Safe to restart this server? ', element('b', {class: answer.kind}, answer.text + '.'), ' ' + why);
 }
@@ -134,6 +140,7 @@ function showAdvice(answer, why) {
 function showSilence() {
     showState('not responding', 'bad');
     document.body.classList.add('old');
+    showRole(null);
     showAdvice({text: 'Unknown', kind: 'bad'},
         'The server is not responding, so this page is out of date. Open the page of another server.');
 }
@@ -336,6 +343,7 @@ async function look() {
             showHealth(status);
             byId('who').textContent = location.host + (status.client_port ? ', client port ' + status.client_port : '');
             showEnsemble(status);
+            showRole(status.self);
             showMigration(status.migration);
             showFigures(status);
             showBusiest(status.top);

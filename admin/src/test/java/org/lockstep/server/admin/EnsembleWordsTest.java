@@ -56,9 +56,9 @@ class EnsembleWordsTest {
 
     @Test
     void rankZeroIsCalledLeader() {
-        assertEquals("Mode: follower\nNode count: 5\nView: 7 (members 1,2,3; rank 1)\n", end("srvr"));
+        assertEquals("Mode: follower\nNode count: 5\nRole: member\nView: 7 (members 1,2,3; rank 1)\n", end("srvr"));
         member(2, 1, 3);
-        String expected = "Mode: leader\nNode count: 5\nProposal sizes last/min/max: -1/-1/-1\nView: 7 (members 2,1,3; rank 0)\n";
+        String expected = "Mode: leader\nNode count: 5\nProposal sizes last/min/max: -1/-1/-1\nRole: member\nView: 7 (members 2,1,3; rank 0)\n";
         assertEquals(expected, end("srvr"));
         assertEquals(expected, end("stat"));
         assertEquals("rw", ask("isro"));
@@ -83,14 +83,14 @@ class EnsembleWordsTest {
     @Test
     void whoIsMissingIsNamed() {
         server.ensemble = new EnsembleStatus(2, Role.MEMBER, 9, List.of(1, 2), List.of(1), List.of(3), List.of(4), -1);
-        assertEquals("Mode: follower\nNode count: 5\nView: 9 (members 1,2; rank 1; suspected 1; catching up 3; observers 4)\n",
+        assertEquals("Mode: follower\nNode count: 5\nRole: member\nView: 9 (members 1,2; rank 1; suspected 1; catching up 3; observers 4)\n",
             end("srvr"));
     }
 
     @Test
     void anObserverSaysWhomItFollows() {
         server.ensemble = new EnsembleStatus(4, Role.OBSERVER, 7, List.of(1, 2, 3), List.of(), List.of(), List.of(), 3);
-        assertEquals("Mode: observer\nNode count: 5\nView: 7 (members 1,2,3; follows 3)\n", end("srvr"));
+        assertEquals("Mode: observer\nNode count: 5\nRole: observer\nView: 7 (members 1,2,3; follows 3)\n", end("srvr"));
         Map<String, String> mntr = mntr();
         assertEquals("observer", mntr.get("zk_server_state"));
         assertEquals("observing - broadcast", mntr.get("zk_peer_state"));
@@ -102,7 +102,7 @@ class EnsembleWordsTest {
     @Test
     void aStandbyLooksLikeAFollowerAndSaysWhy() {
         server.ensemble = withStandbys(Role.STANDBY, List.of(1, 3), Map.of(2, StandbyReason.STALLED));
-        assertEquals("Mode: follower\nNode count: 5\nView: 7 (members 1,3; follows 1; standby 2 stalled)\n", end("srvr"));
+        assertEquals("Mode: follower\nNode count: 5\nRole: standby\nView: 7 (members 1,3; follows 1; standby 2 stalled)\n", end("srvr"));
         Map<String, String> mntr = mntr();
         assertEquals("follower", mntr.get("zk_server_state"));
         assertEquals("following - broadcast", mntr.get("zk_peer_state"));
@@ -134,13 +134,24 @@ class EnsembleWordsTest {
         assertTrue(ask("srvr").startsWith("Zookeeper version: " + Version.full()
             + "\nREAD-ONLY mode; serving only read-only clients\nLatency"), ask("srvr"));
         assertTrue(ask("stat").contains("\nREAD-ONLY mode; serving only read-only clients\nClients:\n"), ask("stat"));
-        assertEquals("Mode: read-only\nNode count: 5\nView: none\n", end("srvr"));
+        String role = "Role: waiting\nCause: it is alone\nNext step: Start another.\n";
+        assertEquals("Mode: read-only\nNode count: 5\n" + role + "View: none\n", end("srvr"));
         assertEquals("ro", ask("isro"));
         assertEquals("read-only", mntr().get("zk_server_state"));
         assertEquals("looking", mntr().get("zk_peer_state"));
         server.serving = false;
         assertEquals("null", ask("isro"));
-        assertEquals("This ZooKeeper instance is not currently serving requests\n", ask("srvr"));
+        assertEquals("This ZooKeeper instance is not currently serving requests\n" + role, ask("srvr"));
+    }
+
+    @Test
+    void aMemberThatCannotCommitIsNotServingButKeepsItsMetrics() {
+        server.stall = "no write can commit";
+        String notServing = "This ZooKeeper instance is not currently serving requests\n";
+        assertEquals(notServing + "Role: member\nCause: no write can commit\n", ask("srvr"));
+        assertEquals(notServing, ask("stat"));
+        assertEquals("null", ask("isro"));
+        assertEquals("7", mntr().get("zk_lockstep_view_id"));
     }
 
     @Test

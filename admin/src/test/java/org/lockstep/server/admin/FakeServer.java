@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.replica.Exposure;
 import org.lockstep.replica.ReplicaStats;
+import org.lockstep.replica.RoleReport;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.Identities;
@@ -33,6 +35,8 @@ public final class FakeServer implements ServerFacts {
     final MetricRegistry metrics = new MetricRegistry();
     public boolean mayAdminister;
     boolean serving = true;
+    /** Why no write can commit although the server keeps its clients; empty if writes can. */
+    String stall = "";
     EnsembleStatus ensemble;
     Following following;
     Path directory = Path.of("/nowhere");
@@ -61,6 +65,14 @@ public final class FakeServer implements ServerFacts {
         } catch (ConfigException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    @Override
+    public RoleReport role() {
+        if (!serving || mode().equals("read-only")) {
+            return new RoleReport("waiting", "it is alone", "Start another.", false);
+        }
+        return new RoleReport(ensemble == null ? "member" : ensemble.role().name().toLowerCase(Locale.ROOT), stall, "", stall.isEmpty());
     }
 
     @Override

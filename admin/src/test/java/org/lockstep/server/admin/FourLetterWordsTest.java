@@ -293,7 +293,7 @@ class FourLetterWordsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"srvr", "stat", "cons", "mntr", "conf", "dirs", "dump", "wchs", "wchc", "wchp",
+    @ValueSource(strings = {"stat", "cons", "mntr", "conf", "dirs", "dump", "wchs", "wchc", "wchp",
         "crst", "srst"})
     void mostWordsNeedAServingServer(String word) {
         server.serving = false;

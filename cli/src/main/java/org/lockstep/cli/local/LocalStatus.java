@@ -55,7 +55,7 @@ public final class LocalStatus {
             return true;
         }
         if (ClientPort.isWaiting(reply)) {
-            System.err.println(MissingVoters.find(config).explain());
+            System.err.println(MissingVoters.find(config).explain(reply));
         } else {
             explainSilence(config, address, pidFile);
         }

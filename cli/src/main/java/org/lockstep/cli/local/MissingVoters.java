@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ConfigOutline;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.Setting;
@@ -35,21 +36,32 @@ record MissingVoters(ConfigOutline config, List<EnsembleServer> servers) {
                         .toList());
     }
 
+    /** What the server itself says in its {@code reply} to srvr, and which addresses this machine cannot reach. */
+    String explain(List<String> reply) {
+        return RoleText.parse(String.join("\n", reply))
+                .map(role -> role.sentences("The server is running, and") + (servers.isEmpty() ? "" : "\n" + unreachable()))
+                .orElseGet(this::explain);
+    }
+
     /** Tells the operator what a server that is not serving waits for. */
     String explain() {
-        String start = "The server is running, but is not serving yet. ";
-        int voters = config.voters().size();
-        if (voters <= 1 && servers.isEmpty()) {
+        String start = "The server is running, but is not serving. ";
+        if (config.voters().size() <= 1 && servers.isEmpty()) {
             return start + "Its log says what it waits for.";
         }
         if (servers.isEmpty()) {
             return start + "All voters are reachable, and it waits to join them. If this lasts, see its log.";
         }
+        return start + unreachable();
+    }
+
+    private String unreachable() {
+        int voters = config.voters().size();
         String names = servers.stream()
                 .map(server -> "server." + server.configuredId() + " ("
                         + server.address().host() + ":" + server.address().quorumPort() + ")")
                 .collect(Collectors.joining(", "));
-        return start + "It waits for other voters, and cannot reach " + names + ".\nAn existing ensemble needs "
+        return "It waits for other voters, and cannot reach " + names + ".\nAn existing ensemble needs "
                 + (voters / 2 + 1) + " of its " + voters + " voters. A new one needs "
                 + config.number(Setting.BOOTSTRAP_EXPECT).orElse(voters) + " (bootstrap.expect).";
     }

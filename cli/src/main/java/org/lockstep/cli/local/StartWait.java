@@ -89,7 +89,7 @@ public final class StartWait {
         while (!ClientPort.isServing(reply) && pauseUntil(deadline)) {
             reply = ClientPort.srvr(address);
         }
-        return ClientPort.isWaiting(reply) ? Optional.of(missing.explain()) : Optional.empty();
+        return ClientPort.isWaiting(reply) ? Optional.of(missing.explain(reply)) : Optional.empty();
     }
 
     private Optional<String> awaitExit(int millis) throws InterruptedException {

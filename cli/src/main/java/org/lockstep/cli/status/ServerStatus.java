@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.replica.RoleReport;
+import org.lockstep.server.admin.RoleText;
 import org.lockstep.wire.ClientText;
 
 /**
@@ -78,6 +80,10 @@ record ServerStatus(
             return mode;
         }
         return responded() ? "not serving" : isUnchecked() ? "unchecked" : "down";
+    }
+
+    Optional<RoleReport> role() {
+        return RoleText.parse(response);
     }
 
     boolean isStandalone() {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ServerIds;
 import org.lockstep.server.http.RestartAdvice;
 
@@ -112,6 +113,9 @@ public final class StatusReport {
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
         standbys().forEach((id, reason) -> lines.add("Server " + id + " is on standby: " + describe(reason) + "."));
         for (ServerStatus server : servers) {
+            server.role()
+                    .filter(role -> !role.ready())
+                    .ifPresent(role -> lines.add(role.sentences("Server " + Objects.toString(server.id(), server.address()))));
             if (!server.field("Clock").isEmpty()) {
                 String name = Objects.toString(server.id(), server.address());
                 lines.add("The clock of server " + name + " is " + server.field("Clock") + ": check NTP there.");
@@ -119,16 +123,22 @@ public final class StatusReport {
         }
         lines.addAll(notes(servers));
         if (!complete) {
-            lines.add("The ensemble's servers could not be listed, so this table may lack some:"
-                    + " do not restart a running server, or writes may stop.");
+            lines.add("The ensemble's servers could not be listed, so this table may lack some: " + warning());
         } else if (voters != 1) {
             lines.add(servingVoters() + " of " + voters + " voters are serving"
                     + (uncheckedVoters() > 0 ? ", and " + uncheckedVoters() + " could not be checked: " : ": ")
-                    + (oneMayBeRestarted()
-                            ? "one server may be restarted."
-                            : "do not restart a running server, or writes may stop."));
+                    + (oneMayBeRestarted() ? "one server may be restarted." : warning()));
         }
         return lines;
+    }
+
+    private String warning() {
+        if (servingVoters() > 0) {
+            return "do not restart a running server, or writes may stop.";
+        }
+        return complete && uncheckedVoters() == 0
+                ? "writes have stopped."
+                : "no voter that was found accepts writes. Do not restart a running server.";
     }
 
     private Map<Integer, String> standbys() {
@@ -190,6 +200,9 @@ public final class StatusReport {
         String standby = id == null ? null : standbys().get(ServerIds.internal(id));
         if (!server.field("Clock").isEmpty()) {
             always += ", " + member("clock", server.field("Clock"));
+        }
+        for (Map.Entry<String, String> field : server.role().map(RoleText::fields).orElse(Map.of()).entrySet()) {
+            always += ", " + member(field.getKey(), field.getValue());
         }
         return standby == null ? always : always + ", " + member("standby", standby);
     }

@@ -66,7 +66,10 @@ public final class TopText {
                 lines.add("Server " + text(server, "id") + " is on standby: " + text(standby, "why") + ".");
             }
         }
-        if (list(response, "servers").stream().anyMatch(server -> "unknown".equals(server.get("state")))) {
+        Map<?, ?> self = map(response, "self");
+        if (Boolean.FALSE.equals(self.get("ready"))) {
+            lines.addAll(fold(ClientText.inOneLine(Objects.toString(self.get("summary"), "")), width));
+        } else if (list(response, "servers").stream().anyMatch(server -> "unknown".equals(server.get("state")))) {
             lines.add("This server is outside the view and cannot see all others. Query another.");
         }
         Map<?, ?> top = map(response, "top");
@@ -80,6 +83,19 @@ public final class TopText {
                 RATE, "busiest znodes (each includes its unlisted descendants)", list(top, "paths"), "path", pathRows));
         lines.add("");
         lines.addAll(others);
+        return lines;
+    }
+
+    /** Breaks a text at spaces, because the screen would cut off the end of a long line. */
+    private static List<String> fold(String text, int width) {
+        List<String> lines = new ArrayList<>();
+        String rest = text;
+        while (rest.length() > width && rest.lastIndexOf(' ', width) > 0) {
+            int space = rest.lastIndexOf(' ', width);
+            lines.add(rest.substring(0, space));
+            rest = rest.substring(space + 1);
+        }
+        lines.add(rest);
         return lines;
     }
 

@@ -84,7 +84,7 @@ class ZkEnsembleScriptTest {
 
         assertEquals(0, script("start").code());
         Run logs = script("logs");
-        assertTrue(logs.out().contains("serves ZooKeeper clients on"), logs.toString());
+        assertTrue(logs.out().contains(" ZooKeeper clients on"), logs.toString());
         Run stop = script("stop");
         assertEquals(0, stop.code());
         assertEquals("server 1 is stopped\n", stop.out());

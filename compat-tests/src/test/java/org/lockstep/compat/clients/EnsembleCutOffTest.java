@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.CreateMode;
@@ -18,7 +21,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.admin.AdminHttp;
+import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
+import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.wire.door.FreePorts;
 
 /** A server whose two peers are gone: it serves nobody, or those that are content with reading, until one comes back. */
 @Tag("slow")
@@ -26,15 +34,18 @@ class EnsembleCutOffTest {
     private static final int READ_ONLY_SERVER = 0;
     private static final int PLAIN_SERVER = 2;
     private static final int TIMEOUT_MILLIS = 4_000;
-    /** Usually enough for two servers to connect. If it is not, the test proves less, but still passes. */
-    private static final int CONNECT_MILLIS = 2_000;
+    private static final int ADMIN_PORT = FreePorts.next();
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
+    private static final String NEXT_STEP = "Start the missing voters with their data";
 
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> {
         if (options.serverId() == READ_ONLY_SERVER + 1) {
             options.set("readonlymode.enabled", "true");
+        } else if (options.serverId() == PLAIN_SERVER + 1 && EnsembleExtension.KIND == Kind.LOCKSTEP) {
+            options.set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")
+                    .set("admin.serverPort", Integer.toString(ADMIN_PORT));
         }
     });
 
@@ -48,7 +59,7 @@ class EnsembleCutOffTest {
         long id = zk.getSessionId();
         ENSEMBLE.server(0).kill();
         ENSEMBLE.server(1).kill();
-        Await.until("refusals", () -> ENSEMBLE.wordIfAny(PLAIN_SERVER, "srvr").strip().equals(NOT_SERVING));
+        Await.until("refusals", () -> ENSEMBLE.wordIfAny(PLAIN_SERVER, "srvr").startsWith(NOT_SERVING));
         assertEquals(NOT_SERVING, ENSEMBLE.word(PLAIN_SERVER, "mntr").strip());
         assertEquals("null", ENSEMBLE.word(PLAIN_SERVER, "isro").strip());
         assertEquals("imok", ENSEMBLE.word(PLAIN_SERVER, "ruok").strip());
@@ -63,24 +74,56 @@ class EnsembleCutOffTest {
         assertTrue(!states.contains(KeeperState.Expired), states.toString());
     }
 
-    /** A blank disk has no vote, so the two running servers are no majority. */
+    /** A blank disk has no vote, so the two running servers are no majority either. */
     @Test
-    void aWipedPeerDoesNotMakeItServe() throws Exception {
+    void allToolsExplainALostMajorityAndAWipedPeer(@TempDir Path directory) throws Exception {
         assumeTrue(EnsembleExtension.KIND == Kind.LOCKSTEP, "Apache ZooKeeper lets a blank disk vote");
+        ScriptRunner lockstep = new ScriptRunner(directory, "lockstep");
         ENSEMBLE.server(0).kill();
         ENSEMBLE.server(1).kill();
-        Await.until("refusals", () -> ENSEMBLE.wordIfAny(PLAIN_SERVER, "srvr").strip().equals(NOT_SERVING));
+        awaitAllTools(lockstep, "writes need 2 of the voters [1, 2, 3], but servers [1, 2] cannot be reached");
+        long outageMillis = System.currentTimeMillis();
+        Await.until("a chart that shows the outage", () -> !page("/page/status?after=" + outageMillis).get("samples").isEmpty());
 
         ENSEMBLE.server(1).wipe();
         ENSEMBLE.server(1).launch();
-        Await.until("the wiped server's start", () -> ENSEMBLE.wordIfAny(1, "ruok").strip().equals("imok"));
-        Thread.sleep(CONNECT_MILLIS);
-
-        for (int server : List.of(1, PLAIN_SERVER)) {
-            assertEquals(NOT_SERVING, ENSEMBLE.word(server, "srvr").strip());
-            assertEquals("null", ENSEMBLE.word(server, "isro").strip());
-        }
+        String cause = "writes need 2 of the voters [1, 2, 3], but server 1 cannot be reached,"
+                + " and server 2 came back with an empty disk, which has no vote";
+        awaitAllTools(lockstep, cause);
+        awaitWords(1, cause);
         ENSEMBLE.restartAll();
+    }
+
+    private static void awaitWords(int server, String cause) throws Exception {
+        String srvr = NOT_SERVING + "\nRole: waiting\nCause: " + cause + "\nNext step: " + NEXT_STEP;
+        Await.until(srvr, () -> ENSEMBLE.wordIfAny(server, "srvr").startsWith(srvr));
+        assertEquals("null", ENSEMBLE.word(server, "isro").strip());
+    }
+
+    /** Each tool is asked until it agrees, because on a busy machine a running peer can look unreachable for a moment. */
+    private static void awaitAllTools(ScriptRunner lockstep, String cause) throws Exception {
+        awaitWords(PLAIN_SERVER, cause);
+        ServerProcess server = ENSEMBLE.server(PLAIN_SERVER);
+        AdminHttp.awaitListening(server, ADMIN_PORT);
+        assertEquals(503, AdminHttp.get(ADMIN_PORT, "/health/ready").statusCode());
+        Await.until("the probe's cause", () -> page("/health/ready").path("cause").asText().equals(cause));
+        String summary = " is waiting: " + cause + ". " + NEXT_STEP;
+        Await.until("the page's summary", () -> page("/page/status").at("/self/summary").asText().contains(summary));
+        awaitTool(lockstep, summary, 2, "status", server.connectString());
+        awaitTool(lockstep, summary, 0, "top", "-n", "1", "127.0.0.1:" + ADMIN_PORT);
+        awaitTool(lockstep, summary, 1, "doctor", "--config", server.logFile().toAbsolutePath().getParent().toString());
+    }
+
+    private static void awaitTool(ScriptRunner lockstep, String summary, int exitCode, String tool, String... arguments) throws Exception {
+        Await.until(tool + " to say:" + summary, () -> {
+            ScriptRunner.Run run = lockstep.run(tool, arguments);
+            assertEquals(exitCode, run.code(), run.toString());
+            return run.out().contains(summary);
+        });
+    }
+
+    private static JsonNode page(String path) throws Exception {
+        return new ObjectMapper().readTree(AdminHttp.get(ADMIN_PORT, path).body());
     }
 
     @Test

@@ -2,35 +2,160 @@ package org.lockstep.ensemble.core;
 
 import java.util.List;
 
-/** What the driver must do after a step, in the order given. */
+/**
+ * What the driver must do after a step, in the order given. Effects come in three families. Each has an executor with one method
+ * per effect, so a driver that overlooks a new effect does not compile.
+ */
 public sealed interface Effect {
+    void sortInto(Families families);
+
+    /** Receives effects by their family. */
+    interface Families {
+        void network(Network effect);
+
+        void log(Log effect);
+
+        void apply(Apply effect);
+
+        void note(Note note);
+    }
+
+    /** Concerns other servers, and is done at once. */
+    sealed interface Network extends Effect {
+        void runOn(Executor executor);
+
+        @Override
+        default void sortInto(Families families) {
+            families.network(this);
+        }
+
+        /** Has a method for each effect of this family. */
+        interface Executor {
+            void send(Send effect);
+
+            void setPeers(Peers effect);
+
+            void oweRows(OweRows effect);
+
+            void sendTransfer(SendTransfer effect);
+
+            void stage(Stage effect);
+
+            void fetchState(FetchState effect);
+
+            void stopFetching(StopFetching effect);
+
+            void readLog(ReadLog effect);
+
+            void readMissing(ReadMissing effect);
+        }
+    }
+
+    /** Is done by the log, in order; the core is told when it is. */
+    sealed interface Log extends Effect {
+        void runOn(Executor executor);
+
+        @Override
+        default void sortInto(Families families) {
+            families.log(this);
+        }
+
+        /** Has a method for each effect of this family. */
+        interface Executor {
+            void secure(Secure effect);
+
+            void flush(Flush effect);
+
+            void flushAll(FlushAll effect);
+
+            void store(Store effect);
+
+            void install(Install effect);
+        }
+    }
+
+    /** Concerns the state or the clients, and is done in order with the deliveries, possibly later. */
+    sealed interface Apply extends Effect {
+        void runOn(Executor executor);
+
+        @Override
+        default void sortInto(Families families) {
+            families.apply(this);
+        }
+
+        /** Has a method for each effect of this family. */
+        interface Executor {
+            void deliver(Deliver effect);
+
+            void beginView(BeginView effect);
+
+            void followView(FollowView effect);
+
+            void standsIn(StandsIn effect);
+
+            void flushedEverywhere(FlushedEverywhere effect);
+
+            void roleChanged(RoleChanged effect);
+        }
+    }
+
     /** Send when the record {@code afterRecord} is on the medium; 0: at once. To itself as well: the driver loops it back. */
-    record Send(int serverId, Message message, long afterRecord) implements Effect {}
+    record Send(int serverId, Message message, long afterRecord) implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.send(this);
+        }
+    }
 
     /**
      * Put the slot into the log; {@code EnsembleMember.secured} when the death of this process cannot take it any more, and under
      * {@code durable} {@code EnsembleMember.flushed(Position)} when it is on the medium. Slots are secured in the order given.
      */
-    record Secure(Slot slot) implements Effect {}
+    record Secure(Slot slot) implements Log {
+        @Override
+        public void runOn(Log.Executor executor) {
+            executor.secure(this);
+        }
+    }
 
     /**
      * Lazy policies: put the <i>stable prefix</i> of the log up to this place on the medium; {@code EnsembleMember.flushed}
      * then.
      */
-    record Flush(long viewId, long upTo) implements Effect {}
+    record Flush(long viewId, long upTo) implements Log {
+        @Override
+        public void runOn(Log.Executor executor) {
+            executor.flush(this);
+        }
+    }
 
     /** Put everything secured on the medium, behind all that was asked before; {@code EnsembleMember.flushedAll} then. */
-    record FlushAll(long token) implements Effect {}
+    record FlushAll(long token) implements Log {
+        @Override
+        public void runOn(Log.Executor executor) {
+            executor.flushAll(this);
+        }
+    }
 
     /** Store and flush the voter's memory; {@code EnsembleMember.recordStored} then. */
-    record Store(long recordNumber, AcceptorRecord value) implements Effect {}
+    record Store(long recordNumber, AcceptorRecord value) implements Log {
+        @Override
+        public void runOn(Log.Executor executor) {
+            executor.store(this);
+        }
+    }
 
     /**
      * In one transaction make the log that of {@code view}, written by {@code as}, and flush it; {@link
      * EnsembleMember#recordStored} then. The base comes from the log itself, cut above {@code cut}, or from what was staged,
      * or is empty.
      */
-    record Install(long recordNumber, ViewRecord view, MemberId as, Base base, Trim cut) implements Effect {}
+    record Install(long recordNumber, ViewRecord view, MemberId as, Base base, Trim cut) implements Log {
+        @Override
+        public void runOn(Log.Executor executor) {
+            executor.install(this);
+        }
+    }
 
     /** Where the base of an installed view comes from. */
     enum Base { LOG, STAGED, EMPTY }
@@ -41,42 +166,53 @@ public sealed interface Effect {
      * @param own it is what {@code EnsembleMember.submit} was given at this process; own slots are delivered in the order of
      *     the submits, each once
      */
-    record Deliver(Slot slot, boolean own) implements Effect {}
+    record Deliver(Slot slot, boolean own) implements Apply {
+        @Override
+        public void runOn(Apply.Executor executor) {
+            executor.deliver(this);
+        }
+    }
 
     /**
      * A view begins at this member; everything before it was delivered, or is in the log just installed when {@code
      * fromDisk}.
      */
-    record BeginView(ViewRecord view, boolean fromDisk) implements Effect {
-        /**
-         * Whether a server that joins from standby keeps its clients. Whatever it has submitted is then either in the base, where
-         * the driver finds it by its bytes, or will never be ordered: the driver submits that again, in order, before anything else.
-         */
-        public boolean keepsClients() {
-            return ViewRecord.allowsStandby(view);
+    record BeginView(ViewRecord view, boolean fromDisk) implements Apply {
+        @Override
+        public void runOn(Apply.Executor executor) {
+            executor.beginView(this);
         }
     }
 
-    /**
-     * This member is not in {@code view}, and goes on serving its clients as a standby. What it has submitted is still delivered
-     * as its own, once and in order; the rest of its old view comes as to a follower.
-     */
-    record Standby(ViewRecord view) implements Effect {}
-
     /** Everything delivered up to this place is on the medium of every member of the view: barriers up to here are complete. */
-    record FlushedEverywhere(long viewId, long upTo) implements Effect {}
+    record FlushedEverywhere(long viewId, long upTo) implements Apply {
+        @Override
+        public void runOn(Apply.Executor executor) {
+            executor.flushedEverywhere(this);
+        }
+    }
 
     /**
      * Follower (learner, observer): the view begins here, decided, and everything before it was delivered. The state machine is
      * told; the process is no member of the view.
      */
-    record FollowView(ViewRecord view) implements Effect {}
+    record FollowView(ViewRecord view) implements Apply {
+        @Override
+        public void runOn(Apply.Executor executor) {
+            executor.followView(this);
+        }
+    }
 
     /**
      * Observer: what is applied here stands in the midst of this view, whose beginning this process has not seen. Comes before
      * it serves.
      */
-    record StandsIn(ViewRecord view) implements Effect {}
+    record StandsIn(ViewRecord view) implements Apply {
+        @Override
+        public void runOn(Apply.Executor executor) {
+            executor.standsIn(this);
+        }
+    }
 
     /**
      * Follower: what this process has applied is no use, or too old: copy the state of {@code feederId} as it stands at some
@@ -84,16 +220,31 @@ public sealed interface Effect {
      * EnsembleMember#stateNotFetched} when it cannot be had. Another one of these, or {@link StopFetching}, ends the copying under
      * way.
      */
-    record FetchState(int feederId, long stream) implements Effect {}
+    record FetchState(int feederId, long stream) implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.fetchState(this);
+        }
+    }
 
     /** The copy that {@link FetchState} began is not needed any more, and must not replace the own state. */
-    record StopFetching() implements Effect {}
+    record StopFetching() implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.stopFetching(this);
+        }
+    }
 
     /**
      * Feeder: read what follows {@code after} from the log, views and slots, up to and including {@code upTo} and about {@code
      * bytesMax} bytes, at least one slot; {@code EnsembleMember.logRead} then, or {@code EnsembleMember.logTooShort}.
      */
-    record ReadLog(int followerId, long stream, Position after, Position upTo, int bytesMax) implements Effect {}
+    record ReadLog(int followerId, long stream, Position after, Position upTo, int bytesMax) implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.readLog(this);
+        }
+    }
 
     /**
      * Read slots of the view that {@code lacking} names, from this process's log: those that it has, of each sender behind {@code
@@ -101,7 +252,12 @@ public sealed interface Effect {
      * EnsembleMember#missingRead}
      * then.
      */
-    record ReadMissing(int serverId, Message.Lacking lacking) implements Effect {}
+    record ReadMissing(int serverId, Message.Lacking lacking) implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.readMissing(this);
+        }
+    }
 
     /**
      * Send the joiner the base of the value, from this member's log cut by the value's trim. The coordinator asks again until the
@@ -109,7 +265,12 @@ public sealed interface Effect {
      *
      * @param fromCopy whether to read the copy instead of the log
      */
-    record SendTransfer(Message.TransferRequest request, Trim cut, boolean fromCopy) implements Effect {}
+    record SendTransfer(Message.TransferRequest request, Trim cut, boolean fromCopy) implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.sendTransfer(this);
+        }
+    }
 
     /**
      * Write what was transferred beside the log and flush it; {@code EnsembleMember.staged} then. Staging adds: what was
@@ -117,38 +278,71 @@ public sealed interface Effect {
      * before and its slots, and differ in the trim.) For a value that only a few accepted may come back in a later ballot,
      * after another one was staged. If this process is the value's source, it stages what its own copy holds.
      */
-    record Stage(Message.Transfer transfer) implements Effect {}
+    record Stage(Message.Transfer transfer) implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.stage(this);
+        }
+    }
 
     /**
-     * This incarnation is out of the decided view: drop its clients, answer nothing, start anew as another incarnation, and tell
-     * that one {@code exclusions} ({@code EnsembleMember.setExclusions}).
+     * The role has changed. Clients are served according to it from this point among the deliveries.
+     *
+     * <p>A member that leaves the view as a standby keeps its clients. What it has submitted is still delivered as its own, once and
+     * in order. A process that joins gets this right after {@link BeginView}. If it served until then, whatever it has submitted is
+     * either in the base, where the driver finds it by its bytes, or will never be ordered: the driver submits that again, first.
+     *
+     * @param cause a clause for operators
+     * @param decided the newest view known to be decided, or null
      */
-    record Excluded(ViewRecord view, int exclusions) implements Effect {}
+    record RoleChanged(Role previous, Role role, String cause, ViewRecord decided) implements Apply {
+        @Override
+        public void runOn(Apply.Executor executor) {
+            executor.roleChanged(this);
+        }
 
-    /**
-     * Cut off from a majority (true), or no more (false): a cut-off server refuses clients. Who is outside every view begins cut
-     * off. An observer is so until it has caught up with a feeder. So is a voter that a broken link keeps out of the view: it
-     * serves as an observer does then. See {@link BeginView#keepsClients} for what becomes of these clients when it joins.
-     */
-    record CutOff(boolean value) implements Effect {}
+        public boolean joinsView() {
+            return role.isInView() && !previous.isInView();
+        }
+
+        /** Whether a member goes on outside the view, as the same incarnation. */
+        public boolean leavesView() {
+            return previous.isInView() && role instanceof Role.Standby;
+        }
+    }
 
     /**
      * Some members are owed the own row, and nobody's request hangs on it: call {@code EnsembleMember.payRows} a millisecond from
      * now. It may have gone along with something else by then.
      */
-    record OweRows() implements Effect {}
+    record OweRows() implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.oweRows(this);
+        }
+    }
 
     /**
      * These are the other servers from here on: connect to those that are new, and stop dialing those that are gone.
      *
      * @param addresses ascending by their ids; a server whose address no {@link Roster} has told is missing
      */
-    record Peers(List<PeerAddress> addresses) implements Effect {
+    record Peers(List<PeerAddress> addresses) implements Network {
+        @Override
+        public void runOn(Network.Executor executor) {
+            executor.setPeers(this);
+        }
+
         public Peers {
             addresses = List.copyOf(addresses);
         }
     }
 
     /** Something for the log of the server. */
-    record Note(String text, boolean isWarning) implements Effect {}
+    record Note(String text, boolean isWarning) implements Effect {
+        @Override
+        public void sortInto(Families families) {
+            families.note(this);
+        }
+    }
 }

@@ -11,6 +11,7 @@ public final class Effects {
     private final List<Effect> list = new ArrayList<>();
     private long recordNumber;
     private long flushToken;
+    private Position delivered = Position.START;
 
     /** What is to be done, in this order. */
     public List<Effect> list() {
@@ -32,7 +33,15 @@ public final class Effects {
         list.clear();
     }
 
+    /** @throws IllegalStateException if a slot would be delivered twice, or out of order */
     public void add(Effect effect) {
+        if (effect instanceof Effect.Deliver deliver) {
+            Position position = deliver.slot().position();
+            if (position.compareTo(delivered) <= 0) {
+                throw new IllegalStateException("slot " + position + " would be delivered after " + delivered);
+            }
+            delivered = position;
+        }
         list.add(effect);
     }
 

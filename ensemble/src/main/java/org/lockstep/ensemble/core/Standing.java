@@ -9,24 +9,18 @@ import java.util.TreeMap;
  * What a process knows of the others: for those who watch over an ensemble, never for the protocol. Servers by their ids,
  * ascending.
  *
- * @param view the view that this process lives in, or that an observer's state stands in; null for neither
- * @param suspected members of that view that a live member holds for failed
+ * @param suspected members of its view that a live member holds for failed
  * @param learners voters outside the view that a live member has heard of late
  * @param observers observers and guests that recently reported to a live member that they are serving
  * @param feederId whom a process outside any view follows; -1 for nobody
  * @param standbys the voters that serve clients from outside the view, and why
  */
-public record Standing(ViewRecord view, List<Integer> suspected, List<Integer> learners, List<Integer> observers, int feederId,
+public record Standing(List<Integer> suspected, List<Integer> learners, List<Integer> observers, int feederId,
         Map<Integer, StandbyReason> standbys) {
     public Standing {
         suspected = List.copyOf(suspected);
         learners = List.copyOf(learners);
         observers = List.copyOf(observers);
         standbys = Collections.unmodifiableMap(new TreeMap<>(standbys));
-    }
-
-    /** Without standby voters. */
-    public Standing(ViewRecord view, List<Integer> suspected, List<Integer> learners, List<Integer> observers, int feederId) {
-        this(view, suspected, learners, observers, feederId, Map.of());
     }
 }

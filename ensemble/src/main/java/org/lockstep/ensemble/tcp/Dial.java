@@ -138,7 +138,7 @@ final class Dial {
             } else if (done.isSuccess()) {
                 sayHello();
             } else {
-                fail(String.valueOf(done.cause().getMessage()));
+                fail(Sockets.reason(done.cause()));
             }
         });
     }

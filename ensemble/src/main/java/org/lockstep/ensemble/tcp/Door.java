@@ -59,7 +59,7 @@ final class Door {
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException("cannot listen for the other servers on " + address.getAddress().getHostAddress() + ":"
-                    + address.getPort() + " (server." + self.serverId() + "): " + bound.cause().getMessage(), bound.cause());
+                    + address.getPort() + " (server." + self.serverId() + "): " + Sockets.reason(bound.cause()), bound.cause());
         }
         return bound.channel();
     }

@@ -90,6 +90,6 @@ abstract class FrameReader extends ByteToMessageDecoder {
         if (!(cause instanceof IOException)) {
             LOG.error("Error while handling a message from another server", cause);
         }
-        end(cause instanceof ClosedChannelException ? "it was closed by the peer" : String.valueOf(cause.getMessage()));
+        end(cause instanceof ClosedChannelException ? "it was closed by the peer" : Sockets.reason(cause));
     }
 }

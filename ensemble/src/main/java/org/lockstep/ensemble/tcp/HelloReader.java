@@ -155,7 +155,7 @@ abstract class HelloReader extends ByteToMessageDecoder {
             LOG.error("Error during a handshake with another server", thrown);
         }
         if (end()) {
-            onLost(String.valueOf(thrown.getMessage()));
+            onLost(Sockets.reason(thrown));
         }
     }
 

@@ -18,13 +18,20 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** The sockets that fit an event loop: native epoll where it runs, NIO elsewhere. */
 final class Sockets {
+    private static final Pattern NATIVE_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
     private static final long LINGER_MILLIS = 2000;
     private static final int BULK_KERNEL_BYTES = 256 << 10;
 
     private Sockets() {}
+
+    /** Why a socket failed, without the name of the native call that Netty puts in front. */
+    static String reason(Throwable failure) {
+        return NATIVE_CALL.matcher(String.valueOf(failure.getMessage())).replaceFirst("");
+    }
 
     private static boolean isEpoll(EventLoop loop) {
         return loop instanceof IoEventLoop io && io.isIoType(EpollIoHandler.class);

@@ -120,7 +120,7 @@ public abstract class ScriptedServer {
             applied.follow(follow.view());
         } else if (effect instanceof Effect.Deliver deliver) {
             applied.deliver(deliver.slot());
-        } else if (effect instanceof Effect.Excluded excluded) {
+        } else if (effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Excluded excluded) {
             startAgain(excluded.exclusions());
         } else if (effect instanceof Effect.FetchState fetch) {
             applied.copy(server(fetch.feederId()).applied);

@@ -27,6 +27,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemoryLog;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
@@ -280,7 +281,7 @@ public final class TcpMember implements TransportListener {
             done(() -> answer.accept(core));
         } else if (effect instanceof Effect.SendTransfer transfer) {
             sendTransfer(transfer);
-        } else if (effect instanceof Effect.Excluded) {
+        } else if (effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Excluded) {
             comeBack();
         }
     }

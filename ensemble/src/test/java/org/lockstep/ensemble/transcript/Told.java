@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -102,12 +103,11 @@ final class Told {
     }
 
     private static String rare(Effect effect) {
-        if (effect instanceof Effect.Excluded excluded) {
-            return "IS OUT of view " + excluded.view().viewId() + ": drops its clients, and begins again";
+        if (effect instanceof Effect.RoleChanged change) {
+            boolean routine = change.role() instanceof Role.Installing || change.previous() instanceof Role.Installing;
+            return routine ? null : "becomes " + change.role().label() + ": " + change.cause();
         } else if (effect instanceof Effect.FetchState fetch) {
             return "copies the state of server " + fetch.feederId() + ", and begins again with it";
-        } else if (effect instanceof Effect.CutOff cut) {
-            return cut.value() ? "serves no clients: it hears too few" : "serves clients";
         } else if (effect instanceof Effect.Note note) {
             return "notes that it " + note.text();
         }

@@ -71,7 +71,6 @@ public final class Sessions implements SessionListener {
     private final SessionReports reports;
     private final long tickMillis;
     private EnsembleView view;
-    private boolean suspended;
     private boolean confirming;
     /** Whether this process or the order stood still since the last marker went, or right before. */
     private boolean stoodStill;
@@ -156,7 +155,6 @@ public final class Sessions implements SessionListener {
         reportLast();
         view = null;
         viewsLeft++;
-        suspended = false;
         confirming = false;
         suspects.clear();
         guarded.values().forEach(session -> session.released = true);
@@ -167,21 +165,24 @@ public final class Sessions implements SessionListener {
     /** From here on nobody expires: clients cannot be served here. */
     public void suspend() {
         reportLast();
-        suspended = true;
     }
 
     /** The connections are about to close. As after a fail-over, each client gets a full timeout to find another server. */
     private void reportLast() {
-        if (view != null && !suspended) {
+        if (view != null) {
             reports.sendLast(view, takeUnreported(session -> session.connection != null));
         }
     }
 
     /** Clients can be served again; as after a fail-over each gets a full timeout. */
     public void resume() {
-        suspended = false;
         long now = clock.nowMillis();
         guarded.values().forEach(session -> touch(session, now));
+    }
+
+    /** The view by which sessions are timed here; null if there is none. */
+    public EnsembleView view() {
+        return view;
     }
 
     /** Whether this server keeps the time of any session now. */
@@ -300,7 +301,7 @@ public final class Sessions implements SessionListener {
         }
         long now = clock.nowMillis();
         lastTickMillis = now;
-        if (view == null || suspended) {
+        if (view == null || !order.role().servesClients()) {
             return;
         }
         if (mustReport) {
@@ -375,7 +376,7 @@ public final class Sessions implements SessionListener {
             if (session.isKeptWaiting()) {
                 touch(session, now);
             }
-            if (suspended || expiry.dueMillis(session) > now) {
+            if (!order.role().servesClients() || expiry.dueMillis(session) > now) {
                 expiry.add(session);
             } else if (late && session.doubtedMillis != session.lastHeardMillis) {
                 session.doubtedMillis = session.lastHeardMillis;

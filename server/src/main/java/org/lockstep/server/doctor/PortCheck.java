@@ -6,10 +6,12 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import org.lockstep.replica.RoleReport;
+import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.AdminConfig;
 import org.lockstep.server.config.ServerConfig;
 
-/** Whether the server's own ports are free, or taken by itself. */
+/** Whether the server's own ports are free, or taken by itself; and the role that it reports there if it runs. */
 final class PortCheck {
     private static final int ANSWER_MILLIS_MAX = 2000;
     private static final int ANSWER_BYTES_MAX = 4096;
@@ -28,6 +30,7 @@ final class PortCheck {
         if (!answer.startsWith("Zookeeper version") || answer.contains("-lockstep-")) {
             check.look("clientPort", config.bindAddress());
             check.look("secureClientPort", config.secureBindAddress());
+            RoleText.parse(answer).ifPresent(role -> check.reportRole(role, config.clientPort()));
         } else if (config.clientPortUntilTakeover() > 0) {
             report.ok("ports", "Apache ZooKeeper holds clientPort " + config.clientPort() + " until the takeover");
         } else {
@@ -46,6 +49,18 @@ final class PortCheck {
                 admin.metricsEnabled() ? new InetSocketAddress(admin.metricsAddress(), admin.metricsPort()) : null);
         check.look("metricsProvider.httpsPort",
                 admin.metricsHttps() == null ? null : new InetSocketAddress(admin.metricsAddress(), admin.metricsHttps().port()));
+    }
+
+    /** The server that answers at the client port may be another one, which {@link #look} has reported then. */
+    private void reportRole(RoleReport role, int clientPort) {
+        if (server.ownerOf(clientPort) == RunningServer.Owner.OTHER) {
+            return;
+        }
+        if (role.ready()) {
+            report.ok("role", role.sentences("This server"));
+        } else {
+            report.fail("role", role.sentences("This server"));
+        }
     }
 
     private void look(String key, InetSocketAddress address) {

@@ -9,20 +9,9 @@ import org.lockstep.ensemble.core.context.Context;
 @NullMarked
 final class FirstViewWait {
     private final Context context;
-    private final long startedAt;
-    private boolean logged;
 
     FirstViewWait(Context context) {
         this.context = context;
-        startedAt = context.now;
-    }
-
-    /** Logs the reason once, as soon as the servers that are running have had time to answer. */
-    void tick() {
-        if (!logged && context.now - startedAt >= 2 * context.options.resendNanos() && lacksVoters()) {
-            logged = true;
-            context.out.note("is waiting for the first view: " + reason());
-        }
     }
 
     boolean lacksVoters() {

@@ -55,6 +55,11 @@ final class Follower {
         return phase == Phase.FOLLOWING && near;
     }
 
+    /** Whether the feeder's state is being copied. */
+    boolean isFetching() {
+        return phase == Phase.FETCHING;
+    }
+
     /** Whether a feeder has sent something recently. */
     boolean isFed() {
         return phase == Phase.FOLLOWING && context.now - fedAt < context.options.failureTimeoutNanos();
@@ -224,7 +229,6 @@ final class Follower {
         if (phase == Phase.FOLLOWING) {
             phase = Phase.FETCHING;
             fetchStream = stream;
-            context.out.note("is copying the state of server " + feederId + ", whose log does not reach back to " + applied);
             context.out.add(new Effect.FetchState(feederId, stream));
         }
     }

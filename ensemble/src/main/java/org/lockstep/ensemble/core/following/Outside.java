@@ -8,9 +8,11 @@ import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.WaitReason;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.BackOff;
@@ -25,7 +27,7 @@ public final class Outside {
     public enum Wish { NOTHING, COORDINATE }
 
     private final Context context;
-    private final boolean observer;
+    private final CurrentRole role;
     private final Links links;
     private final Probation probation;
     private final BooleanSupplier awaitsCut;
@@ -36,12 +38,12 @@ public final class Outside {
     private final LongWait wait;
     private final FirstViewWait firstView;
     private final Consumer<Slot> deliver = this::deliver;
+    private final long beganAt;
     private long statusAt = Long.MIN_VALUE / 2;
     private long aloneSince;
     private long attemptAt;
     private boolean gathering;
     private long nearAt = Long.MIN_VALUE / 2;
-    private boolean serves;
 
     /**
      * {@code applied}: where the state machine stands; {@code stream}: the last that this process has used.
@@ -49,26 +51,26 @@ public final class Outside {
      * @param awaitsCut whether this process stages an undecided view that cuts the log. It then follows no member that
      *     returns: if every state passed the cut and that view were decided, nobody could begin it.
      */
-    public Outside(Context context, Position applied, long stream, Links links, Probation probation,
+    public Outside(Context context, CurrentRole role, Position applied, long stream, Links links, Probation probation,
             BooleanSupplier awaitsCut) {
         this.awaitsCut = awaitsCut;
         this.probation = probation;
         this.context = context;
         this.links = links;
-        observer = context.options.isObserver(context.self.serverId());
+        this.role = role;
         follower = new Follower(context, applied, stream);
         forwards = new Forwards(context);
         probe = new DiskProbe(context);
         afterFailures = new BackOff(context.options, null);
         wait = new LongWait(context);
         firstView = new FirstViewWait(context);
+        beganAt = context.now;
         aloneSince = context.now;
         attemptAt = context.now;
     }
 
     /** This process has just left the view, and keeps its clients. {@code undelivered}: what it has submitted, in order. */
     public void standBy(List<byte[]> undelivered) {
-        serves = true;
         nearAt = context.now;
         undelivered.forEach(forwards::submit);
     }
@@ -88,13 +90,16 @@ public final class Outside {
         return aloneSince;
     }
 
-    /** An observer, a guest, or a voter that a broken link keeps out, that has caught up, and hears its feeder: it serves clients. */
-    public boolean serves() {
-        return serves;
+    private boolean serves() {
+        return role.get().servesClients();
+    }
+
+    private boolean isObserver() {
+        return context.options.isObserver(context.self.serverId());
     }
 
     public boolean mayTakeMore() {
-        return serves && forwards.mayTakeMore();
+        return serves() && forwards.mayTakeMore();
     }
 
     public void submit(byte[] payload) {
@@ -119,7 +124,7 @@ public final class Outside {
         nearAt += probation.reason() == null ? 0 : gapNanos;
         probation.check(false);
         follower.forgive(gapNanos);
-        if (serves && gapNanos > context.options.failureTimeoutNanos()) {
+        if (serves() && gapNanos > context.options.failureTimeoutNanos()) {
             long before = follower.stream();
             follower.renew(); // members are to hear soon which clients live: they keep the time of their sessions
             pauseIfChanged(before);
@@ -154,24 +159,20 @@ public final class Outside {
             follower.tick(decidedViewId);
         }
         pauseIfChanged(before);
-        if (onlyFollows() || serves || (links.keepOut() || isOnProbation(decided)) && probe.answers()) {
-            serveIfNear(decided);
-        }
-        reportStandby(decided);
-        if (serves) {
+        boolean staysOut = onlyFollows() || serves() || (links.keepOut() || isOnProbation(decided)) && probe.answers();
+        become(staysOut && isCloseEnough(decided) ? servingRole(decided) : idleRole(status, decided), decided);
+        context.lagReports.publish(role.get() instanceof Role.Standby standby ? Map.of(context.self.serverId(), standby.reason()) : Map.of());
+        if (serves()) {
             wait.end();
         } else {
-            wait.goOn(() -> awaited(status));
+            wait.goOn(() -> explain(role.get(), decided));
         }
-        if (observer) {
+        if (isObserver()) {
             return Wish.NOTHING;
         }
         if (follower.feederId() != Peers.NOBODY || hasLiveMember(decided)) {
             aloneSince = context.now;
             return Wish.NOTHING;
-        }
-        if (awaitsFirstView(status)) {
-            firstView.tick();
         }
         return mayCoordinate(decidedViewId, status.blank()) ? Wish.COORDINATE : Wish.NOTHING;
     }
@@ -192,33 +193,75 @@ public final class Outside {
         return ViewRecord.allowsStandby(decided) && decided.listsDisk(context.self.serverId(), context.self.diskId());
     }
 
-    private void reportStandby(ViewRecord decided) {
-        StandbyReason reason = probation.reason() == null || links.isBroken() ? StandbyReason.UNREACHABLE : probation.reason();
-        boolean isStandby = serves && !onlyFollows() && mayStandBy(decided);
-        context.lagReports.publish(isStandby ? Map.of(context.self.serverId(), reason) : Map.of());
+    private void become(Role next, ViewRecord decided) {
+        if (!next.equals(role.get())) {
+            role.become(next, explain(next, decided), decided);
+        }
     }
 
-    private boolean awaitsFirstView(Message.Status status) {
-        return status.blank() && !onlyFollows() && context.peers.newestDecided(context.now) == 0;
+    private Role servingRole(ViewRecord decided) {
+        if (isObserver()) {
+            return Role.OBSERVER;
+        }
+        if (onlyFollows() || !mayStandBy(decided)) {
+            return Role.GUEST;
+        }
+        return new Role.Standby(probation.reason() == null || links.isBroken() ? StandbyReason.UNREACHABLE : probation.reason());
     }
 
-    private String awaited(Message.Status status) {
+    private Role idleRole(Message.Status status, ViewRecord decided) {
+        if (follower.isFetching()) {
+            return new Role.CatchingUp(true);
+        }
         if (!onlyFollows() && context.clones.isClone(context.self)) {
-            return "it " + context.clones.problem(context.self);
+            return new Role.Waiting(WaitReason.CLONED_DISK);
         }
-        if (awaitsFirstView(status) && firstView.lacksVoters()) {
-            return firstView.reason();
+        if (follower.feederId() != Peers.NOBODY) {
+            return new Role.CatchingUp(false);
         }
-        if (follower.feederId() == Peers.NOBODY) {
-            return "it cannot reach any server that has a view; the other voters it can reach are "
-                    + context.electorate.voterIds().stream()
-                            .filter(serverId -> serverId != context.self.serverId() && context.peers.hears(serverId, context.now)).toList();
+        boolean isNew = status.blank() && !onlyFollows() && context.peers.newestDecided(context.now) == 0 && firstView.lacksVoters();
+        long timeToAnswer = isNew ? 2 * context.options.resendNanos() : context.options.failureTimeoutNanos();
+        if (role.get().equals(Role.STARTING) && context.now - beganAt < timeToAnswer) {
+            return Role.STARTING;
+        }
+        if (isNew) {
+            return new Role.Waiting(WaitReason.FIRST_VIEW);
+        }
+        return new Role.Waiting(new ReachableVoters(context, decided).areMajority() ? WaitReason.NO_VIEW : WaitReason.NO_MAJORITY);
+    }
+
+    /** Why this process has the role {@code outside}, which is one of those that it chooses itself. */
+    public String explain(Role outside, ViewRecord decided) {
+        if (outside instanceof Role.Waiting waiting) {
+            return switch (waiting.reason()) {
+                case STARTING -> Role.START_CAUSE;
+                case FIRST_VIEW -> firstView.reason();
+                case CLONED_DISK -> context.clones.isClone(context.self) ? "it " + context.clones.problem(context.self) : role.cause();
+                case NO_MAJORITY, CUT_OFF, NO_VIEW -> new ReachableVoters(context, decided).explain();
+            };
+        }
+        if (outside instanceof Role.CatchingUp catchingUp) {
+            return explainCatchingUp(catchingUp);
+        }
+        if (outside instanceof Role.Standby standby) {
+            return standby.reason().description();
+        }
+        if (isObserver()) {
+            return "it is not a voter";
+        }
+        return onlyFollows() ? "it is not in the membership"
+                : "it is a voter that the view cannot admit yet, because of a broken link or its configuration";
+    }
+
+    private String explainCatchingUp(Role.CatchingUp catchingUp) {
+        if (catchingUp.copiesState()) {
+            return "it is copying the state of server " + follower.feederId() + ", whose log does not reach back to " + follower.applied();
         }
         if (onlyFollows() || !follower.isNear()) {
-            return "it is catching up with server " + follower.feederId() + " and is at " + follower.applied();
+            return "it is reading the log of server " + follower.feederId() + ", and is at " + follower.applied();
         }
         return probe.answers() ? "it has caught up and is asking to be admitted; the members log their attempts to admit it"
-                : "an fsync on its disk takes longer than failureTimeout allows";
+                : "an fsync on its disk must complete within failureTimeout before it asks to be admitted";
     }
 
     /** Tells the others where this process stands, if it is time to; returns whether it was. */
@@ -256,24 +299,17 @@ public final class Outside {
      * Who only follows serves while it is as good as up to date; a feeder that is lost is missed only after a while. A standby has
      * more time to catch up, because falling behind is why it left the view.
      */
-    private void serveIfNear(ViewRecord decided) {
+    private boolean isCloseEnough(ViewRecord decided) {
         if (follower.isNear() && follower.knowsItsView(decided)) {
             nearAt = context.now;
         }
-        boolean catchesUp = serves && probation.reason() != null && follower.isFed();
-        serve(context.now - nearAt < context.options.failureTimeoutNanos()
-                || catchesUp && context.now - nearAt < context.options.slowTimeoutNanos());
-    }
-
-    private void serve(boolean value) {
-        if (value != serves) {
-            serves = value;
-            context.out.add(new Effect.CutOff(!value));
-        }
+        boolean catchesUp = serves() && probation.reason() != null && follower.isFed();
+        return context.now - nearAt < context.options.failureTimeoutNanos()
+                || catchesUp && context.now - nearAt < context.options.slowTimeoutNanos();
     }
 
     /** A message of a feeder; false: it is none. */
-    public boolean onMessage(MemberId from, Message message) {
+    public boolean onMessage(MemberId from, Message message, ViewRecord decided) {
         if (message instanceof Message.Feed feed) {
             if (follower.isFromFeeder(from, feed.stream()) && !awaitsCut.getAsBoolean()) {
                 long before = follower.stream();
@@ -282,7 +318,7 @@ public final class Outside {
             }
         } else if (message instanceof Message.Behind behind) {
             if (follower.isFromFeeder(from, behind.stream())) {
-                onBehind();
+                onBehind(decided);
             }
         } else if (message instanceof Message.Fenced fenced) {
             if (follower.isFromFeeder(from, fenced.stream()) && follower.hasNoGap()) {
@@ -307,7 +343,7 @@ public final class Outside {
 
     /** Whether this process is an observer or a guest. */
     public boolean onlyFollows() {
-        return observer || !context.electorate.isToVote(context.self.serverId());
+        return isObserver() || !context.electorate.isToVote(context.self.serverId());
     }
 
     public int feederId() {
@@ -319,9 +355,9 @@ public final class Outside {
         return follower.newestView();
     }
 
-    private void onBehind() {
+    private void onBehind(ViewRecord decided) {
         nearAt = Long.MIN_VALUE / 2;
-        serve(false);
+        become(new Role.CatchingUp(true), decided);
         forwards.forget();
         follower.onBehind();
     }

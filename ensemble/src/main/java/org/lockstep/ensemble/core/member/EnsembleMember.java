@@ -8,6 +8,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.Slot;
@@ -30,8 +31,7 @@ import org.lockstep.ensemble.core.steady.OwnSlots;
  * Every input method may add effects; after one or more inputs the driver calls {@link #endTurn}, does the effects in order
  * and clears them ({@link #effects}). One thread at a time.
  *
- * <p>Life: outside, until a decided view names this incarnation and its disk holds the view's base; then live in that view;
- * at its end live in the next, outside again as a standby, or excluded for good. A process restart is another incarnation.
+ * <p>{@link Role} lists the stages of its life. A process restart is another incarnation.
  */
 public final class EnsembleMember {
     private static final int TICK_MILLIS = 25;
@@ -44,8 +44,6 @@ public final class EnsembleMember {
     private final DiskWatch diskWatch;
     private final OwnSlots own;
     private final Lifecycle lifecycle;
-    private final boolean observer;
-    private boolean started;
     private boolean firstViewHeld;
 
     public EnsembleMember(MemberId self, EnsembleOptions options, Recovered found) {
@@ -61,7 +59,6 @@ public final class EnsembleMember {
         diskWatch = new DiskWatch(context);
         own = new OwnSlots(options, rules);
         lifecycle = new Lifecycle(context, disk, election, own, found);
-        observer = options.isObserver(self.serverId());
     }
 
     /** How far this process has applied the order from outside the view; {@link Position#START} in a view. */
@@ -69,7 +66,7 @@ public final class EnsembleMember {
         return lifecycle.outside() == null ? Position.START : lifecycle.outside().applied();
     }
 
-    /** How often this process was excluded of late, as {@code Effect.Excluded} has said; to be told before the first tick. */
+    /** How often this process was excluded of late, as {@link Role.Excluded} has said; to be told before the first tick. */
     public void setExclusions(int count) {
         lifecycle.setExclusions(count);
     }
@@ -84,11 +81,6 @@ public final class EnsembleMember {
      */
     public void holdFirstView(boolean held) {
         firstViewHeld = held;
-    }
-
-    /** Whether this server follows an ensemble in which it is neither a voter, about to become one, nor a listed observer. */
-    public boolean isGuest() {
-        return !observer && !context.electorate.isToVote(context.self.serverId()) && lifecycle.decided() != null;
     }
 
     /** The voters among which majorities are counted; before the first view, the configured ones. */
@@ -145,16 +137,34 @@ public final class EnsembleMember {
         return context.peers.hearsWithoutView(serverId, context.now);
     }
 
-    /** Whether clients are served here: by a live member that hears a majority, or by an observer that has caught up. */
+    /** The role after the last input. Clients go by {@code Effect.RoleChanged}, which may still wait behind deliveries. */
+    public Role role() {
+        return lifecycle.role();
+    }
+
+    /** Why this process has its {@link #role}, as things stand now: a clause for operators. */
+    public String cause() {
+        return lifecycle.cause();
+    }
+
+    /**
+     * Why no write has been able to commit for two and a half failure timeouts, or null. A process outside the view knows only of its
+     * own stalled install.
+     */
+    public String stall() {
+        return lifecycle.stall();
+    }
+
+    /** Whether its {@link #role} serves clients. */
     public boolean serves() {
-        return lifecycle.serves();
+        return role().servesClients();
     }
 
     /**
      * Whether this process certainly is in the newest view at the time {@code nowNanos} of {@link #tick}'s clock: it may read.
      */
     public boolean mayRead(long nowNanos) {
-        return lifecycle.active() != null && !lifecycle.isExcluded() && context.rules.mayRead(context.leases, nowNanos);
+        return lifecycle.active() != null && context.rules.mayRead(context.leases, nowNanos);
     }
 
     /** Whether a slot given now would go out at once: else the driver gathers a larger batch meanwhile. */
@@ -175,7 +185,7 @@ public final class EnsembleMember {
             throw new IllegalArgumentException("a slot holds at most " + context.options.slotBytesMax() + " bytes, not "
                     + payload.length);
         }
-        if (lifecycle.active() != null && !lifecycle.isExcluded()) {
+        if (lifecycle.active() != null) {
             own.submit(payload);
             lifecycle.active().pump();
         } else if (serves()) {
@@ -190,8 +200,7 @@ public final class EnsembleMember {
         if (lifecycle.isExcluded()) {
             return;
         }
-        if (!started) {
-            started = true;
+        if (!lifecycle.isRunning()) {
             context.now = nowNanos;
             lifecycle.start();
         }
@@ -206,9 +215,13 @@ public final class EnsembleMember {
         context.lagMeter.tick(gap, view());
         election.tick();
         afterElection();
+        if (lifecycle.isExcluded()) {
+            return;
+        }
+        lifecycle.tick();
         diskWatch.tick();
         if (lifecycle.active() != null && diskWatch.isStuck()) {
-            lifecycle.exclude("timed out waiting for its disk");
+            lifecycle.exclude("it timed out waiting for its disk");
         } else if (lifecycle.active() != null) {
             tickLive();
         } else if (lifecycle.isInstalling()) {
@@ -221,6 +234,7 @@ public final class EnsembleMember {
 
     private void tickLive() {
         lifecycle.duties().tick(lifecycle.status());
+        lifecycle.checkMajority();
         if (!election.coordinates() && !lifecycle.isInstalling() && lifecycle.duties().succession().isDue()) {
             election.coordinate(lifecycle.decided(),
                     new ViewChoice(context, lifecycle.decided(), lifecycle.active(), lifecycle.duties().suspicion(),
@@ -256,7 +270,7 @@ public final class EnsembleMember {
 
     /** {@code arrivalNanos}, by the clock of {@link #tick}, is used only to measure round trips. */
     public void message(MemberId from, Message message, long arrivalNanos) {
-        if (lifecycle.isExcluded() || !started) {
+        if (!lifecycle.isRunning()) {
             return;
         }
         if (from.serverId() != context.self.serverId()) {
@@ -279,14 +293,14 @@ public final class EnsembleMember {
 
     /** A demotion does not wait for the next tick. */
     private void checkLag() {
-        if (lifecycle.active() != null && !lifecycle.isExcluded()) {
+        if (lifecycle.active() != null) {
             tickLive();
         }
     }
 
     /** The driver cannot take this feed now. It is sent again later. */
     public void skip(MemberId from, Message.Feed feed) {
-        if (lifecycle.outside() != null && !lifecycle.isExcluded()) {
+        if (lifecycle.outside() != null) {
             lifecycle.outside().skip(from, feed);
         }
     }
@@ -327,7 +341,7 @@ public final class EnsembleMember {
     }
 
     private boolean isOutside() {
-        return lifecycle.active() == null && !lifecycle.isInstalling();
+        return lifecycle.outside() != null && !lifecycle.isInstalling();
     }
 
     private boolean isOfView(long viewId) {
@@ -337,7 +351,7 @@ public final class EnsembleMember {
     private void onControl(MemberId from, Message message) {
         boolean ofFollower = lifecycle.active() != null ? lifecycle.duties().feeder().onMessage(from, message)
                 : onFeederMessage(from, message);
-        if (ofFollower) {
+        if (ofFollower || lifecycle.isExcluded()) {
             return;
         }
         if (message instanceof Message.Status status) {
@@ -373,7 +387,7 @@ public final class EnsembleMember {
             }
             return false;
         }
-        boolean taken = lifecycle.outside().onMessage(from, message);
+        boolean taken = lifecycle.outside().onMessage(from, message, lifecycle.decided());
         if (lifecycle.outside().newestView() != null) {
             lifecycle.learnDecided(lifecycle.outside().newestView());
         }
@@ -386,7 +400,7 @@ public final class EnsembleMember {
     }
 
     private void onElection(MemberId from, Message message) {
-        if (observer || ignoresFounder(from)) {
+        if (context.options.isObserver(context.self.serverId()) || ignoresFounder(from)) {
             return;
         }
         if (message instanceof Message.Prepare prepare) {
@@ -439,14 +453,14 @@ public final class EnsembleMember {
 
     /** The state that {@code Effect.FetchState} asked for cannot be had from that feeder; the own is as it was. */
     public void stateNotFetched(long stream) {
-        if (lifecycle.outside() != null && !lifecycle.isExcluded()) {
+        if (lifecycle.outside() != null) {
             lifecycle.outside().onFetchFailed(stream);
         }
     }
 
     /** What {@code Effect.ReadLog} asked for, from behind its {@code after}, without a gap. */
     public void logRead(int followerId, long stream, LogRange range) {
-        if (!lifecycle.isExcluded() && lifecycle.active() != null) {
+        if (lifecycle.active() != null) {
             lifecycle.duties().feeder().onRead(followerId, stream, range);
         }
     }
@@ -457,7 +471,7 @@ public final class EnsembleMember {
      * @param slots of each sender those behind what the other one has, without a gap
      */
     public void missingRead(int serverId, Message.Lacking lacking, List<Slot> slots) {
-        if (lifecycle.isExcluded() || !isOutside()) {
+        if (!isOutside()) {
             return;
         }
         long[] last = lacking.has().toArray();
@@ -495,7 +509,7 @@ public final class EnsembleMember {
 
     /** This member's log has secured the slot at (view, index) of the sender of this rank, and all given to it before. */
     public void secured(Position position) {
-        if (!lifecycle.isExcluded() && lifecycle.active() != null && isOfView(position.viewId())) {
+        if (lifecycle.active() != null && isOfView(position.viewId())) {
             lifecycle.active().onSecured(position.rank(), position.index());
         }
     }
@@ -505,7 +519,7 @@ public final class EnsembleMember {
      * before it. To be called after {@link #secured}.
      */
     public void flushed(Position position) {
-        if (!lifecycle.isExcluded() && lifecycle.active() != null && isOfView(position.viewId())) {
+        if (lifecycle.active() != null && isOfView(position.viewId())) {
             lifecycle.active().onFlushed(position.rank(), position.index());
         }
     }
@@ -522,7 +536,7 @@ public final class EnsembleMember {
 
     /** Lazy policies: the stable prefix of the view up to {@code upTo} ({@code Order}) is on the medium. */
     public void flushed(long viewId, long upTo) {
-        if (!lifecycle.isExcluded() && lifecycle.active() != null && isOfView(viewId)) {
+        if (lifecycle.active() != null && isOfView(viewId)) {
             lifecycle.active().onFlushed(upTo);
         }
     }
@@ -530,7 +544,7 @@ public final class EnsembleMember {
     /** What {@code Effect.FlushAll} asked for is done, and everything secured before was reported. */
     public void flushedAll(long token) {
         diskWatch.flushedAll(token);
-        if (!lifecycle.isExcluded() && isOutside()) {
+        if (isOutside()) {
             joining.flushedAll(token);
         }
         lifecycle.flushedAll(token);
@@ -541,7 +555,7 @@ public final class EnsembleMember {
      * medium stands still meanwhile is voted out.
      */
     public void barrier(long viewId, long upTo) {
-        if (!lifecycle.isExcluded() && lifecycle.active() != null && isOfView(viewId)) {
+        if (lifecycle.active() != null && isOfView(viewId)) {
             lifecycle.duties().suspicion().barrier(upTo);
             lifecycle.active().requestFlush(upTo);
         }
@@ -549,14 +563,14 @@ public final class EnsembleMember {
 
     /** Too much has been delivered, up to {@code upTo}, that is not on this member's medium: let it catch up now. */
     public void requestFlush(long viewId, long upTo) {
-        if (!lifecycle.isExcluded() && lifecycle.active() != null && isOfView(viewId)) {
+        if (lifecycle.active() != null && isOfView(viewId)) {
             lifecycle.active().requestFlush(upTo);
         }
     }
 
     /** The connection to a server was made or lost. */
     public void connection(int serverId, boolean up) {
-        if (lifecycle.isExcluded() || !started) {
+        if (!lifecycle.isRunning()) {
             return;
         }
         if (!up) {
@@ -577,9 +591,7 @@ public final class EnsembleMember {
         if (context.rules.disconnectEndsLease()) {
             context.leases.revoke(member);
         }
-        if (lifecycle.active() != null && !lifecycle.isExcluded() && lifecycle.active().record().rankOf(member) >= 0) {
-            lifecycle.duties().suspicion().gone(lifecycle.active().record().rankOf(member));
-        }
+        lifecycle.processGone(member);
     }
 
     /**
@@ -596,7 +608,7 @@ public final class EnsembleMember {
 
     /** Ends this view and begins the next with the same members, for instance because its zxids run out. */
     public void planViewChange() {
-        if (lifecycle.active() != null && !lifecycle.isExcluded()) {
+        if (lifecycle.active() != null) {
             lifecycle.duties().succession().plan();
         }
     }
@@ -606,14 +618,14 @@ public final class EnsembleMember {
      * describes. To be called before the effects of the turn are taken.
      */
     public void endTurn() {
-        if (lifecycle.active() != null && !lifecycle.isExcluded()) {
+        if (lifecycle.active() != null) {
             lifecycle.duties().endTurn();
         }
     }
 
     /** What {@code Effect.OweRows} asked for: the own row goes to whoever has not got it yet. */
     public void payRows() {
-        if (lifecycle.active() != null && !lifecycle.isExcluded()) {
+        if (lifecycle.active() != null) {
             lifecycle.active().payRows();
         }
     }

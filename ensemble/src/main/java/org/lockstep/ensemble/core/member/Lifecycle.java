@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.member;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Kept;
@@ -10,6 +11,7 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Report;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Trim;
@@ -18,16 +20,27 @@ import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.DiskState;
 import org.lockstep.ensemble.core.election.Election;
+import org.lockstep.ensemble.core.following.CurrentRole;
 import org.lockstep.ensemble.core.following.Links;
 import org.lockstep.ensemble.core.following.Outside;
 import org.lockstep.ensemble.core.following.Probation;
+import org.lockstep.ensemble.core.following.ReachableVoters;
 import org.lockstep.ensemble.core.steady.ActiveView;
 import org.lockstep.ensemble.core.steady.Feeder;
 import org.lockstep.ensemble.core.steady.OwnSlots;
 
 /**
- * Where this process stands in the chain of views: outside, live in a view, outside again as a standby, or excluded for good. It is never told what to do by
- * anyone; it only ever learns what was decided.
+ * Moves this process along the chain of views. It is never told what to do by anyone; it only ever learns what was decided.
+ *
+ * <p>Invariants, checked on every tick:
+ *
+ * <ul>
+ *   <li>A role in the view has an {@link ActiveView}, any other has an {@link Outside}, and an excluded process has neither.
+ *   <li>The active view names this incarnation.
+ *   <li>It is the newest decided view, or that view's predecessor while it is being installed.
+ * </ul>
+ *
+ * <p>{@link CurrentRole} checks each change of role, and {@code Effects} the order of deliveries.
  */
 final class Lifecycle {
     private final Context context;
@@ -36,12 +49,13 @@ final class Lifecycle {
     private final OwnSlots own;
     private final Position applied;
     private final Probation probation;
+    private final CurrentRole role;
+    private final StallWatch stall;
+    private final ViewChangeCause causes;
     private ViewRecord decided;
     private ActiveView active;
     private MemberDuties duties;
     private Outside outside;
-    private long installing;
-    private boolean excluded;
     private int exclusions;
     private long liveSince;
     private long stream;
@@ -53,6 +67,9 @@ final class Lifecycle {
         this.own = own;
         applied = found.applied();
         probation = new Probation(context);
+        role = new CurrentRole(context.out, context.options.isObserver(context.self.serverId()));
+        stall = new StallWatch(context);
+        causes = new ViewChangeCause(context);
         decided = found.decided();
         context.electorate.decided(decided, context.now);
         context.followElectorate();
@@ -66,6 +83,28 @@ final class Lifecycle {
         exclusions = count;
     }
 
+    Role role() {
+        return role.get();
+    }
+
+    /** Why this process has its role, as things stand now. */
+    String cause() {
+        if (role.get().equals(Role.CUT_OFF) && active.isCutOff()) {
+            return new ReachableVoters(context, decided).explain();
+        }
+        return outside == null || isInstalling() ? role.cause() : outside.explain(role.get(), decided);
+    }
+
+    /** Why no write can commit here, or null. */
+    String stall() {
+        return isRunning() ? stall.cause(isInstalling(), decidedViewId()) : null;
+    }
+
+    /** False before the first tick, and after an exclusion. */
+    boolean isRunning() {
+        return active != null || outside != null;
+    }
+
     /** The view that this process is a live member of, or null. */
     ActiveView active() {
         return active;
@@ -76,7 +115,7 @@ final class Lifecycle {
         return duties;
     }
 
-    /** What it does outside; null before the first tick and in a view. */
+    /** What it does outside; null before the first tick, in a view, and after an exclusion. */
     Outside outside() {
         return outside;
     }
@@ -93,30 +132,20 @@ final class Lifecycle {
 
     /** What this process says of itself. */
     Message.Status status() {
-        boolean idleObserver = outside != null && outside.onlyFollows() && !outside.serves();
+        boolean idleObserver = outside != null && outside.onlyFollows() && !role.get().servesClients();
         return new Message.Status(active == null ? 0 : active.record().viewId(), decidedViewId(), isBlank(),
                 active != null && active.isCutOff() || idleObserver);
     }
 
-    /** Whether clients are served here. */
-    boolean serves() {
-        if (active != null) {
-            return !excluded && !duties.isCutOff();
-        }
-        return outside != null && outside.serves();
-    }
-
     /** Whether a slot given now would go out at once. */
     boolean mayTakeMore() {
-        if (active != null) {
-            return !excluded && !isInstalling() && active.mayTakeMore();
-        }
-        return outside != null && !isInstalling() && outside.mayTakeMore();
+        return !isInstalling() && (active != null ? active.mayTakeMore() : outside != null && outside.mayTakeMore());
     }
 
     /** Who slept himself suspects nobody yet. */
     void forgive(long gapNanos) {
         context.peers.forgive(gapNanos);
+        stall.forgive(gapNanos);
         if (active != null) {
             duties.forgive(gapNanos);
         } else {
@@ -126,15 +155,11 @@ final class Lifecycle {
 
     Standing standing() {
         if (active == null) {
-            if (outside == null) {
-                return new Standing(null, List.of(), List.of(), List.of(), Peers.NOBODY);
-            }
-            // A new standby serves before its feeder has sent it a view.
-            ViewRecord view = outside.newestView() == null && outside.serves() ? decided : outside.newestView();
-            return new Standing(view, List.of(), List.of(), List.of(), outside.feederId(), context.lagReports.standbys(true));
+            return outside == null ? new Standing(List.of(), List.of(), List.of(), Peers.NOBODY, Map.of())
+                    : new Standing(List.of(), List.of(), List.of(), outside.feederId(), context.lagReports.standbys(true));
         }
         List<MemberId> members = active.record().members();
-        return new Standing(active.record(),
+        return new Standing(
                 IntStream.range(0, members.size()).filter(duties.suspicion()::isSuspected)
                         .map(rank -> members.get(rank).serverId()).boxed().sorted().toList(),
                 context.peers.learners(context.now).stream().map(MemberId::serverId).toList(),
@@ -143,11 +168,11 @@ final class Lifecycle {
 
     /** Whether the decided view is being installed: until it is, nothing of an election counts. */
     boolean isInstalling() {
-        return installing != 0;
+        return role.get() instanceof Role.Installing;
     }
 
     boolean isExcluded() {
-        return excluded;
+        return role.get() instanceof Role.Excluded;
     }
 
     /** Whether this process has nothing of any ensemble. */
@@ -156,10 +181,49 @@ final class Lifecycle {
     }
 
     void start() {
-        outside = new Outside(context, applied, stream, new Links(context, exclusions), probation,
-                this::awaitsCut);
+        outside = outsideAt(applied);
+        stall.tick(false);
         if (decided != null && !disk.hasInstalled(decided)) {
-            installOnDisk(decided);
+            installOnDisk(decided, "the view was decided before this server restarted");
+        }
+    }
+
+    private Outside outsideAt(Position position) {
+        return new Outside(context, role, position, stream, new Links(context, exclusions), probation, this::awaitsCut);
+    }
+
+    /** To be called on every tick while this process runs. */
+    void tick() {
+        boolean holds = role.get().isInView()
+                ? outside == null && active != null && active.record().rankOf(context.self) >= 0
+                        && active.record().viewId() == decidedViewId() - (isInstalling() ? 1 : 0)
+                : active == null && outside != null;
+        if (!holds) {
+            throw new IllegalStateException("the role " + role.get() + " does not fit the active view "
+                    + (active == null ? null : active.record()) + " and the decided view " + decidedViewId());
+        }
+        stall.tick(isInstalling());
+    }
+
+    /** A member serves only while it reaches a majority. */
+    void checkMajority() {
+        if (active.isCutOff() != role.get().servesClients()) {
+            return;
+        }
+        Role next = active.isCutOff() ? Role.CUT_OFF : Role.MEMBER;
+        if (role.get() instanceof Role.Installing installing) {
+            role.become(new Role.Installing(installing.recordNumber(), next), role.cause(), decided);
+        } else {
+            role.become(next, active.isCutOff() ? new ReachableVoters(context, decided).explain()
+                    : "it reaches a majority of the voters again", decided);
+        }
+    }
+
+    /** That process has probably exited. */
+    void processGone(MemberId process) {
+        causes.exited(process);
+        if (active != null && active.record().rankOf(process) >= 0) {
+            duties.suspicion().gone(active.record().rankOf(process));
         }
     }
 
@@ -169,56 +233,61 @@ final class Lifecycle {
 
     /** A view is decided: install it if it names this incarnation; who lived in the view before and is not named is out. */
     void learnDecided(ViewRecord view) {
-        if (view.viewId() <= decidedViewId() || installing != 0 || excluded) {
+        if (view.viewId() <= decidedViewId() || isInstalling() || isExcluded()) {
             return;
         }
         boolean follows = active != null && active.record().viewId() == view.viewId() - 1;
         boolean named = view.rankOf(context.self) >= 0;
+        String cause = causes.explain(decided, view);
+        if (!named) {
+            context.out.note("is outside view " + view.viewId() + " of servers "
+                    + view.members().stream().map(MemberId::serverId).toList() + ", which began because " + cause);
+        }
         decided = view;
+        stall.viewDecided();
         election.reset(view);
         context.broadcast(new Message.Decided(view));
         context.electorate.decided(view, context.now);
         context.followElectorate();
         if (active != null) {
             if (follows && named) {
-                installing = context.out.install(view, context.self, Effect.Base.LOG, context.rules.installCut(view));
+                install(view, context.self, Effect.Base.LOG, cause);
             } else if (mayStandBy(view)) {
                 standBy(view);
             } else {
-                exclude("is not in view " + view.viewId());
+                exclude("it is not in view " + view.viewId());
             }
         } else {
-            installOnDisk(view);
-            if (named && installing == 0) {
-                exclude("lacks the catch-up data for view " + view.viewId());
+            installOnDisk(view, cause);
+            if (named && !isInstalling()) {
+                exclude("it lacks the catch-up data for view " + view.viewId());
             }
         }
     }
 
     /** A member that is cut off has no clients to keep, and one that has lost its vote may have to change its role. */
     private boolean mayStandBy(ViewRecord view) {
-        return ViewRecord.allowsStandby(view) && view.memberOn(context.self.serverId()) == null && !duties.isCutOff()
+        return ViewRecord.allowsStandby(view) && view.memberOn(context.self.serverId()) == null && role.get().servesClients()
                 && view.listsDisk(context.self.serverId(), context.self.diskId());
     }
 
     /** Leaves the view as the same incarnation, and follows the log from where it has delivered. */
     private void standBy(ViewRecord view) {
         StandbyReason reason = probation.demoted();
-        context.out.note("is standby from view " + view.viewId() + " on, and keeps its clients: " + reason.description());
-        context.out.add(new Effect.Standby(view));
+        role.become(new Role.Standby(reason), reason.description(), view);
         context.leases.giveBack();
         disk.supersede();
-        outside = new Outside(context, active.delivered(), stream, new Links(context, exclusions), probation,
-                this::awaitsCut);
+        outside = outsideAt(active.delivered());
         outside.standBy(active.leave());
         active = null;
         duties = null;
+        stall.watch(null);
         context.electorate.lives(false);
         context.followElectorate();
     }
 
     /** A process outside: installs what its disk can, as the member that the view lists, be it this incarnation or a past one. */
-    private void installOnDisk(ViewRecord view) {
+    private void installOnDisk(ViewRecord view, String cause) {
         Effect.Base base = disk.baseFor(view);
         if (base == null) {
             return;
@@ -228,27 +297,34 @@ final class Lifecycle {
             // First, as the next process would find a view installed, nothing lost since, and take that for all there ever was.
             election.freeze(new Report(view.viewId(), as, Trim.nothing(view.members().size()), keptOfPast(), Order.NONE));
         }
-        installing = context.out.install(view, as, base, context.rules.installCut(view));
+        install(view, as, base, cause);
+    }
+
+    private void install(ViewRecord view, MemberId as, Effect.Base base, String cause) {
+        long recordNumber = context.out.install(view, as, base, context.rules.installCut(view));
+        role.become(new Role.Installing(recordNumber, role.get()), cause, view);
     }
 
     void exclude(String why) {
-        excluded = true;
         int count = active == null ? exclusions : Links.exclusions(exclusions, context.now - liveSince, context.options);
-        context.out.note(why + ": it leaves the view and rejoins as a new incarnation");
-        context.out.add(new Effect.Excluded(decided, count));
+        role.become(new Role.Excluded(count), why, decided);
+        active = null;
+        duties = null;
+        outside = null;
     }
 
     /** The record {@code number} is on the medium. */
     void recordStored(long number) {
-        if (number != installing || excluded) {
+        if (!(role.get() instanceof Role.Installing installing) || number != installing.recordNumber()) {
             return;
         }
-        installing = 0;
         MemberId as = decided.memberOf(context.self);
         boolean lives = context.self.equals(as);
         disk.installed(decided, as, lives ? Kept.ALL : keptOfPast());
         if (lives) {
-            beginView();
+            beginView(installing);
+        } else {
+            role.become(installing.meanwhile(), outside.explain(installing.meanwhile(), decided), decided);
         }
     }
 
@@ -263,7 +339,7 @@ final class Lifecycle {
 
     /** Everything asked for up to the flush {@code token} is on the medium. */
     void flushedAll(long token) {
-        if (!excluded) {
+        if (!isExcluded()) {
             election.onFlushedAll(token, active);
         }
         if (outside != null) {
@@ -271,9 +347,13 @@ final class Lifecycle {
         }
     }
 
-    private void beginView() {
+    private void beginView(Role.Installing installing) {
         boolean fromDisk = active == null;
         if (fromDisk) {
+            if (installing.servesClients() && !ViewRecord.allowsStandby(decided)) {
+                // At feature level 1 the members may order again what this process has forwarded, so its clients must go.
+                role.become(new Role.Installing(installing.recordNumber(), new Role.CatchingUp(false)), role.cause(), decided);
+            }
             outside.end();
             stream = outside.stream();
             probation.admitted();
@@ -288,9 +368,11 @@ final class Lifecycle {
         context.electorate.lives(true);
         context.followElectorate();
         context.out.add(new Effect.BeginView(decided, fromDisk));
+        role.become(fromDisk ? Role.MEMBER : installing.meanwhile(), role.cause(), decided);
         Feeder feeder = fromDisk ? new Feeder(context, own) : duties.feeder();
         active = new ActiveView(context, decided, own, feeder);
         duties = new MemberDuties(context, active, feeder, duties);
+        stall.watch(active);
         feeder.viewBegan(active, !fromDisk);
         active.begin();
         if (ViewRecord.allowsStandby(decided)) {

@@ -1,6 +1,5 @@
 package org.lockstep.ensemble.core.member;
 
-import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.context.Context;
@@ -18,7 +17,6 @@ final class MemberDuties {
     private final Succession succession;
     private long beatAt;
     private long flushedAt;
-    private boolean cutOff;
 
     /** Of the view {@code view}, which begins; {@code before}: in the view before, or null. */
     MemberDuties(Context context, ActiveView view, Feeder feeder, MemberDuties before) {
@@ -29,7 +27,6 @@ final class MemberDuties {
         succession = new Succession(context, view, suspicion, before == null ? null : before.succession);
         beatAt = before == null ? Long.MIN_VALUE / 2 : before.beatAt;
         flushedAt = before == null ? 0 : before.flushedAt;
-        cutOff = before != null && before.cutOff;
     }
 
     Feeder feeder() {
@@ -44,10 +41,6 @@ final class MemberDuties {
         return succession;
     }
 
-    boolean isCutOff() {
-        return cutOff;
-    }
-
     /** {@code status}: what this member says of itself to the servers outside its view. */
     void tick(Message.Status status) {
         if (context.now - beatAt >= context.options.heartbeatNanos()) {
@@ -60,11 +53,6 @@ final class MemberDuties {
         if (view.policy().isFlushDue(context.now - flushedAt, context.options.flushIntervalNanos())) {
             flushedAt = context.now;
             view.requestFlush(view.sequencer().delivered());
-        }
-        boolean alone = view.isCutOff();
-        if (alone != cutOff) {
-            cutOff = alone;
-            context.out.add(new Effect.CutOff(alone));
         }
     }
 

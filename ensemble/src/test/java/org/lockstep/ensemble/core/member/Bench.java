@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemoryLog;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ScriptedServer;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -109,8 +110,12 @@ public final class Bench {
     }
 
     boolean isExcluded(int index) {
-        MemberId self = members.get(index).self();
-        return effects.stream().anyMatch(effect -> effect instanceof Effect.Excluded out && out.view().rankOf(self) < 0);
+        return members.get(index).role() instanceof Role.Excluded;
+    }
+
+    /** The roles that any server has taken, in order. */
+    List<Role> roles() {
+        return effects.stream().filter(Effect.RoleChanged.class::isInstance).map(change -> ((Effect.RoleChanged) change).role()).toList();
     }
 
     /** The server comes back with a blank disk. */
@@ -231,7 +236,8 @@ public final class Bench {
             if (effect instanceof Effect.Deliver deliver && deliver.own()) {
                 own.get(index).add((int) deliver.slot().payload()[0]);
             }
-            if (effect instanceof Effect.Excluded || index == stuck && MemoryLog.concerns(effect)) {
+            if (effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Excluded
+                    || index == stuck && MemoryLog.concerns(effect)) {
                 return;
             }
             if (index == installing && effect instanceof Effect.Install install) {

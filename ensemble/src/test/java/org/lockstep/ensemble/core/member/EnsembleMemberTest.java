@@ -18,6 +18,7 @@ import org.lockstep.ensemble.core.Effects;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -161,7 +162,7 @@ class EnsembleMemberTest {
 
         assertEquals(1, bench.members.get(0).view().viewId());
         assertEquals(List.of(), bench.values(0));
-        assertTrue(bench.effects.contains(new Effect.CutOff(true)));
+        assertTrue(bench.roles().contains(Role.CUT_OFF));
     }
 
     @Test
@@ -286,10 +287,10 @@ class EnsembleMemberTest {
         bench.silence(1);
         bench.stuck = 0;
         bench.run(4000);
-        assertTrue(bench.effects.stream().noneMatch(effect -> effect instanceof Effect.Excluded));
+        assertTrue(bench.roles().stream().noneMatch(Role.Excluded.class::isInstance));
         bench.run(5000);
 
-        assertTrue(bench.effects.stream().anyMatch(effect -> effect instanceof Effect.Excluded));
+        assertTrue(bench.roles().stream().anyMatch(Role.Excluded.class::isInstance));
         assertFalse(bench.members.get(0).mayTakeMore());
     }
 

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,10 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.WaitReason;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** Learners and observers: what they receive, and what observers forward. Server 4, index 3, observes. */
@@ -313,15 +316,14 @@ class FollowingTest {
         assertFalse(bench.members.get(OBSERVER).mayTakeMore());
         assertThrows(IllegalStateException.class, () -> bench.members.get(OBSERVER).submit(new byte[1]));
         bench.run(2000);
-        assertTrue(bench.effects.contains(new Effect.CutOff(false)));
-        assertFalse(bench.effects.contains(new Effect.CutOff(true)));
+        assertEquals(Role.OBSERVER, bench.members.get(OBSERVER).role());
+        assertEquals(1, bench.roles().stream().filter(Role.OBSERVER::equals).count());
         for (int member = 0; member < 3; member++) {
             bench.silence(member);
         }
         bench.run(4000);
 
-        assertTrue(bench.effects.contains(new Effect.CutOff(true)));
-        assertFalse(bench.members.get(OBSERVER).serves());
+        assertEquals(new Role.Waiting(WaitReason.NO_MAJORITY), bench.members.get(OBSERVER).role());
     }
 
     @Test
@@ -338,7 +340,8 @@ class FollowingTest {
         assertEquals(view, bench.members.get(0).view(), "an observer that goes and comes changes no view");
         int known = bench.effects.indexOf(new Effect.StandsIn(view));
         assertTrue(known >= 0, "it does not know who is in the view");
-        assertTrue(known < bench.effects.indexOf(new Effect.CutOff(false)), "it serves before it knows who is in the view");
+        bench.effects.subList(0, known).clear();
+        assertTrue(bench.roles().contains(Role.OBSERVER), "it serves before it knows who is in the view");
         bench.submit(OBSERVER, 2);
         bench.settle();
         assertEquals(upTo(2), bench.values(OBSERVER));
@@ -347,15 +350,14 @@ class FollowingTest {
     @Test
     void membersTellWhoIsMissingAndObserversWhomTheyFollow() {
         Bench bench = withObserver();
-        Standing standing = bench.members.get(0).standing();
-        assertEquals(new Standing(bench.members.get(0).view(), List.of(), List.of(), List.of(4), -1), standing);
-        assertEquals(new Standing(standing.view(), List.of(), List.of(), List.of(), feeder(bench) + 1),
+        assertEquals(new Standing(List.of(), List.of(), List.of(4), -1, Map.of()), bench.members.get(0).standing());
+        assertEquals(new Standing(List.of(), List.of(), List.of(), feeder(bench) + 1, Map.of()),
                 bench.members.get(OBSERVER).standing());
         bench.silence(OBSERVER);
         bench.silence(2);
         bench.lost = message -> message instanceof Message.Prepare; // no view follows
         bench.run(1500);
-        assertEquals(new Standing(standing.view(), List.of(3), List.of(), List.of(), -1), bench.members.get(1).standing());
+        assertEquals(new Standing(List.of(3), List.of(), List.of(), -1, Map.of()), bench.members.get(1).standing());
         bench.lost = message -> false;
         bench.run(3000);
         bench.lost = message -> message instanceof Message.JoinRequest; // and nobody is admitted
@@ -363,7 +365,7 @@ class FollowingTest {
         bench.run(1000);
         ViewRecord next = bench.members.get(0).view();
         assertEquals(2, next.members().size());
-        assertEquals(new Standing(next, List.of(), List.of(3), List.of(), -1), bench.members.get(0).standing());
+        assertEquals(new Standing(List.of(), List.of(3), List.of(), -1, Map.of()), bench.members.get(0).standing());
     }
 
     @Test

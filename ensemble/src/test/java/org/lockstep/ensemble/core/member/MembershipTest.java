@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,11 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.WaitReason;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** Guests, new voters, cloned disks and the first view. A server's index on the bench is its id minus one. */
@@ -29,7 +32,7 @@ class MembershipTest {
     void aGuestServesWithoutAVoteAndLaterBecomesAVoter() {
         Bench bench = started(new Bench(serverId -> serverId == 4 ? options(1, 2, 3, 4) : THREE, 4), 2);
         EnsembleMember guest = bench.members.get(3);
-        assertTrue(guest.isGuest() && guest.serves());
+        assertEquals(Role.GUEST, guest.role());
         assertEquals(List.of(4), bench.members.get(0).guestIds());
         assertEquals(List.of(4), bench.members.get(0).standing().observers());
         assertView(bench, List.of(1, 2, 3), 2);
@@ -41,7 +44,7 @@ class MembershipTest {
 
         adopt(bench, 1, 2, 3, 4);
         assertView(bench, List.of(1, 2, 3, 4), 3);
-        assertFalse(guest.isGuest());
+        assertEquals(Role.MEMBER, guest.role());
         assertEquals(List.of(), bench.members.get(0).guestIds());
     }
 
@@ -68,14 +71,14 @@ class MembershipTest {
         bench.silence(2);
         adopt(bench, 1, 2);
         assertEquals(List.of(1, 2), view(bench).countedVoterIds());
-        assertFalse(bench.members.get(2).isGuest());
+        assertNotEquals(Role.GUEST, bench.members.get(2).role());
 
         bench.wake(2);
         bench.run(200);
         assertEquals(view(bench), bench.members.get(2).decided());
         bench.restart(2);
         bench.run(1000);
-        assertTrue(bench.members.get(2).isGuest() && bench.members.get(2).serves());
+        assertEquals(Role.GUEST, bench.members.get(2).role());
     }
 
     @Test
@@ -193,10 +196,12 @@ class MembershipTest {
         bench.silence(2);
         bench.run(300);
 
-        String note =
-                "is waiting for the first view: a new ensemble starts once bootstrap.expect=3 voters are connected, "
-                        + "and servers [3] are missing. To start with a majority, set bootstrap.expect=2 on every server";
-        assertEquals(List.of(note, note), bench.notes());
+        Role waiting = new Role.Waiting(WaitReason.FIRST_VIEW);
+        assertEquals(List.of(waiting, waiting), bench.roles());
+        assertEquals(
+                "a new ensemble starts once bootstrap.expect=3 voters are connected, "
+                        + "and servers [3] are missing. To start with a majority, set bootstrap.expect=2 on every server",
+                bench.members.get(0).cause());
     }
 
     private static EnsembleOptions options(Integer... voterIds) {

@@ -64,7 +64,7 @@ class SlowJoinerTest {
         bench.silence(0);
         bench.silence(1);
         bench.run(10_000);
-        assertEquals(1, notes("for 20 s: it cannot reach any server that has a view; the other voters it can reach are []").size(),
+        assertEquals(1, notes("for 20 s: writes need 2 of the voters [1, 2, 3], but servers [1, 2] cannot be reached").size(),
                 notes("").toString());
     }
 }

@@ -1,0 +1,55 @@
+package org.lockstep.server.admin;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.replica.RoleReport;
+import org.lockstep.wire.ClientText;
+
+/** Writes a {@link RoleReport} for {@code srvr} and HTTP, and reads it back for the command-line tools. */
+@NullMarked
+public final class RoleText {
+    private static final String ROLE = "Role: ";
+    private static final String CAUSE = "Cause: ";
+    private static final String NEXT_STEP = "Next step: ";
+
+    private RoleText() {}
+
+    /** The lines that {@code srvr} adds. */
+    static String lines(RoleReport report) {
+        return line(ROLE, report.role()) + line(CAUSE, report.cause()) + line(NEXT_STEP, report.nextStep());
+    }
+
+    private static String line(String prefix, String text) {
+        return text.isEmpty() ? "" : prefix + ClientText.inOneLine(text) + "\n";
+    }
+
+    /** The role in a response to {@code srvr}. Empty for ZooKeeper, older releases and a healthy standalone server. */
+    public static Optional<RoleReport> parse(String srvr) {
+        String role = field(srvr, ROLE);
+        String mode = field(srvr, "Mode: ");
+        boolean ready = !mode.isEmpty() && !mode.equals("read-only");
+        return role.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RoleReport(role, field(srvr, CAUSE), field(srvr, NEXT_STEP), ready));
+    }
+
+    private static String field(String srvr, String prefix) {
+        return srvr.lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> ClientText.inOneLine(line.substring(prefix.length())))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** The keys that JSON responses have. Those without a value are left out. */
+    public static Map<String, String> fields(RoleReport report) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("role", report.role());
+        fields.put("cause", report.cause());
+        fields.put("next_step", report.nextStep());
+        fields.values().removeIf(String::isEmpty);
+        return fields;
+    }
+}

@@ -1,0 +1,32 @@
+package org.lockstep.ensemble.core;
+
+import org.jspecify.annotations.NullMarked;
+
+/** What a {@link Role.Waiting} process waits for. */
+@NullMarked
+public enum WaitReason {
+    /** The other servers have not had time to answer. */
+    STARTING,
+    /** A new ensemble lacks voters. */
+    FIRST_VIEW,
+    /** It is outside the view, and reaches no majority of the disks that vote. */
+    NO_MAJORITY,
+    /** It is still in its view, but reaches no majority of the disks that vote. */
+    CUT_OFF,
+    /** It reaches a majority, but none of them has a view. */
+    NO_VIEW,
+    /** Its data directory is a copy of another server's. */
+    CLONED_DISK;
+
+    String nextStep() {
+        return switch (this) {
+            case STARTING -> "";
+            case FIRST_VIEW -> "Start the missing voters.";
+            case NO_MAJORITY, CUT_OFF ->
+                "Start the missing voters with their data, or repair the network."
+                        + " If a majority of the disks is lost for good, see docs/recovery.md.";
+            case NO_VIEW -> "If this lasts, start any missing voter, and check the voters' disks and logs.";
+            case CLONED_DISK -> "Give it a data directory of its own.";
+        };
+    }
+}
