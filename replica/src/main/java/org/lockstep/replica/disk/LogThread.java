@@ -31,6 +31,7 @@ final class LogThread {
     private final ExecutorService thread;
     private final Runnable workTask = this::workAll;
     private final Object lock = new Object();
+    private final Writer writer = new Writer();
     /** Effects and jobs, in the order in which they came. */
     private List<Object> incoming = new ArrayList<>();
     private List<Object> working = new ArrayList<>();
@@ -157,29 +158,45 @@ final class LogThread {
     /** Does the effect at {@code first}, with the slots behind it if it is one; returns where to go on. */
     private int perform(int first) {
         watch.flushBegins(loop.nanoTime());
-        int next = first + 1;
-        Effect effect = (Effect) working.get(first);
+        Effect.Log effect = (Effect.Log) working.get(first);
+        effect.runOn(writer);
         if (effect instanceof Effect.Secure) {
-            next = endOfSlots(first); // they are in the log already, and wait for the medium
-            log.sync();
+            int next = endOfSlots(first); // one fsync has covered them all
             lastSyncNanos = watch.flushEnds(loop.nanoTime());
             listener.onDone(lastOfEachSender(first, next));
             return next;
         }
-        if (effect instanceof Effect.Flush flush) {
-            log.flush(flush.viewId(), flush.upTo());
-        } else if (effect instanceof Effect.FlushAll) {
-            log.flushAll();
-        } else if (effect instanceof Effect.Store store) {
-            log.store(store.value());
-        } else if (effect instanceof Effect.Install install) {
-            log.install(install.view(), install.as(), install.base(), install.cut());
-        } else {
-            throw new IllegalArgumentException("unexpected effect for the log: " + effect);
-        }
         watch.flushEnds(loop.nanoTime());
         listener.onDone(List.of(effect));
-        return next;
+        return first + 1;
+    }
+
+    /** Executes the log effects. Each ends with an fsync. */
+    private final class Writer implements Effect.Log.Executor {
+        @Override
+        public void secure(Effect.Secure effect) {
+            log.sync(); // the main loop has appended the slot
+        }
+
+        @Override
+        public void flush(Effect.Flush effect) {
+            log.flush(effect.viewId(), effect.upTo());
+        }
+
+        @Override
+        public void flushAll(Effect.FlushAll effect) {
+            log.flushAll();
+        }
+
+        @Override
+        public void store(Effect.Store effect) {
+            log.store(effect.value());
+        }
+
+        @Override
+        public void install(Effect.Install effect) {
+            log.install(effect.view(), effect.as(), effect.base(), effect.cut());
+        }
     }
 
     private int endOfSlots(int first) {
