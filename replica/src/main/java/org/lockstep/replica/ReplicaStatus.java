@@ -32,8 +32,9 @@ public final class ReplicaStatus {
         if (role.servesClients() && role.isInView() || role instanceof Role.Observer) {
             return new RoleReport(role.label(), "", "", true);
         }
-        // The core's cause is more recent, but it may already have moved on to another role.
-        String cause = role.equals(parts.core().role()) ? parts.core().cause() : parts.role.cause();
+        // The core's cause is more recent. But there may be no core yet, or it may have moved on to another role.
+        boolean coreKnows = !role.equals(Role.STARTING) && role.equals(parts.core().role());
+        String cause = coreKnows ? parts.core().cause() : parts.role.cause();
         return new RoleReport(role.label(), cause, role.nextStep(), role.servesClients());
     }
 

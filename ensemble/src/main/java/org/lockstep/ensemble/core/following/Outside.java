@@ -250,7 +250,7 @@ public final class Outside {
             return "it is not a voter";
         }
         return onlyFollows() ? "it is not in the membership"
-                : "it is a voter that the view cannot admit yet, because of a broken link or its configuration";
+                : "it is a voter, but the view cannot admit it until it and all members have heard each other for a while";
     }
 
     private String explainCatchingUp(Role.CatchingUp catchingUp) {
@@ -258,7 +258,7 @@ public final class Outside {
             return "it is copying the state of server " + follower.feederId() + ", whose log does not reach back to " + follower.applied();
         }
         if (onlyFollows() || !follower.isNear()) {
-            return "it is reading the log of server " + follower.feederId() + ", and is at " + follower.applied();
+            return "it is reading the log of server " + follower.feederId() + ", starting at " + follower.applied();
         }
         return probe.answers() ? "it has caught up and is asking to be admitted; the members log their attempts to admit it"
                 : "an fsync on its disk must complete within failureTimeout before it asks to be admitted";

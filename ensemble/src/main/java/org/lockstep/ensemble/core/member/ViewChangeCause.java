@@ -73,6 +73,9 @@ final class ViewChangeCause {
         if (!voterIds(next).contains(member.serverId())) {
             return "is no longer a voter";
         }
+        if (member.serverId() == context.self.serverId() && !member.equals(context.self)) {
+            return "was unavailable"; // only the earlier incarnation could have known why
+        }
         StandbyReason own = context.lagReports.of(member.serverId(), member.serverId());
         if (own != null) {
             return "left (" + own.description() + ")";
