@@ -50,7 +50,7 @@ final class BackgroundWork {
         }
     }
 
-    /** A flush or checkpoint has ended. The next starts here, because no delivery would start it while slots are held. */
+    /** A flush or checkpoint has ended. Starts the next, because no delivery would while slots are held back. */
     void roomMade() {
         if (!parts.shutdown.isStopping()) {
             parts.medium.workOff(parts.applier.applied());

@@ -154,7 +154,7 @@ final class Incarnations {
         parts.log.execute(log -> parts.resources.startOver(exclusions));
     }
 
-    /** An observer's state moves on without its log. The log must record from where, or it would look like an old copy. */
+    /** An observer's state moves on without its log, which must record from where, or it looks like an old copy. */
     private void switchVoterAndObserver() {
         Position checkpointed = parts.medium.durableState();
         int exclusions = endReplica("it is reinitializing, because it has changed between voter and observer");

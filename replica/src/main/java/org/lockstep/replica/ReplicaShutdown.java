@@ -26,7 +26,7 @@ public final class ReplicaShutdown {
     }
 
     /**
-     * Appends what was submitted, applies what becomes stable meanwhile, writes a last checkpoint, and ends the threads.
+     * Appends what was submitted, applies what becomes stable, writes a last checkpoint, and ends the threads.
      * To be called from outside the event loop, after the client port has closed.
      */
     public void stop() throws InterruptedException {

@@ -33,8 +33,8 @@ public interface ServerFacts {
     RoleReport role();
 
     /**
-     * Whether requests are answered, if only in read-only mode. Unlike {@link #isServing}, this is false while clients stay connected
-     * but no write can commit.
+     * Whether requests are answered, if only in read-only mode. Unlike {@link #isServing}, this is false while
+     * clients stay connected but no write can commit.
      */
     default boolean isAvailable() {
         return role().ready() || isServing() && mode().equals("read-only");

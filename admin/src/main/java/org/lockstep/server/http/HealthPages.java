@@ -10,7 +10,8 @@ import org.lockstep.server.config.EnsembleConfig;
 
 /**
  * For who starts and stops servers. Alive is a process whose main event loop goes round: to restart a server because it has no view
- * would only make it worse. Ready is one whose clients can write, which takes a view that commits, and that the server has caught up with it.
+ * would only make it worse. Ready is one whose clients can write, which takes a view that commits, and that the
+ * server has caught up with it.
  * Stoppable is a ready one that gives the others no reason to keep it running.
  */
 final class HealthPages {
