@@ -42,7 +42,7 @@ final class AppliedRole {
         } else if (!(role instanceof Role.Installing || change.previous() instanceof Role.Installing)) {
             log(change.previous().servesClients() && !role.servesClients()); // a new view has its own line
         }
-        if (role.servesClients() && !change.previous().servesClients()) {
+        if (role.servesClients() && !change.previous().servesClients() && !change.previous().isInView()) {
             logServing(change.decided());
         }
     }
