@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.replica.loop.MainLoop;
 
@@ -9,19 +10,40 @@ import org.lockstep.replica.loop.MainLoop;
 @NullMarked
 final class Departure {
     /** The others may be stopping too, and never agree. */
-    private static final int WAIT_MILLIS_MAX = 500;
+    private static final int WAIT_MILLIS = 500;
+
+    /** While the view changes, this server's vote spares a slow standby two fsyncs. */
+    private static final int VOTING_MILLIS_MAX = 4000;
 
     private final MainLoop loop;
+    private final BooleanSupplier isChangingView;
     private final List<Runnable> waiting = new ArrayList<>();
 
-    Departure(MainLoop loop) {
+    Departure(MainLoop loop, BooleanSupplier isChangingView) {
         this.loop = loop;
+        this.isChangingView = isChangingView;
     }
 
     /** {@code asked}: whether this server has asked the others to let it go. */
     void begin(boolean asked, Runnable done) {
         waiting.add(done);
-        loop.schedule(this::finish, asked ? WAIT_MILLIS_MAX : 0);
+        if (asked) {
+            waitOn(WAIT_MILLIS);
+        } else {
+            loop.schedule(this::finish, 0);
+        }
+    }
+
+    private void waitOn(int untilMillis) {
+        loop.schedule(
+                () -> {
+                    if (!waiting.isEmpty() && untilMillis < VOTING_MILLIS_MAX && isChangingView.getAsBoolean()) {
+                        waitOn(untilMillis + WAIT_MILLIS);
+                    } else {
+                        finish();
+                    }
+                },
+                WAIT_MILLIS);
     }
 
     /** This server has become standby. */

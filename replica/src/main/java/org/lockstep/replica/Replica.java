@@ -123,7 +123,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
         this.outstandingBytesMax = Math.min(OUTSTANDING_BYTES_MAX, MemoryShare.SUBMITTED_WRITES.ofHeap(options.heapBytes()));
         this.fatal = new FailStop(loop, end, this::abandon);
         this.metrics = new ReplicaMetrics(registry);
-        this.departure = new Departure(loop);
+        this.departure = new Departure(loop, () -> !incarnation.isOver() && incarnation.core().isChangingView());
         this.digests = new DigestCheck(state, new DigestHost(this, resources, () -> incarnation.core().self().serverId()));
         this.own = new OwnBatches(loop, clock, metrics);
         this.membership = state.membership();
@@ -189,7 +189,7 @@ public final class Replica implements RequestOrder, Incarnation.Host, LogSide.Li
             begun.core().stateNotFetched(stream);
             begun.scheduleTurn();
         });
-        begun.start(connections, new BaseTransfers(loop, begun.core(), log, followed::readyToStage, options.slotBytesMax(),
+        begun.start(connections, new BaseTransfers(loop, begun.core(), log, followed, fatal, options.slotBytesMax(),
                 options.policy(), states, held, notes, metrics.logSyncs, metrics.stateSyncs, begun::scheduleTurn));
     }
 

@@ -18,7 +18,7 @@ final class PlannedStop {
     private static final int DRAIN_MILLIS = 3_000;
 
     /** Both steps have their own timers, but those need an event loop that still runs. */
-    private static final int WAIT_MILLIS = 5_000;
+    private static final int WAIT_MILLIS = 8_000;
 
     private PlannedStop() {}
 

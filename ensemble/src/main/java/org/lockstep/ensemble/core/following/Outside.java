@@ -281,7 +281,7 @@ public final class Outside {
                 pauseIfChanged(before);
             }
         } else if (message instanceof Message.Behind behind) {
-            if (follower.isFromFeeder(from, behind.stream())) {
+            if (follower.isFromFeeder(from, behind.stream()) && !awaitsCut.getAsBoolean()) {
                 onBehind();
             }
         } else if (message instanceof Message.Fenced fenced) {

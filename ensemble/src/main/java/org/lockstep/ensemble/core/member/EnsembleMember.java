@@ -301,6 +301,11 @@ public final class EnsembleMember {
         return lifecycle.active() != null && context.lagReports.of(context.self.serverId(), context.self.serverId()) == StandbyReason.STOPPING;
     }
 
+    /** Whether this member's view has ended, and enough voters are reachable to decide the next. */
+    public boolean isChangingView() {
+        return lifecycle.active() != null && lifecycle.active().isWedged() && !lifecycle.active().isCutOff();
+    }
+
     /** How often {@link #tick} is to be called. */
     public int tickMillis() {
         return context.options.lag().isEnabled() ? LAG_TICK_MILLIS : TICK_MILLIS;
