@@ -192,6 +192,13 @@ final class MemoryDisk {
         }
 
         @Override
+        public List<ViewRecord> staged() {
+            synchronized (MemoryDisk.this) {
+                return List.copyOf(staged);
+            }
+        }
+
+        @Override
         public boolean reachesBackTo(Position after) {
             return after.equals(Position.START) || order.containsKey(after)
                     || after.index() < 0 && views.containsKey(after.viewId());

@@ -10,7 +10,7 @@ import org.lockstep.ensemble.core.ViewRecord;
 /**
  * The versions of the peer protocol that this build speaks, and what may be sent in each. Version 3 adds servers'
  * settings, views with settings, the duration of a lease, and the messages about standby voters. Version 4 adds
- * clock readings and the progress in a promise, which no feature level requires.
+ * clock readings, the progress in a promise and short streams, which no feature level requires.
  */
 @NullMarked
 public final class ProtocolVersions {

@@ -108,6 +108,9 @@ public interface MemberLog extends AutoCloseable {
      */
     void stage(ViewRecord value, LogRange range, boolean whole);
 
+    /** The values that are staged. On the log thread. */
+    List<ViewRecord> staged();
+
     /**
      * Whether the order behind {@code after} can be read here: {@code after} is a place of a slot of it, or {@link
      * Position#START}, and nothing behind it was deleted. False also means that a state at {@code after} may have applied

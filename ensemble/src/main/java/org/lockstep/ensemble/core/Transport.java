@@ -56,6 +56,17 @@ public interface Transport extends AutoCloseable {
      */
     BulkSender openBulk(int serverId, byte[] head, BulkSender.Listener listener);
 
+    /**
+     * Sends a whole bulk stream at once on the connection for messages, which saves the round trips of a handshake. It arrives like
+     * any other stream, but is never confirmed, and is lost if the connection breaks.
+     *
+     * @param chunk the stream's only chunk; empty for none
+     * @return false if the stream is too large or the peer cannot take it this way; use {@link #openBulk} then
+     */
+    default boolean sendShortStream(int serverId, byte[] head, byte[] chunk) {
+        return false;
+    }
+
     /** Closes the door and all connections. No callback comes afterwards, not even for what this closes. Idempotent. */
     @Override
     void close();

@@ -109,6 +109,10 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
     @Override
     public void onWelcome(Channel welcomed, HelloReader reader, Hello welcome) {
         stopAwaitingCallback();
+        if (!welcomed.isActive()) {
+            end("the connection was closed by server " + peer.serverId());
+            return;
+        }
         if (!isFor(welcome.member())) {
             welcomed.close();
             end("a different process is now running as server " + peer.serverId());

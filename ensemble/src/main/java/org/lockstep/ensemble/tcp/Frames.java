@@ -35,6 +35,8 @@ final class Frames {
     static final int BULK_END = START + 11;
     static final int BULK_DONE = START + 12;
     static final int BULK_ABORT = START + 13;
+    /** A whole bulk stream on the connection for messages; see {@link ShortStream}. */
+    static final int SHORT_STREAM = START + 14;
 
     private static final byte[] NOTHING = new byte[0];
 

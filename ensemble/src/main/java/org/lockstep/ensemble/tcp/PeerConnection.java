@@ -210,6 +210,7 @@ final class PeerConnection extends FrameReader {
                     side.onSide(member, content);
                 }
             }
+            case Frames.SHORT_STREAM -> ShortStream.receive(transport.listener(), member, frame);
             case Frames.CALLBACK_REQUEST -> new Callback(transport, peer, this).start();
             case Frames.CALLBACK_FAILED -> {
                 WireReader in = new WireReader(frame);

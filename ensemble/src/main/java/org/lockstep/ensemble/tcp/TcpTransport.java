@@ -328,6 +328,11 @@ public final class TcpTransport implements Transport {
         return stream;
     }
 
+    @Override
+    public boolean sendShortStream(int serverId, byte[] head, byte[] chunk) {
+        return ShortStream.send(frames, peer(serverId).connection(), head, chunk);
+    }
+
     /** A connection has come through the door. */
     void arrived(Channel channel) {
         if (closed) {

@@ -65,7 +65,7 @@ final class DiskQueue {
     }
 
     void add(Effect effect, long process) {
-        if (effect instanceof Effect.Stage stage && isStaging(stage.transfer().value())) {
+        if (effect instanceof Effect.Stage stage && staging().anyMatch(stage.transfer().value()::equals)) {
             return; // like the server, it fetches a base once, however often that is offered
         }
         if (!node.disk().isLazy() && effect instanceof Effect.Secure secure) {
@@ -76,9 +76,10 @@ final class DiskQueue {
         runNext();
     }
 
-    private boolean isStaging(ViewRecord value) {
-        return Stream.concat(running.stream(), waiting.stream())
-                .anyMatch(item -> item.effect() instanceof Effect.Stage stage && stage.transfer().value().equals(value));
+    /** The values that are being staged. */
+    Stream<ViewRecord> staging() {
+        return Stream.concat(running.stream(), waiting.stream()).map(Item::effect).filter(Effect.Stage.class::isInstance)
+                .map(effect -> ((Effect.Stage) effect).transfer().value());
     }
 
     /** Reports it done in its turn, and does nothing. */

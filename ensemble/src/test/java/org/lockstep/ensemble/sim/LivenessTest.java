@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
@@ -86,6 +87,23 @@ class LivenessTest {
         outage.node(member).stickDisk();
         outage.runFor(8 * SECOND);
 
+        assertEquals(List.of(3 - member, 3), outage.members());
+        assertEquals(viewId + 1, outage.simulation.checker().lastDecided().viewId());
+    }
+
+    /** The standby fsyncs the base, the view and the first write, but no vote. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aStoppingMemberHandsOverToASlowStandby(int member) {
+        Outage outage = threeVoters(PlantedBug.NONE);
+        outage.standBy(3);
+        outage.node(3).setFsyncNanos(1100 * MILLI);
+        outage.runFor(10 * SECOND);
+        long viewId = outage.simulation.checker().lastDecided().viewId();
+
+        outage.node(member).input(outage.node(member).process(), core -> assertTrue(core.leave()));
+
+        outage.requireWrites(5 * 1100 * MILLI, 10 * SECOND);
         assertEquals(List.of(3 - member, 3), outage.members());
         assertEquals(viewId + 1, outage.simulation.checker().lastDecided().viewId());
     }

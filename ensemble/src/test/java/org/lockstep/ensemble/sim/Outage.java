@@ -6,6 +6,7 @@ import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.member.PlantedBug;
@@ -40,6 +41,14 @@ final class Outage {
 
     void runFor(long nanos) {
         simulation.runUntil(simulation.now() + nanos);
+    }
+
+    void runUntil(BooleanSupplier condition) {
+        for (long end = simulation.now() + 60 * SECOND; !condition.getAsBoolean(); runFor(MILLI)) {
+            if (simulation.now() > end) {
+                throw new IllegalStateException("the condition did not hold within a minute\n" + simulation.states());
+            }
+        }
     }
 
     /** Delays all messages to and from that server. */

@@ -33,7 +33,8 @@ class PlantedBugTest {
     private static Expected expected(PlantedBug bug) {
         return switch (bug) {
             case NONE -> throw new IllegalArgumentException("no bug is planted");
-            case CUT_IGNORES_STANDBY -> throw new IllegalArgumentException("StandbyRecoveryTest finds " + bug);
+            case CUT_IGNORES_STANDBY, SOURCE_PASSES_CUT, CUT_IGNORES_RETURN -> throw new IllegalArgumentException("StandbyRecoveryTest finds " + bug);
+            case DEMOTIONS_ALWAYS_GAIN -> throw new IllegalArgumentException("StandbyTest finds " + bug);
             case VIEW_CHANGES_ARE_FREE, FIXED_DEADLINES, SLOW_SPARE_REFUSED -> throw new IllegalArgumentException("LivenessTest finds " + bug);
             case TRIM_AT_FIRST_HOLE -> new Expected(DELIVERED_SLOTS_LOST, 1);
             case TRANSFERS_DELIVERED_PART -> new Expected(DELIVERED_SLOTS_LOST, 125);
@@ -82,7 +83,8 @@ class PlantedBugTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "CUT_IGNORES_STANDBY", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES", "SLOW_SPARE_REFUSED"})
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "CUT_IGNORES_STANDBY", "SOURCE_PASSES_CUT", "CUT_IGNORES_RETURN",
+        "DEMOTIONS_ALWAYS_GAIN", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES", "SLOW_SPARE_REFUSED"})
     void theSimulatorFinds(PlantedBug bug) {
         Expected expected = expected(bug);
         Pattern violation = Pattern.compile(expected.violation());

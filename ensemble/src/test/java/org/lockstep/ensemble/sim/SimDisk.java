@@ -2,6 +2,7 @@ package org.lockstep.ensemble.sim;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -105,6 +106,13 @@ final class SimDisk {
 
     boolean hasStaged(ViewRecord view) {
         return staged(view) != null;
+    }
+
+    /** The longest base that is staged for a cut. */
+    History stagedCut() {
+        return staged.stream().filter(transfer -> transfer.value().origin() == ViewRecord.Origin.RESTART_CUT)
+                .map(transfer -> ((Content) transfer.content()).history())
+                .max(Comparator.comparing(history -> history.count)).orElse(History.EMPTY);
     }
 
     private Message.Transfer staged(ViewRecord view) {

@@ -30,6 +30,7 @@ final class SimFollowing {
     /** Copying under way is of no use any more. */
     void end() {
         fetches++;
+        joining = 0;
     }
 
     /** The feeder's state as it was checkpointed last comes whole after a while, or not at all. */
@@ -63,7 +64,12 @@ final class SimFollowing {
         joining = ofProcess;
         SimNode source = simulation.node(sourceId);
         History state = source.giveState();
+        long mine = fetches;
         simulation.after(delay(400), () -> {
+            if (mine != fetches) {
+                joining = 0;
+                return;
+            }
             joining = source.isUp() ? joining : 0;
             if (source.isUp() && node.isUp() && node.process() == ofProcess && node.view() == null) {
                 simulation.trace(node.serverId(), "begins again with the state of", sourceId);

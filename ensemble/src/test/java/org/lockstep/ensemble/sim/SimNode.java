@@ -185,11 +185,26 @@ final class SimNode {
         }
         pausedUntil = simulation.now() + nanos;
         long mine = process;
-        simulation.after(nanos, () -> {
-            while (mine == process && core != null && !deferred.isEmpty()) {
-                deferred.poll().run();
-            }
-        });
+        simulation.after(nanos, () -> runDeferred(mine));
+    }
+
+    private void runDeferred(long ofProcess) {
+        while (ofProcess == process && core != null && !deferred.isEmpty()) {
+            deferred.poll().run();
+        }
+    }
+
+    void freeze() {
+        pausedUntil = Long.MAX_VALUE;
+    }
+
+    void thaw() {
+        pausedUntil = 0;
+        runDeferred(process);
+    }
+
+    boolean isStaging() {
+        return queue.staging().findAny().isPresent();
     }
 
     void jumpClock(long nanos) {
@@ -378,6 +393,9 @@ final class SimNode {
         if (effects.get(0) instanceof Effect.Install install) {
             simulation.checker().onDecided(install.view(), simulation); // who is alone tells nobody
             simulation.checker().onInstalled(serverId, install.view(), disk.base());
+            if (!install.view().keepsEverything() && self.equals(install.view().source()) && !applied.isPrefixOf(disk.base())) {
+                throw new SimulationFailure(self + " is the source of view " + install.view().viewId() + ", but has passed its cut");
+            }
         }
         whenAwake(() -> {
             effects.forEach(this::report);
@@ -686,9 +704,9 @@ final class SimNode {
         return core.standing().standbys();
     }
 
-    /** What this process has applied outside the view, up to {@code cut}. The copy reaches back to the last checkpoint. */
+    /** What this process has applied or staged outside the view, up to {@code cut}. The copy reaches back to the last checkpoint. */
     private SimDisk.Content copied(Trim cut) {
-        History at = applied;
+        History at = disk.stagedCut().position().compareTo(applied.position()) > 0 ? disk.stagedCut() : applied;
         while (at.slot != null && !cut.covers(Order.of(at.position()))) {
             at = at.before;
         }

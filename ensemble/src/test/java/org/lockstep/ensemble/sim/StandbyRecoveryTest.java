@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
-/** A restart that has to cut the log keeps everything that a running standby has applied. */
+/** A restart that has to cut the log keeps everything that a reachable server has, and leaves a state to begin with. */
 @Tag("slow")
 class StandbyRecoveryTest {
     private static final long SEEDS = 40;
@@ -32,6 +32,75 @@ class StandbyRecoveryTest {
                 () -> LongStream.rangeClosed(1, SEEDS).forEach(seed -> run(seed, PlantedBug.CUT_IGNORES_STANDBY)));
 
         assertTrue(failure.getMessage().contains("the standby had applied"), failure::getMessage);
+    }
+
+    @Test
+    void aMemberThatReturnsWhileTheCutIsStagedKeepsItsWrites() {
+        assertKeepsOrder(PlantedBug.NONE, MILLI);
+    }
+
+    @Test
+    void theSimulatorFindsACutThatIgnoresTheReturnedMember() {
+        assertThrows(SimulationFailure.class, () -> assertKeepsOrder(PlantedBug.CUT_IGNORES_RETURN, MILLI));
+    }
+
+    @Test
+    void aSourceThatHasFollowedTheReturnedMemberRefusesTheCut() {
+        assertKeepsOrder(PlantedBug.NONE, 3 * SECOND);
+    }
+
+    @Test
+    void theSimulatorFindsASourceThatPassesItsCut() {
+        SimulationFailure failure =
+                assertThrows(SimulationFailure.class, () -> assertKeepsOrder(PlantedBug.SOURCE_PASSES_CUT, 3 * SECOND));
+
+        assertTrue(failure.getMessage().contains("has passed its cut"), failure::getMessage);
+    }
+
+    /** Two members lose power. The third is frozen until they stage a cut, and then needs that long for an fsync. */
+    private static void assertKeepsOrder(PlantedBug bug, long fsyncNanos) {
+        Outage outage = new Outage(1, 3, FsyncPolicy.NO_SYNC, bug);
+        History before = outage.node(3).applied();
+        outage.runUntil(() -> outage.node(3).applied().count > before.count);
+        History applied = outage.node(3).applied();
+        outage.node(3).setFsyncNanos(fsyncNanos);
+        outage.node(3).freeze();
+        for (int serverId = 1; serverId <= 2; serverId++) {
+            outage.node(serverId).kill(true);
+            outage.node(serverId).setFsyncNanos(200 * MILLI);
+            outage.node(serverId).start();
+        }
+        outage.runUntil(() -> outage.node(1).isStaging() || outage.node(2).isStaging());
+
+        outage.node(3).thaw();
+
+        outage.requireWrites(40 * SECOND, SECOND);
+        if (!applied.isPrefixOf(outage.simulation.checker().order())) {
+            throw new SimulationFailure("the restart lost what the frozen member had applied");
+        }
+    }
+
+    @Test
+    void aStagedCutOutlivesTheProcessThatStagedIt() {
+        Outage outage = new Outage(1, 3, FsyncPolicy.NO_SYNC, PlantedBug.NONE);
+        outage.standBy(3);
+        History before = outage.node(3).applied();
+        outage.runUntil(() -> outage.node(3).applied().count > before.count);
+        outage.node(2).die();
+        outage.node(1).kill(true);
+        outage.node(1).setFsyncNanos(200 * MILLI);
+        outage.node(1).start();
+        outage.runUntil(() -> outage.node(3).disk().stagedCut().count > 0);
+        History staged = outage.node(3).disk().stagedCut();
+
+        outage.node(3).kill(true);
+        outage.node(3).disk().replaceState(staged.at(outage.node(1).disk().state().count)); // an older checkpoint
+        outage.node(1).kill(true);
+        outage.node(1).start();
+        outage.node(3).start();
+
+        outage.requireWrites(30 * SECOND, SECOND);
+        assertTrue(staged.isPrefixOf(outage.simulation.checker().order()));
     }
 
     /** One member loses power. The other freezes for good, or loses power too. */

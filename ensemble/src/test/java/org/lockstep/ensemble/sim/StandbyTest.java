@@ -10,6 +10,7 @@ import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +31,10 @@ class StandbyTest {
     private long drops;
 
     private void start(long seed, int members) {
-        SimConfig config =
-                SimConfig.sound(seed, members, 0, FsyncPolicy.DURABLE).withStandby();
+        start(SimConfig.sound(seed, members, 0, FsyncPolicy.DURABLE).withStandby());
+    }
+
+    private void start(SimConfig config) {
         simulation = new Simulation(config, null);
         sickness = new Sickness(simulation, config);
         simulation.begin();
@@ -138,6 +141,55 @@ class StandbyTest {
         assertEquals(views, simulation.checker().views());
         assertEquals(List.of(1, 2, 3), members());
         assertEquals(drops, simulation.clients().drops());
+    }
+
+    /** Every few seconds each server pauses for 40 to 130 ms, as for a garbage collection. Returns the view changes. */
+    private long runWithHiccups(long seconds) {
+        long views = simulation.checker().views();
+        SplittableRandom random = new SplittableRandom(1);
+        for (long end = simulation.now() + seconds * SECOND; simulation.now() < end; ) {
+            simulation.node(1 + random.nextInt(3)).pause(random.nextLong(40 * MILLI, 130 * MILLI));
+            runFor(random.nextLong(200 * MILLI, 3 * SECOND));
+        }
+        return simulation.checker().views() - views;
+    }
+
+    private void startWithHiccups(PlantedBug bug) {
+        start(SimConfig.sound(1, 3, 0, FsyncPolicy.DURABLE).withStandby().withBug(bug));
+        runWithHiccups(60);
+    }
+
+    @Test
+    void serversWithEqualHiccupsStayInTheViewButASickOneLeaves() {
+        startWithHiccups(PlantedBug.NONE);
+        assertEquals(0, runWithHiccups(60));
+        assertEquals(List.of(1, 2, 3), members());
+
+        sickness.stutter(3, 300 * MILLI, 700 * MILLI, Long.MAX_VALUE);
+        runFor(5 * SECOND);
+
+        assertEquals(List.of(1, 2), members());
+    }
+
+    @Test
+    void theSimulatorFindsDemotionsThatGainNothing() {
+        startWithHiccups(PlantedBug.DEMOTIONS_ALWAYS_GAIN);
+
+        assertTrue(runWithHiccups(60) > 2);
+    }
+
+    @Test
+    void demotionsThatMoveFromServerToServerBackOff() {
+        start(1, 3);
+        long views = simulation.checker().views();
+
+        for (int turn = 0; turn < 9; turn++) {
+            simulation.node(1 + turn % 3).pause(90 * MILLI);
+            runFor(12 * SECOND);
+        }
+
+        long demotions = (simulation.checker().views() - views) / 2;
+        assertTrue(demotions > 0 && demotions <= 3, demotions + " demotions");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -136,6 +137,30 @@ class BulkStreamTest {
             TestNode.await(event + " among " + events, () -> events.stream().anyMatch(e -> e.contains(event)));
             assertEquals(1, events.size(), "events of the receiver: " + events);
         }
+    }
+
+    @Test
+    void aShortStreamArrivesWithoutAConnectionOfItsOwn() {
+        Sink sink = new Sink(0);
+        byte[] chunk = chunks(1, 1000).get(0);
+
+        assertEquals(false, one.call(() -> one.transport.sendShortStream(2, HEAD, new byte[BulkSender.CHUNK_BYTES_MAX])));
+        assertEquals(true, one.call(() -> one.transport.sendShortStream(2, HEAD, chunk)));
+
+        sink.awaitEvent("end");
+        assertEquals(1, sink.chunks.size());
+        assertArrayEquals(chunk, sink.chunks.get(0));
+    }
+
+    @Test
+    void aCallbackThatIsAlreadyClosedEndsTheStream() {
+        Source source = new Source(List.of());
+        EmbeddedChannel closed = new EmbeddedChannel();
+        closed.close();
+
+        one.run(() -> new BulkOut(one.transport, one.transport.peer(2), HEAD, source).onWelcome(closed, null, null));
+
+        source.awaitEvent("was closed");
     }
 
     private static List<byte[]> chunks(int count, int bytesMax) {

@@ -303,6 +303,11 @@ public final class LmdbLog implements MemberLog {
     }
 
     @Override
+    public List<ViewRecord> staged() {
+        return copy.upTo() == null ? List.of() : disk.member().staged();
+    }
+
+    @Override
     public boolean reachesBackTo(Position after) {
         return reader.reachesBackTo(after);
     }

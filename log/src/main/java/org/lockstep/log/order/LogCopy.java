@@ -93,12 +93,9 @@ final class LogCopy {
         if (!continues && stagedFor != value.viewId()) {
             cutStaged(end);
         }
-        disk.append(disk.copy(), missing(range.slots(), end), changes);
+        disk.append(disk.copy(), missing(range.slots(), end), whole ? changes.stage(value) : changes);
         partsEnd = continues && partsEnd.compareTo(range.end()) > 0 ? partsEnd : range.end();
         partsOf = whole ? null : value;
-        if (whole) {
-            disk.change("stage a view in", disk.member().changes().stage(value), txn -> { });
-        }
     }
 
     private static void requireNoGap(LogRange range, Position end) {

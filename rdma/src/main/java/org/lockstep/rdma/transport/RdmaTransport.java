@@ -220,6 +220,11 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
     }
 
     @Override
+    public boolean sendShortStream(int serverId, byte[] head, byte[] chunk) {
+        return tcp.sendShortStream(serverId, head, chunk);
+    }
+
+    @Override
     public void close() {
         if (loop.inEventLoop()) {
             closeLanes();

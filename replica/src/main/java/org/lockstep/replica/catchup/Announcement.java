@@ -29,8 +29,21 @@ public final class Announcement implements BulkSender.Listener {
         say(transport, serverId, head, () -> {}, failed);
     }
 
-    /** As above; {@code heard} runs when the server has confirmed it. */
-    static void say(Transport transport, int serverId, byte[] head, Runnable heard, Consumer<String> failed) {
+    /**
+     * For a head that is repeated until it has had its effect, and so needs no confirmation if it can go as a short stream.
+     *
+     * @param heard runs when it was sent that way, or else when the server has confirmed it
+     */
+    static void sayQuickly(Transport transport, int serverId, BulkHead head, Runnable heard, Consumer<String> failed) {
+        byte[] bytes = head.encode();
+        if (transport.sendShortStream(serverId, bytes, new byte[0])) {
+            heard.run();
+        } else {
+            say(transport, serverId, bytes, heard, failed);
+        }
+    }
+
+    private static void say(Transport transport, int serverId, byte[] head, Runnable heard, Consumer<String> failed) {
         Announcement said = new Announcement(heard, failed);
         said.sender = transport.openBulk(serverId, head, said);
     }

@@ -1,20 +1,23 @@
 package org.lockstep.replica.catchup;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.loop.MainLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the base of a view that is to be decided, and has the log thread stage it. */
+/** Takes the base of a view that is to be decided, and has the log thread stage it in as few commits as memory allows. */
 final class BaseReceiver implements BulkReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(BaseReceiver.class);
+    private static final long COMMIT_BYTES = 8 << 20;
 
     /** What comes of it; on the main event loop, once. */
     interface Outcome {
@@ -29,17 +32,28 @@ final class BaseReceiver implements BulkReceiver {
     private final RangeReader parts;
     private final Outcome outcome;
     private final StallDetector stalls;
+    private final List<ViewRecord> views;
+    private final List<Slot> slots;
+    private Position gatheredAfter;
+    private long gatheredBytes;
+    private int untakenChunks;
+    private int commits;
     private Position upTo;
     private boolean over;
 
     /**
+     * @param unwritten what this server has up to {@code from} and its log lacks
      * @param from the place behind which it begins
      * @param slotBytesMax the largest payload of a slot
      */
-    BaseReceiver(MainLoop loop, LogSide log, ViewRecord value, Position from, int slotBytesMax, Stream stream, Outcome outcome) {
+    BaseReceiver(MainLoop loop, LogSide log, ViewRecord value, LogRange unwritten, Position from, int slotBytesMax, Stream stream,
+            Outcome outcome) {
         this.loop = loop;
         this.log = log;
         this.value = value;
+        this.views = new ArrayList<>(unwritten.views());
+        this.slots = new ArrayList<>(unwritten.slots());
+        this.gatheredAfter = unwritten.after();
         this.upTo = from;
         this.stream = stream;
         this.parts = new RangeReader(slotBytesMax + (8 << 20));
@@ -66,7 +80,8 @@ final class BaseReceiver implements BulkReceiver {
             return;
         }
         try {
-            stage(parts.take(chunk));
+            stalls.progressed();
+            gather(parts.take(chunk));
         } catch (MalformedMessageException e) {
             LOG.warn("Invalid catch-up data for view {}: {}", value.viewId(), e.getMessage());
             stream.abort(e.getMessage());
@@ -74,31 +89,61 @@ final class BaseReceiver implements BulkReceiver {
         }
     }
 
-    /** The chunk is done with when the log thread has what was in it. */
-    private void stage(List<LogRange> ranges) {
-        if (!ranges.isEmpty()) {
-            upTo = ranges.get(ranges.size() - 1).end();
+    /** The chunk is done with at once, unless the log thread has a part to write. */
+    private void gather(List<LogRange> ranges) throws MalformedMessageException {
+        for (LogRange range : ranges) {
+            if (!range.after().equals(upTo)) {
+                throw new MalformedMessageException("a part starts after " + range.after() + " instead of " + upTo);
+            }
+            upTo = range.end();
+            views.addAll(range.views());
+            slots.addAll(range.slots());
+            gatheredBytes += range.bytes();
         }
+        untakenChunks++;
+        if (gatheredBytes >= COMMIT_BYTES) {
+            stage(false, this::onPartStaged);
+        }
+        takeChunks();
+    }
+
+    private void takeChunks() {
+        for (; commits == 0 && untakenChunks > 0; untakenChunks--) {
+            stream.taken();
+        }
+    }
+
+    private void onPartStaged(boolean fits) {
+        if (!over && fits) {
+            takeChunks();
+        } else if (!over) {
+            stream.abort("the data does not continue from this server's log position");
+            end(false);
+        }
+    }
+
+    /** Has the log thread stage what was gathered, in one commit. */
+    private void stage(boolean whole, Outcome then) {
+        LogRange range = new LogRange(gatheredAfter, views, slots);
+        gatheredAfter = range.end();
+        views.clear();
+        slots.clear();
+        gatheredBytes = 0;
+        commits++;
         stalls.workBegins();
         log.execute(held -> {
-            boolean fits = stage(held, ranges, false);
+            boolean fits = stage(held, range, whole);
             loop.execute(() -> {
+                commits--;
                 stalls.workEnds();
-                if (!over && fits) {
-                    stream.taken();
-                } else if (!over) {
-                    stream.abort("the data does not continue from this server's log position");
-                    end(false);
-                }
+                then.onOver(fits);
             });
         });
     }
 
-    private boolean stage(MemberLog held, List<LogRange> ranges, boolean whole) {
+    private boolean stage(MemberLog held, LogRange range, boolean whole) {
         try {
-            for (LogRange range : ranges) {
-                held.stage(value, range, whole);
-            }
+            held.stage(value, range, whole);
             return true;
         } catch (IllegalArgumentException | IllegalStateException e) {
             // Also when a view was installed meanwhile: what comes then is late, and of no use.
@@ -118,11 +163,9 @@ final class BaseReceiver implements BulkReceiver {
             end(false);
             return;
         }
-        stalls.workBegins();
-        LogRange nothing = new LogRange(upTo, List.of(), List.of());
-        log.execute(held -> {
-            boolean staged = stage(held, List.of(nothing), true);
-            loop.execute(() -> end(staged));
+        stage(true, staged -> {
+            takeChunks();
+            end(staged);
         });
     }
 

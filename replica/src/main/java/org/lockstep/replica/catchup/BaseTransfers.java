@@ -4,7 +4,6 @@ import com.codahale.metrics.Counter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.Effect;
@@ -18,14 +17,15 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.MainLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * How a joiner comes by the base of a view that is to be decided. The source offers it, the joiner says from where it wants it,
- * the source sends it; each on a bulk stream, so that slots and rows do not wait. What is lost on the way is offered again: the
- * coordinator asks until the joiner is ready.
+ * the source sends it; each as a bulk stream, and as a short one where possible, because the view is wedged meanwhile. What is lost on
+ * the way is offered again: the coordinator asks until the joiner is ready.
  */
 public final class BaseTransfers {
     private static final Logger LOG = LoggerFactory.getLogger(BaseTransfers.class);
@@ -38,7 +38,8 @@ public final class BaseTransfers {
     private final MainLoop loop;
     private final EnsembleMember core;
     private final LogSide log;
-    private final Supplier<Position> durableState;
+    private final FollowedCopy followed;
+    private final FailStop fatal;
     private final int slotBytesMax;
     private final FsyncPolicy configured;
     private final StateTransfers states;
@@ -56,10 +57,11 @@ public final class BaseTransfers {
     private long refusedSince;
     private BaseReceiver receiver;
     private boolean stagesOwnCopy;
+    private boolean lastStagingFailed;
+    private boolean mayCopyState;
     private boolean over;
 
     /**
-     * @param durableState where the state on the medium stands
      * @param slotBytesMax the largest payload of a slot
      * @param lazy whether a restart may forget a tail
      * @param states whole states
@@ -67,7 +69,7 @@ public final class BaseTransfers {
      * @param notes hears what servers tell each other for people
      * @param turn to be called when the core was told something
      */
-    public BaseTransfers(MainLoop loop, EnsembleMember core, LogSide log, Supplier<Position> durableState, int slotBytesMax,
+    public BaseTransfers(MainLoop loop, EnsembleMember core, LogSide log, FollowedCopy followed, FailStop fatal, int slotBytesMax,
             FsyncPolicy configured, StateTransfers states, LeftOutRequests leftOut, Notes notes, Counter logSyncs, Counter stateSyncs,
             Runnable turn) {
         this.logSyncs = logSyncs;
@@ -75,7 +77,8 @@ public final class BaseTransfers {
         this.loop = loop;
         this.core = core;
         this.log = log;
-        this.durableState = durableState;
+        this.followed = followed;
+        this.fatal = fatal;
         this.slotBytesMax = slotBytesMax;
         this.configured = configured;
         this.states = states;
@@ -123,14 +126,14 @@ public final class BaseTransfers {
         lastOffers.put(request.joinerId(), sent);
         Message.Transfer offer = new Message.Transfer(request.ballot(), request.attempt(), request.value(), null);
         BulkHead head = new BulkHead(BulkHead.Kind.OFFER, Position.START, offer);
-        Announcement.say(transport, request.joinerId(), head.encode(), () -> sent.arrived(loop.nanoTime()), why -> {
+        Announcement.sayQuickly(transport, request.joinerId(), head, () -> sent.arrived(loop.nanoTime()), why -> {
             sent.failed();
             onNotHeard(request.joinerId(), head, why);
         });
     }
 
     private void say(int serverId, BulkHead head) {
-        Announcement.say(transport, serverId, head, why -> onNotHeard(serverId, head, why));
+        Announcement.sayQuickly(transport, serverId, head, () -> {}, why -> onNotHeard(serverId, head, why));
     }
 
     private void onNotHeard(int serverId, BulkHead head, String why) {
@@ -147,6 +150,7 @@ public final class BaseTransfers {
             return;
         }
         newest = effect.transfer();
+        mayCopyState = true;
         if (receiver != null && !newest.value().equals(staging.value()) && receiver.isStalled(PATIENCE_NANOS)) {
             receiver.giveUp("the sender has stalled, and server " + newest.value().source().serverId()
                     + " offers another transfer");
@@ -161,7 +165,7 @@ public final class BaseTransfers {
             return;
         }
         stagesOwnCopy = true;
-        Position stands = durableState.get();
+        Position stands = followed.readyToStage();
         log.execute(held -> {
             boolean staged = OwnCopyBase.stage(held, transfer.value(), stands);
             loop.execute(() -> {
@@ -177,7 +181,12 @@ public final class BaseTransfers {
     private void fetch() {
         staging = newest;
         wantedAt = loop.nanoTime();
-        Position stands = durableState.get();
+        Position end = lastStagingFailed ? null : followed.holdForStaging();
+        if (end != null) {
+            say(staging.value().source().serverId(), new BulkHead(BulkHead.Kind.WANTED, end, staging));
+            return;
+        }
+        Position stands = followed.readyToStage();
         log.execute(held -> {
             FollowedCopy.goOn(held, stands);
             Position from = held.copiedUpTo();
@@ -194,8 +203,9 @@ public final class BaseTransfers {
         states.fetch(effect);
     }
 
-    /** It does not need it any more. */
+    /** The state must not be replaced, until it is asked for again or another base is wanted. */
     public void stopFetching() {
+        mayCopyState = false;
         states.stop();
     }
 
@@ -274,7 +284,7 @@ public final class BaseTransfers {
         BaseSender sender = new BaseSender(loop, log, leftOut, joiner.serverId(), wanted.transfer(), wanted.from(), offered.fromCopy(),
                 () -> say(joiner.serverId(), new BulkHead(BulkHead.Kind.STATE_NEEDED, wanted.from(), wanted.transfer())));
         BulkHead head = new BulkHead(BulkHead.Kind.BASE, wanted.from(), wanted.transfer());
-        sender.start(transport.openBulk(joiner.serverId(), head.encode(), sender));
+        sender.start(new DeferredStream(transport, joiner.serverId(), head.encode(), sender));
     }
 
     /**
@@ -285,7 +295,7 @@ public final class BaseTransfers {
      */
     private void copyState(MemberId source, Message.Transfer offer) {
         boolean isOffered = newest != null && newest.value().equals(offer.value()) && source.equals(offer.value().source());
-        if (isOffered && core.view() == null && (!maySource() || isRefusedLong())) {
+        if (isOffered && mayCopyState && core.view() == null && (!maySource() || isRefusedLong())) {
             states.fetchToJoin(source.serverId());
         }
     }
@@ -307,7 +317,8 @@ public final class BaseTransfers {
         if (over || receiver != null || staging == null || !staging.value().equals(head.transfer().value())) {
             return null;
         }
-        receiver = new BaseReceiver(loop, log, staging.value(), head.from(), slotBytesMax, stream, this::onStaged);
+        receiver = new BaseReceiver(loop, log, staging.value(), followed.unwrittenUpTo(head.from()), head.from(), slotBytesMax, stream,
+                this::onStaged);
         return receiver;
     }
 
@@ -318,6 +329,7 @@ public final class BaseTransfers {
         Message.Transfer done = staging;
         staging = null;
         receiver = null;
+        lastStagingFailed = !whole;
         if (whole) {
             boolean asked = newest.value().equals(done.value());
             core.staged(asked ? newest : done);
@@ -338,7 +350,7 @@ public final class BaseTransfers {
             @Override
             public void onEnd() {
                 if (!over) {
-                    then.run();
+                    fatal.guard("handling of a transfer", then).run();
                 }
             }
 

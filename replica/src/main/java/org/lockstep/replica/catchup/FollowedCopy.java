@@ -15,11 +15,11 @@ import org.lockstep.replica.disk.LogSide;
  * view is installed. So a joiner needs only the very end while the others wait for it.
  *
  * <p>All that comes while the log thread writes shares its next commit: else a joiner with a slow disk would have a queue of them
- * to work off while the others wait.
+ * to work off while the others wait. What is still unwritten when it joins shares the commit of the base.
  */
 public final class FollowedCopy {
-    /** What the log thread has not written yet is on the heap. */
-    private static final long WAITING_BYTES_MAX = 8 << 20;
+    /** What the log thread has not written yet is on the heap. It must hold two commits' worth, or a slow disk limits throughput. */
+    private static final long WAITING_BYTES_MAX = 64 << 20;
 
     private final LogSide log;
     private final Supplier<Position> durableState;
@@ -31,6 +31,8 @@ public final class FollowedCopy {
     private boolean begun;
     private boolean fed;
     private boolean copied;
+    /** Whether what is unwritten waits to be staged with a base. */
+    private boolean heldForStaging;
     private int installs;
     private int writing;
     private long waitingBytes;
@@ -52,6 +54,7 @@ public final class FollowedCopy {
     /** A view begins in what is fed. */
     public void add(ViewRecord view) {
         views.add(view);
+        heldForStaging = false;
         fed = true;
     }
 
@@ -93,6 +96,7 @@ public final class FollowedCopy {
 
     /** A view begins here: its base has all that came. */
     public void drop() {
+        heldForStaging = false;
         waitingBytes -= bytesOf(slots);
         views.clear();
         slots.clear();
@@ -107,15 +111,36 @@ public final class FollowedCopy {
      * so call it after each checkpoint: the copy may be waiting for one.
      */
     public void flush() {
-        if (writing == 0) {
+        if (writing == 0 && (!heldForStaging || isBehind())) {
             handOver();
         }
     }
 
     /**
+     * Keeps what is unwritten for {@link #unwrittenUpTo}, and returns where it ends. Null if no copy has begun that it continues:
+     * {@link #readyToStage} is needed then.
+     */
+    Position holdForStaging() {
+        if (!begun || !copied) {
+            return null;
+        }
+        heldForStaging = true;
+        return slots.isEmpty() ? after : slots.get(slots.size() - 1).position();
+    }
+
+    /** What was fed up to {@code end} and has not been handed to the log. */
+    LogRange unwrittenUpTo(Position end) {
+        if (!begun || after.compareTo(end) >= 0) {
+            return new LogRange(end, List.of(), List.of());
+        }
+        return new LogRange(after, views.stream().filter(view -> view.viewId() <= end.viewId()).toList(),
+                slots.stream().filter(slot -> slot.position().compareTo(end) <= 0).toList());
+    }
+
+    /**
      * Sees to it that the log has all that came before it is asked anything else; returns where the state on the medium stands.
      */
-    public Position readyToStage() {
+    Position readyToStage() {
         handOver();
         return durableState.get();
     }

@@ -11,7 +11,10 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stages a view from this server's own copy of the log, when a restart continues from what it applied as a standby. */
+/**
+ * Stages a view from this server's own copy of the log, when a restart continues from what it applied as a standby or
+ * staged for an earlier cut.
+ */
 @NullMarked
 final class OwnCopyBase {
     private static final Logger LOG = LoggerFactory.getLogger(OwnCopyBase.class);
@@ -28,7 +31,7 @@ final class OwnCopyBase {
         Position end = log.copiedUpTo();
         boolean reachesTrim = end.viewId() == view.viewId() - 1
                 && Trim.upTo(Order.of(end), view.trim().ranks()).reaches(view.trim());
-        if (!reachesTrim) {
+        if (!reachesTrim && log.staged().stream().noneMatch(earlier -> covers(earlier, view))) {
             return false;
         }
         try {
@@ -38,5 +41,9 @@ final class OwnCopyBase {
             LOG.warn("This server's copy of the log cannot start view {}: {}", view.viewId(), e.getMessage());
             return false;
         }
+    }
+
+    private static boolean covers(ViewRecord earlier, ViewRecord view) {
+        return earlier.viewId() == view.viewId() && earlier.trim().reaches(view.trim());
     }
 }

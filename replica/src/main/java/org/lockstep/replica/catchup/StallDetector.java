@@ -16,6 +16,11 @@ final class StallDetector {
         this.since = loop.nanoTime();
     }
 
+    /** Something has come that needs no work yet. */
+    void progressed() {
+        since = loop.nanoTime();
+    }
+
     /** Something has come, and this server is at work on it. */
     void workBegins() {
         underWayHere++;

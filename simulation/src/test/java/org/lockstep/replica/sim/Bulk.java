@@ -2,6 +2,8 @@ package org.lockstep.replica.sim;
 
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.BulkSender;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.TransportListener;
 
 /** A bulk stream between two servers: of each end's callbacks the last one comes once, whoever ends it. */
 final class Bulk implements BulkSender {
@@ -22,6 +24,26 @@ final class Bulk implements BulkSender {
         this.from = from;
         this.to = to;
         this.told = told;
+    }
+
+    /** A whole stream arrives at once. */
+    static void receiveShort(TransportListener listener, MemberId from, byte[] head, byte[] chunk) {
+        boolean[] aborted = {false};
+        BulkReceiver receiver = listener.onBulk(from, head, new BulkReceiver.Stream() {
+            @Override
+            public void taken() {}
+
+            @Override
+            public void abort(String why) {
+                aborted[0] = true;
+            }
+        });
+        if (receiver != null && chunk.length > 0) {
+            receiver.onChunk(chunk);
+        }
+        if (receiver != null && !aborted[0]) {
+            receiver.onEnd();
+        }
     }
 
     void open(byte[] head) {

@@ -96,6 +96,20 @@ final class End implements Transport {
         return stream;
     }
 
+    /** A third of the pairs lack short streams, as if one ran an older release. */
+    @Override
+    public boolean sendShortStream(int serverId, byte[] head, byte[] chunk) {
+        process.requireAlive();
+        if (!network.areConnected(self.serverId(), serverId) || (self.serverId() + serverId) % 3 == 0) {
+            return false;
+        }
+        network.carry(self.serverId(), serverId, () -> {
+            End peer = network.end(serverId);
+            peer.tell(() -> Bulk.receiveShort(peer.listener, self, head, chunk));
+        });
+        return true;
+    }
+
     /** The streams to that server and from it are over. */
     void breakStreams(int serverId) {
         List.copyOf(streams).stream().filter(stream -> stream.isWith(serverId)).forEach(Bulk::broken);

@@ -214,6 +214,11 @@ final class SimLog implements MemberLog {
         });
     }
 
+    @Override
+    public List<ViewRecord> staged() {
+        return List.copyOf(disk.copy.staged);
+    }
+
     /** The real log lets go of slots with later commits: it may reach back further than the model, and never less. */
     @Override
     public boolean reachesBackTo(Position after) {

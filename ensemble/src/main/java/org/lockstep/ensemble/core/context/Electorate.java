@@ -135,13 +135,23 @@ public final class Electorate {
     }
 
     /** Whether this voter remains after the pending change of voters, or no change is pending. */
-    public boolean stays(int serverId) {
+    private boolean stays(int serverId) {
         return !isPending() || roster.voterIds().contains(serverId);
     }
 
-    /** Whether this voter must join the view before the voters can change, because only a member that remains can change them. */
+    /** Whether {@code view}, without the ranks in {@code leaving}, has a member that remains a voter. Only such a one can change the voters. */
+    public boolean keepsMember(ViewRecord view, long leaving) {
+        for (int rank = 0; rank < view.members().size(); rank++) {
+            if ((leaving >> rank & 1) == 0 && stays(view.members().get(rank).serverId())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether this voter must join the view before the voters can change. */
     boolean needsAsMember(int serverId) {
-        return isPending() && isVoter(serverId) && stays(serverId) && decided.members().stream().noneMatch(member -> stays(member.serverId()));
+        return isPending() && isVoter(serverId) && stays(serverId) && !keepsMember(decided, 0);
     }
 
     public int majority() {

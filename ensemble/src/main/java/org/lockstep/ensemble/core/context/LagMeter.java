@@ -3,6 +3,7 @@ package org.lockstep.ensemble.core.context;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.LagOptions;
@@ -36,6 +37,17 @@ public final class LagMeter {
     private static final int DELAY_OUTLIERS = 2;
     private static final int TIMEOUT_PER_USUAL_DELAY = 4;
 
+    /**
+     * Hiccups are delays that are rarer than usual ones but keep coming, such as garbage collections: the fourth longest
+     * among the longest delays of each of the last ten periods.
+     */
+    private static final int HICCUP_PERIODS = 10;
+
+    private static final long HICCUP_PERIOD_NANOS = 8000 * MILLI;
+    private static final int HICCUP_OUTLIERS = 3;
+    private static final long HICCUP_NANOS_MIN = TIMEOUT_NANOS_MIN / 2;
+    private static final int TIMEOUT_PER_HICCUP = 8;
+
     /** The round trip is the shortest of the last second, so that queues do not count as distance. */
     private static final int ROUND_TRIP_PERIODS = 4;
 
@@ -45,12 +57,14 @@ public final class LagMeter {
 
     private final Context context;
     private final Map<Integer, Server> servers = new TreeMap<>();
+    private final VainDemotions vainDemotions;
     private Server own;
     private long clock;
 
     private static final class Server {
         final RecentValues delays;
         final RecentValues roundTrips = new RecentValues(ROUND_TRIP_PERIODS, 250 * MILLI, UNKNOWN, UNKNOWN, Math::min);
+        final RecentValues hiccups = new RecentValues(HICCUP_PERIODS, HICCUP_PERIOD_NANOS, 0, 0, Math::max);
         long messages;
         long silence;
         long pingedAt;
@@ -58,10 +72,34 @@ public final class LagMeter {
         Server(long initialDelay) {
             delays = new RecentValues(DELAY_PERIODS, 1000 * MILLI, initialDelay, 0, Math::max);
         }
+
+        void addDelay(long nanos) {
+            delays.add(nanos);
+            hiccups.add(nanos);
+        }
+
+        void advance(long clock) {
+            delays.advance(clock);
+            hiccups.advance(clock);
+            roundTrips.advance(clock);
+        }
+
+        long usualDelay() {
+            return delays.largest(DELAY_OUTLIERS);
+        }
+
+        long hiccup() {
+            return hiccups.largest(HICCUP_OUTLIERS);
+        }
+
+        long roundTrip() {
+            return roundTrips.largest(0) == UNKNOWN ? UNKNOWN : roundTrips.smallest();
+        }
     }
 
     LagMeter(Context context) {
         this.context = context;
+        vainDemotions = new VainDemotions(context);
         // A new process is slow and knows nothing, so it begins with the failure timeout.
         own = new Server(context.options.failureTimeoutNanos() / TIMEOUT_PER_USUAL_DELAY);
     }
@@ -91,8 +129,8 @@ public final class LagMeter {
         if (!context.options.lag().isEnabled()) {
             return;
         }
-        own.delays.add(gapNanos - step);
-        own.delays.advance(clock);
+        own.addDelay(gapNanos - step);
+        own.advance(clock);
         servers.keySet().removeIf(serverId -> context.peers.of(serverId) == null);
         for (int serverId : context.peers.serverIds()) {
             if (context.electorate.isToVote(serverId)) {
@@ -106,18 +144,21 @@ public final class LagMeter {
         long messages = context.peers.of(serverId).messages;
         server.silence = messages == server.messages && isEnabledIn(view) ? server.silence + step : 0;
         server.messages = messages;
-        server.delays.advance(clock);
-        server.roundTrips.advance(clock);
-        if (view == null || !isEnabledIn(view) || !context.peers.hears(serverId, context.now)) {
+        server.advance(clock);
+        if (view == null || !isEnabledIn(view)) {
             return;
         }
         boolean isMember = view.memberOn(serverId) != null;
+        vainDemotions.observe(serverId, isMember, server.silence > USUAL_SILENCE_NANOS ? step : 0);
+        if (!context.peers.hears(serverId, context.now)) {
+            return;
+        }
         if (clock - server.pingedAt >= (isMember ? MEMBER_PING_NANOS : OUTSIDER_PING_NANOS)) {
             server.pingedAt = clock;
             context.out.send(serverId, new Message.Ping(context.now, false));
         }
         if (isMember) {
-            server.delays.add(server.silence - USUAL_SILENCE_NANOS);
+            server.addDelay(server.silence - USUAL_SILENCE_NANOS);
         }
     }
 
@@ -136,11 +177,31 @@ public final class LagMeter {
 
     /** This member has held back the next commit for {@code nanos} so far. */
     public void noteDelay(int serverId, long nanos) {
-        server(serverId).delays.add(nanos);
+        server(serverId).addDelay(nanos);
     }
 
-    /** How long this server may hold back commits: much longer than the others do, and at least a view change. */
+    /**
+     * How long this member may hold back commits. A demotion gains little if the remaining members have hiccups too, so
+     * the timeout then exceeds those, and it doubles with each demotion that gained nothing. Neither protects a member
+     * whose delays are long and frequent.
+     */
     public long timeoutOf(int serverId, ViewRecord view) {
+        long shortest = shortestTimeoutOf(serverId, view);
+        if (context.options.lag().timeoutNanos() != LagOptions.MEASURED || !context.rules.countsGainOfDemotion()) {
+            return shortest;
+        }
+        long hiccup = hiccupWithout(serverId, view);
+        if (server(serverId).usualDelay() > Math.max(shortest, 2 * hiccup)) {
+            return shortest;
+        }
+        // Among members without hiccups, a single mistake is bad luck.
+        int doublings = Math.max(0, vainDemotions.count() - (hiccup == 0 ? 1 : 0));
+        long timeout = Math.max(shortest, TIMEOUT_PER_HICCUP * hiccup) << doublings;
+        return Math.min(timeout, context.options.failureTimeoutNanos());
+    }
+
+    /** Much longer than the others usually hold back commits, and at least a view change. */
+    private long shortestTimeoutOf(int serverId, ViewRecord view) {
         long configured = context.options.lag().timeoutNanos();
         if (configured != LagOptions.MEASURED) {
             return configured == LagOptions.DISABLED ? context.options.failureTimeoutNanos() : configured;
@@ -150,8 +211,17 @@ public final class LagMeter {
     }
 
     private long usualDelayWithout(int serverId, ViewRecord view) {
-        long usual = Math.max(0, ofReplacements(serverId, view, false));
-        return serverId == context.self.serverId() ? usual : Math.max(usual, own.delays.largest(DELAY_OUTLIERS));
+        return ofRemaining(serverId, view, Server::usualDelay);
+    }
+
+    private long hiccupWithout(int serverId, ViewRecord view) {
+        long nanos = ofRemaining(serverId, view, Server::hiccup);
+        return nanos < HICCUP_NANOS_MIN ? 0 : nanos;
+    }
+
+    private long ofRemaining(int serverId, ViewRecord view, ToLongFunction<Server> delay) {
+        long ofOthers = Math.max(0, ofReplacements(serverId, view, delay));
+        return serverId == context.self.serverId() ? ofOthers : Math.max(ofOthers, delay.applyAsLong(own));
     }
 
     /** How long nothing has come from this server. */
@@ -159,41 +229,37 @@ public final class LagMeter {
         return server(serverId).silence;
     }
 
-    /** Whether this server, which need not be a member, has been silent for longer than its lag timeout allows. */
+    /** Whether this server, which need not be a member, has been silent for longer than a healthy one is. */
     public boolean isStalled(int serverId, ViewRecord view) {
-        return isEnabledIn(view) && silenceOf(serverId) > timeoutOf(serverId, view) + USUAL_SILENCE_NANOS;
+        return isEnabledIn(view) && silenceOf(serverId) > shortestTimeoutOf(serverId, view) + USUAL_SILENCE_NANOS;
     }
 
     /**
      * Whether this server's round trip alone would make commits much slower. Under overload a queue may never empty, so
-     * the round trip must also exceed the usual delay of the others.
+     * the round trip must also exceed the delays of the others.
      */
     public boolean isDistant(int serverId, ViewRecord view) {
-        long roundTrip = roundTripOf(server(serverId));
+        long roundTrip = server(serverId).roundTrip();
         if (roundTrip == UNKNOWN || roundTrip <= DISTANT_MARGIN_NANOS) {
             return false;
         }
-        long without = ofReplacements(serverId, view, true);
+        long without = ofReplacements(serverId, view, Server::roundTrip);
+        long delay = Math.max(usualDelayWithout(serverId, view), hiccupWithout(serverId, view));
         return without >= 0
                 && without != UNKNOWN
-                && roundTrip > DISTANT_FACTOR * without + DISTANT_MARGIN_NANOS + usualDelayWithout(serverId, view);
-    }
-
-    private static long roundTripOf(Server server) {
-        return server.roundTrips.largest(0) == UNKNOWN ? UNKNOWN : server.roundTrips.smallest();
+                && roundTrip > DISTANT_FACTOR * without + DISTANT_MARGIN_NANOS + delay;
     }
 
     /**
-     * The worst round trip or usual delay among the best members that this one needs for a view without {@code
-     * serverId}; -1 if there is no other member.
+     * The worst {@code measure} among the best members that this one needs for a view without {@code serverId}; -1 if
+     * there is no other member.
      */
-    private long ofReplacements(int serverId, ViewRecord view, boolean roundTrip) {
+    private long ofReplacements(int serverId, ViewRecord view, ToLongFunction<Server> measure) {
         long[] values = new long[view.members().size()];
         int count = 0;
         for (MemberId member : view.members()) {
             if (member.serverId() != serverId && member.serverId() != context.self.serverId()) {
-                Server other = server(member.serverId());
-                values[count++] = roundTrip ? roundTripOf(other) : other.delays.largest(DELAY_OUTLIERS);
+                values[count++] = measure.applyAsLong(server(member.serverId()));
             }
         }
         Arrays.sort(values, 0, count);

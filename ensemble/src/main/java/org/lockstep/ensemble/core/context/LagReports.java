@@ -72,6 +72,11 @@ public final class LagReports {
                 : null;
     }
 
+    /** Whether that server says that it is shutting down. */
+    public boolean isStopping(int serverId) {
+        return of(serverId, serverId) == StandbyReason.STOPPING;
+    }
+
     private boolean isFresh(long at) {
         return context.now - at < context.options.failureTimeoutNanos();
     }

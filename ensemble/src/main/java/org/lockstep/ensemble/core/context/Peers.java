@@ -321,6 +321,11 @@ public final class Peers {
         return found;
     }
 
+    /** The servers outside the view that could replace a member now: they have nearly all of the log, and a working disk. */
+    public List<MemberId> spares(long now) {
+        return electorate.decided() == null ? List.of() : joinCandidates(electorate.decided().viewId(), true, now);
+    }
+
     private boolean asksToJoin(Peer peer, long viewId, long now) {
         return electorate.isToVote(peer.serverId) && isFresh(peer.joinAt, now) && peer.joinViewId == viewId
                 && !clones.isClone(peer.member);

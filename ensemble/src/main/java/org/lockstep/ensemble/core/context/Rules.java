@@ -193,6 +193,20 @@ public class Rules {
         return true;
     }
 
+    /**
+     * A state that has passed a cut cannot begin the view, and a member that returns can feed every state past it. So the source
+     * accepts a cut before anybody else, and only while its state is within it. Whoever has accepted a cut keeps its state until the
+     * view is decided. Every cut that can be decided thus has a member that can begin it.
+     */
+    public boolean sourceGuardsCut() {
+        return true;
+    }
+
+    /** A cut that nobody has accepted gives way to a promise that would lose fewer writes. */
+    public boolean reconsidersCut() {
+        return true;
+    }
+
     private List<Candidate> sources(ViewRecord last, List<Candidate> reports) {
         return reports.stream().filter(candidate -> isSource(last, candidate)).toList();
     }
@@ -287,6 +301,11 @@ public class Rules {
 
     /** Liveness: on slow disks, a view change stops writes for longer than the pause that would cause it. */
     public boolean countsCostOfViewChange() {
+        return true;
+    }
+
+    /** Liveness: a demotion gains nothing if the remaining members pause just as much. */
+    public boolean countsGainOfDemotion() {
         return true;
     }
 

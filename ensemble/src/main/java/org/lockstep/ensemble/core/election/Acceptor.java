@@ -5,10 +5,10 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
+import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Report;
@@ -50,6 +50,9 @@ public final class Acceptor {
         lostBase = record.report() != null && record.report().holdsBase() && !disk.reaches(record.report());
         if (record.accepted() != null) {
             context.electorate.accepted(record.accepted());
+            if (mayBeCut()) {
+                disk.acceptedCut(record.viewId()); // the record shows only the last acceptance
+            }
         }
     }
 
@@ -122,7 +125,9 @@ public final class Acceptor {
         if (active != null) {
             active.wedge();
         }
-        if (!context.rules.flushesBeforePromise()) {
+        Report stored = disk.report(record.viewId() - 1);
+        boolean hasLastView = active != null || stored.holdsBase() && stored.viewId() == record.viewId() - 1;
+        if (!hasLastView || !context.rules.flushesBeforePromise()) {
             promiseAwaited(active);
         } else if (flushToken == 0) {
             flushToken = context.out.flushAll();
@@ -162,14 +167,16 @@ public final class Acceptor {
                 record.acceptedBallot(), record.accepted(), progress()));
     }
 
+    /** Whether a restart may have to cut the log of the last view. */
+    private boolean mayBeCut() {
+        return record.previous() != null && context.rules.fsyncPolicy(record.previous(), context.options.policy()).isLazy();
+    }
+
     private Progress progress() {
-        ViewRecord last = record.previous();
-        if (last == null || !context.rules.fsyncPolicy(last, context.options.policy()).isLazy()) {
+        if (!mayBeCut()) {
             return Progress.NONE;
         }
-        Position applied = followed.get();
-        boolean isInLast = applied.viewId() == last.viewId() && applied.index() >= 0;
-        return new Progress(isInLast ? Order.of(applied) : Order.NONE, formerMark(last));
+        return new Progress(disk.copiedUpTo(record.viewId(), followed.get()), formerMark(record.previous()));
     }
 
     /**
@@ -221,11 +228,22 @@ public final class Acceptor {
 
     private void accept(int from, Message.Accept accept) {
         if (!accept.ballot().equals(record.acceptedBallot())) {
+            boolean guards = accept.value().origin() == ViewRecord.Origin.RESTART_CUT && context.rules.sourceGuardsCut();
+            if (guards && context.self.equals(accept.value().source()) && !accept.value().mayFollow(followed.get())) {
+                answer(from); // the promise shows how far the state has come
+                return;
+            }
             if (mayVote() && context.rules.awaitsLeases(context.leases, record.previous(), accept.value())) {
-                tellWhoLeaves(accept);
+                if (!guards) { // otherwise they could accept the cut before its source
+                    tellWhoLeaves(accept);
+                }
                 awaitsLeases = accept;
                 acceptFrom = from;
                 return;
+            }
+            if (guards) {
+                disk.acceptedCut(record.viewId());
+                context.out.add(new Effect.StopFetching());
             }
             record = record.accept(accept.ballot(), accept.value());
             context.electorate.accepted(accept.value());

@@ -37,6 +37,8 @@ final class Coordinator {
     private int attempt;
     private long stageSince;
     private boolean ranOutOfTime;
+    /** The value cuts the log, and no voter is known to have accepted it. */
+    private boolean isNewCut;
     private long sentAt;
 
     Coordinator(Context context, ViewRecord previous, Ballot ballot, ViewChoice choice, int earlierTimeouts) {
@@ -45,7 +47,7 @@ final class Coordinator {
         this.ballot = ballot;
         this.choice = choice;
         deadlines = new Deadlines(context, earlierTimeouts);
-        sendAll();
+        sendAll(choice.membersSuffice());
     }
 
     /** How long a phase may take on fast disks, in nanoseconds. */
@@ -79,22 +81,44 @@ final class Coordinator {
         deadlines.phaseBegins();
     }
 
-    private void sendAll() {
+    /**
+     * @param sparesStandbys whether to leave out the standbys that have not promised. A standby's vote would queue before the fsyncs
+     *     that it needs to join, so it is asked only when the members do not answer.
+     */
+    private void sendAll(boolean sparesStandbys) {
         sentAt = context.now;
         Message prepare = new Message.Prepare(viewId(), ballot, previous);
         Message accept = phase == Phase.ACCEPT ? new Message.Accept(viewId(), ballot, value) : null;
         for (int serverId : acceptors()) {
-            if (phase != Phase.ACCEPT || !votes.containsKey(serverId) || accepted.containsKey(serverId)) {
+            if (sparesStandbys && isStandby(serverId) && !votes.containsKey(serverId)) {
+                continue;
+            }
+            boolean isAsked = accept != null && !accepted.containsKey(serverId) && !waitsForSource(serverId);
+            if (!isAsked || !votes.containsKey(serverId)) {
                 // Also to who has promised: it tells rivals that somebody is at work, however long joiners take.
                 context.out.send(serverId, prepare);
             }
-            if (accept != null && !accepted.containsKey(serverId)) {
+            if (isAsked) {
                 context.out.send(serverId, accept);
             }
         }
         if (phase == Phase.STAGE) {
             requestTransfers();
         }
+    }
+
+    private boolean isStandby(int serverId) {
+        return previous != null && previous.memberOn(serverId) == null && context.lagReports.of(serverId, serverId) != null;
+    }
+
+    /** Whether the voters that have promised can decide the value by themselves. */
+    private boolean promisesSuffice() {
+        return value.origin() == ViewRecord.Origin.SURVIVORS && value.voters().equals(previous.voters()) && choice.membersSuffice();
+    }
+
+    /** See {@code Rules#sourceGuardsCut}. */
+    private boolean waitsForSource(int serverId) {
+        return isNewCut && serverId != value.source().serverId() && context.rules.sourceGuardsCut();
     }
 
     /** Those who vote on this view, and, when it is known, on the next. */
@@ -117,7 +141,7 @@ final class Coordinator {
             return;
         }
         if (context.now - sentAt >= context.options.resendNanos()) {
-            sendAll();
+            sendAll(phase == Phase.STAGE && promisesSuffice());
         }
         if (phase == Phase.GATHER) {
             choose();
@@ -152,12 +176,12 @@ final class Coordinator {
     private boolean joinersAreLate() {
         long timeoutNanos = context.options.failureTimeoutNanos();
         return deadlines.waitedInPhaseNanos() > timeoutNanos && (deadlines.waitedNanos() > 2 * timeoutNanos
-                || joiners.stream().noneMatch(joiner -> !ready.contains(joiner.serverId()) && context.peers.hasFailedToJoin(joiner)));
+                || joiners.stream().noneMatch(joiner -> isMissing(joiner) && context.peers.hasFailedToJoin(joiner)));
     }
 
     /** Whether only joiners that have fallen silent are missing, and the view can go on without them. A second try gets more time. */
     private boolean joinersHaveStalled() {
-        List<MemberId> missing = joiners.stream().filter(joiner -> !ready.contains(joiner.serverId())).toList();
+        List<MemberId> missing = joiners.stream().filter(this::isMissing).toList();
         return value.origin() == ViewRecord.Origin.SURVIVORS && value.members().size() - missing.size() >= context.electorate.minView()
                 && missing.stream().allMatch(joiner -> context.lagMeter.isStalled(joiner.serverId(), previous)
                         && !context.peers.hasFailedToJoin(joiner));
@@ -167,13 +191,30 @@ final class Coordinator {
         if (!promise.ballot().equals(ballot) || previous != null && !context.rules.mayVote(previous, from)) {
             return;
         }
-        votes.put(from.serverId(), new ViewChoice.Vote(from, promise));
+        ViewChoice.Vote vote = new ViewChoice.Vote(from, promise);
+        votes.put(from.serverId(), vote);
         if (from.equals(context.self)) {
             deadlines.ownPromise();
         } else if (choice.isQuorum(votes.size())) {
             deadlines.majorityPromised();
         }
+        reconsider(vote);
         choose();
+    }
+
+    /** A promise has come after the choice. While staging, nothing is proposed yet, so this ballot may still choose again. */
+    private void reconsider(ViewChoice.Vote vote) {
+        boolean losesWrites = isNewCut && context.rules.reconsidersCut() && choice.outdates(vote, value);
+        if (phase == Phase.STAGE) {
+            // A joiner that has accepted a cut cannot copy a state for another value.
+            boolean mayBeStuck = vote.promise().accepted() != null && isMissing(vote.from()) && awaitsNeededServer();
+            if (losesWrites || mayBeStuck && context.rules.keepsAccepted()) {
+                isNewCut = false;
+                begin(Phase.GATHER);
+            }
+        } else if (phase == Phase.ACCEPT && losesWrites && (vote.isLive() || vote.from().equals(value.source()))) {
+            phase = Phase.OVER;
+        }
     }
 
     void onRefused(Ballot promised) {
@@ -194,6 +235,8 @@ final class Coordinator {
             phase = Phase.OVER;
             return;
         }
+        isNewCut = proposal.value().origin() == ViewRecord.Origin.RESTART_CUT
+                && votes.values().stream().allMatch(vote -> vote.promise().accepted() == null);
         propose(proposal.value(), proposal.joiners());
     }
 
@@ -209,7 +252,7 @@ final class Coordinator {
             begin(Phase.STAGE);
             stageSince = context.now;
         }
-        sendAll();
+        sendAll(promisesSuffice());
     }
 
     private void requestTransfers() {
@@ -229,13 +272,13 @@ final class Coordinator {
         ready.add(from.serverId());
         if (ready.size() == joiners.size()) {
             begin(Phase.ACCEPT);
-            sendAll();
+            sendAll(promisesSuffice());
         }
     }
 
     /** Goes on without the joiners that are not ready: the value is not proposed yet, so it may still be another. */
     private void dropUnready() {
-        if (joiners.contains(value.source()) && !ready.contains(value.source().serverId())) {
+        if (isMissing(value.source())) {
             return; // nobody can join before the source has got what it lacks
         }
         List<MemberId> members = new ArrayList<>();
@@ -274,6 +317,9 @@ final class Coordinator {
         accepted.put(from.serverId(), from);
         if (isDecided()) {
             phase = Phase.DECIDED;
+        } else if (isNewCut) {
+            isNewCut = false;
+            sendAll(false);
         }
     }
 

@@ -7,6 +7,7 @@ import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Trim;
@@ -26,6 +27,7 @@ public final class DiskState {
     private boolean superseded;
     private long flushedMark;
     private long stagingCutFor;
+    private long acceptedCutFor;
     private final List<ViewRecord> staged;
 
     public DiskState(MemberId self, Recovered found) {
@@ -93,9 +95,18 @@ public final class DiskState {
         }
     }
 
-    /** Whether a value of {@code viewId} that cuts the log is staged here, or is being staged. */
+    void acceptedCut(long viewId) {
+        acceptedCutFor = viewId;
+    }
+
+    /** Whether this disk may have accepted a value of {@code viewId} that cuts the log. */
+    boolean hasAcceptedCut(long viewId) {
+        return acceptedCutFor == viewId;
+    }
+
+    /** Whether a value of {@code viewId} that cuts the log is accepted or staged here, or is being staged. */
     public boolean holdsCut(long viewId) {
-        return stagingCutFor == viewId || !staged.isEmpty() && stagedCuts(viewId).findAny().isPresent();
+        return hasAcceptedCut(viewId) || stagingCutFor == viewId || !staged.isEmpty() && stagedCuts(viewId).findAny().isPresent();
     }
 
     /** Where the values of {@code viewId} that are staged here cut the log of the view before. */
@@ -103,6 +114,12 @@ public final class DiskState {
         return staged.stream()
                 .filter(view -> view.viewId() == viewId && view.origin() == ViewRecord.Origin.RESTART_CUT)
                 .mapToLong(view -> view.trim().lastOrder());
+    }
+
+    /** How far the copy holds the view before {@code viewId}, given what this process has {@code applied} from outside it. */
+    long copiedUpTo(long viewId, Position applied) {
+        boolean isInLast = applied.viewId() == viewId - 1 && applied.index() >= 0;
+        return stagedCuts(viewId).reduce(isInLast ? Order.of(applied) : Order.NONE, Math::max);
     }
 
     boolean holdsStaged(ViewRecord view) {

@@ -4,7 +4,6 @@ import java.util.function.Supplier;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -51,11 +50,13 @@ public final class Joining {
         }
     }
 
-    /** Whether this process has the base of a restart because it followed the last view, and not in its log. It stages that first. */
+    /**
+     * Whether this process has the base of a restart not in its log, but because it followed the last view or staged an earlier cut.
+     * It stages that first.
+     */
     private boolean isOnlyInCopy(ViewRecord value) {
-        Position applied = followed.get();
-        return value.origin() == ViewRecord.Origin.RESTART_CUT && !disk.isBaseOf(value) && applied.viewId() == value.viewId() - 1
-                && applied.index() >= 0 && Trim.upTo(Order.of(applied), value.trim().ranks()).reaches(value.trim());
+        return value.origin() == ViewRecord.Origin.RESTART_CUT && !disk.isBaseOf(value)
+                && Trim.upTo(disk.copiedUpTo(value.viewId(), followed.get()), value.trim().ranks()).reaches(value.trim());
     }
 
     /**
@@ -79,6 +80,9 @@ public final class Joining {
     private void stage(Message.Transfer transfer) {
         disk.beginStaging(transfer.value());
         context.out.add(new Effect.Stage(transfer));
+        if (disk.hasAcceptedCut(transfer.value().viewId())) {
+            context.out.add(new Effect.StopFetching()); // the log may be staged, but the state must stay
+        }
     }
 
     /** Everything asked for up to the flush {@code token} is on the medium. */

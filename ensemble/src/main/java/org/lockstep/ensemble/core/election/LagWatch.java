@@ -2,7 +2,6 @@ package org.lockstep.ensemble.core.election;
 
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Order;
@@ -159,9 +158,14 @@ final class LagWatch {
         return found & ~suspected;
     }
 
-    /** A volunteer that a pending change of voters needs would be admitted again at once, unless it is stopping. */
+    /**
+     * A member that is stopping may hand over to a standby, because it still votes meanwhile. Any other volunteer stays
+     * if a pending change of voters needs it, or it would be admitted again at once.
+     */
     private boolean mayLeave(StandbyReason wish, long out) {
-        return isEnough(out, 0) && (wish == StandbyReason.STOPPING || leavesOneThatStays(out));
+        return wish == StandbyReason.STOPPING
+                ? isEnough(out, replacements())
+                : isEnough(out, 0) && context.electorate.keepsMember(view.record(), out);
     }
 
     /** Whether all remaining members report all of {@code lagging}, and can form a view. */
@@ -178,19 +182,13 @@ final class LagWatch {
                 }
             }
         }
-        return isEnough(out, allWorthReplacing ? replacements() : 0) && (allWorthReplacing || leavesOneThatStays(out));
-    }
-
-    /** A pending change of voters needs a member that remains a voter. */
-    private boolean leavesOneThatStays(long out) {
-        return IntStream.range(0, ranks)
-                .anyMatch(rank -> (out >> rank & 1) == 0 && context.electorate.stays(view.serverId(rank)));
+        return allWorthReplacing
+                ? isEnough(out, replacements())
+                : isEnough(out, 0) && context.electorate.keepsMember(view.record(), out);
     }
 
     private int replacements() {
-        return context.peers
-                .joinCandidates(view.record().viewId(), true, context.now)
-                .size();
+        return context.peers.spares(context.now).size();
     }
 
     private boolean isEnough(long out, int replacements) {

@@ -1,6 +1,5 @@
 package org.lockstep.ensemble.core.election;
 
-import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.steady.ActiveView;
@@ -59,7 +58,7 @@ public final class Succession {
         long patience = context.options.patienceNanos();
         long from = Math.max(wantedSince, activityAt + patience);
         // Who is to go could only have the voters stay as they are.
-        long others = isToGo(view.me()) && !areAllToGo() ? Coordinator.longest(context.options) : 0;
+        long others = yields(view.me()) ? Coordinator.longest(context.options) : 0;
         long due = from + position() * patience + backOff.nanos() + others;
         return context.peers.hearsMajority(context.now) && context.now >= due;
     }
@@ -90,14 +89,15 @@ public final class Succession {
         return next != null && !next.voterIds().contains(view.serverId(rank));
     }
 
-    private boolean areAllToGo() {
-        return IntStream.range(0, view.record().members().size()).allMatch(this::isToGo);
+    /** Whether this member leaves the next view to one that remains a voter. */
+    private boolean yields(int rank) {
+        return isToGo(rank) && context.electorate.keepsMember(view.record(), 0);
     }
 
     private int position() {
         int position = 0;
         for (int k = 0; k < view.me(); k++) {
-            position += suspicion.isSuspected(k) || isToGo(k) && !areAllToGo() ? 0 : 1;
+            position += suspicion.isSuspected(k) || yields(k) ? 0 : 1;
         }
         return position;
     }

@@ -117,7 +117,8 @@ public final class Suspicion {
     /** A suspicion that could not lead to a next view is ignored: wedging the view would help nobody. */
     private boolean canDoWithout(long mask) {
         // Who is to begin this view is among the ranks already.
-        long outsiders = context.peers.outsiders(context.now).stream().filter(member -> view.record().rankOf(member) < 0).count();
+        long outsiders = context.peers.outsiders(context.now).stream()
+                .filter(member -> view.record().rankOf(member) < 0 && !context.lagReports.isStopping(member.serverId())).count();
         long remaining = ranks - Long.bitCount(mask) + outsiders;
         return context.peers.hearsMajority(context.now) && remaining >= context.electorate.minView();
     }

@@ -6,9 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
@@ -54,6 +56,10 @@ public final class ViewChoice {
         boolean isLive() {
             return from.equals(promise.report().writer());
         }
+
+        Rules.Candidate asCandidate() {
+            return new Rules.Candidate(from, promise.report(), promise.progress());
+        }
     }
 
     /**
@@ -98,13 +104,32 @@ public final class ViewChoice {
         return promises >= (previous == null ? context.options.bootstrapExpect() : previous.majority());
     }
 
+    /** Whether this promise offers writes that {@code cut} drops. */
+    boolean outdates(Vote vote, ViewRecord cut) {
+        List<Rules.Candidate> alone = List.of(vote.asCandidate());
+        Rules.Cut offered = context.rules.furthestCut(previous, alone);
+        long copied = context.rules.countsCopies() ? vote.promise().progress().applied() : Order.NONE;
+        long furthest = offered == null ? copied : offered.order();
+        return context.rules.coverAll(previous, alone) || !cut.trim().reaches(Trim.upTo(furthest, cut.trim().ranks()));
+    }
+
+    /** Whether the members that are expected to answer are a majority of the voters. */
+    boolean membersSuffice() {
+        return active != null && isQuorum((int) IntStream.range(0, previous.members().size())
+                .filter(rank -> !suspicion.isSuspected(rank) || isStopping(previous.members().get(rank))).count());
+    }
+
+    private boolean isStopping(MemberId member) {
+        return context.lagReports.isStopping(member.serverId());
+    }
+
     /** Whether a voter that {@code value} leaves out could take the place of one of its joiners. */
     boolean hasSubstitute(ViewRecord value, List<Vote> votes) {
         List<MemberId> outside = active == null ? context.peers.outsiders(context.now)
                 : context.peers.joinCandidates(previous.viewId(), true, context.now);
         return Stream.concat(outside.stream(), votes.stream().filter(this::livedInPrevious).map(Vote::from))
                 .anyMatch(member -> value.memberOn(member.serverId()) == null && context.peers.hears(member, context.now)
-                        && value.voters().stream().anyMatch(voter -> voter.serverId() == member.serverId()));
+                        && !isStopping(member) && value.voters().stream().anyMatch(voter -> voter.serverId() == member.serverId()));
     }
 
     private static Vote highestAccepted(List<Vote> votes) {
@@ -154,7 +179,7 @@ public final class ViewChoice {
         }
         SharedSettings settings = context.settings.next(previous, voterIds);
         List<MemberId> candidates = candidates(voterIds, false);
-        List<Vote> survivors = survivors(live, candidates, minView(voterIds, candidates, settings));
+        List<Vote> survivors = survivors(live, candidates, candidates(voterIds, true), minView(voterIds, candidates, settings));
         List<MemberId> joiners = joiners(survivors, candidates);
         if (survivors.size() + joiners.size() < minView(voterIds, joiners, settings)) {
             joiners = joiners(survivors, candidates(voterIds, true));
@@ -188,12 +213,16 @@ public final class ViewChoice {
 
     /**
      * The live ones that nobody suspects; a suspect that answers is still better than no view, or than a learner that could
-     * not be admitted before: members that suspect each other would else wait for that learner for ever.
+     * not be admitted before: members that suspect each other would else wait for that learner for ever. But any {@code spares} are better
+     * than a member that is shutting down.
      */
-    private List<Vote> survivors(List<Vote> live, List<MemberId> candidates, int minView) {
+    private List<Vote> survivors(List<Vote> live, List<MemberId> candidates, List<MemberId> spares, int minView) {
         List<Vote> trusted = trusted(live);
-        boolean enough = trusted.size() + joiners(trusted, candidates).size() >= minView;
-        return enough ? trusted : live;
+        if (trusted.size() + joiners(trusted, candidates).size() >= minView) {
+            return trusted;
+        }
+        List<Vote> staying = live.stream().filter(vote -> !isSuspected(vote) || !isStopping(vote.from())).toList();
+        return staying.size() + joiners(staying, spares).size() >= minView ? staying : live;
     }
 
     private List<Vote> trusted(List<Vote> live) {
@@ -235,8 +264,7 @@ public final class ViewChoice {
         if (patient && awaitsPromise) {
             return null;
         }
-        List<Rules.Candidate> candidates = votes.stream()
-                .map(vote -> new Rules.Candidate(vote.from(), vote.promise().report(), vote.promise().progress())).toList();
+        List<Rules.Candidate> candidates = votes.stream().map(Vote::asCandidate).toList();
         boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
         if (context.rules.coverAll(previous, candidates)) {
             boolean sure = context.rules.oneMayBeShort(previous, candidates) || graceIsOver || allReported(votes);

@@ -56,6 +56,12 @@ public enum PlantedBug {
     FENCE_AFTER_GAP,
     /** A restart cuts the log at a member's fsynced mark, although a standby has applied more. */
     CUT_IGNORES_STANDBY,
+    /** A cut is accepted although its source has followed a returning member past it. */
+    SOURCE_PASSES_CUT,
+    /** A cut goes ahead although a member has returned with the writes that it drops. */
+    CUT_IGNORES_RETURN,
+    /** A member is demoted for a pause although the others pause just as much. */
+    DEMOTIONS_ALWAYS_GAIN,
     /** A member is demoted after a short pause, however long a view change takes. */
     VIEW_CHANGES_ARE_FREE,
     /** A coordinator gives up after a fixed time, even on a server that the view needs. */

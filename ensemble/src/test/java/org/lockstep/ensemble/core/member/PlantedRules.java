@@ -238,6 +238,21 @@ public final class PlantedRules extends Rules {
     }
 
     @Override
+    public boolean sourceGuardsCut() {
+        return bug != PlantedBug.SOURCE_PASSES_CUT;
+    }
+
+    @Override
+    public boolean reconsidersCut() {
+        return bug != PlantedBug.CUT_IGNORES_RETURN;
+    }
+
+    @Override
+    public boolean countsGainOfDemotion() {
+        return bug != PlantedBug.DEMOTIONS_ALWAYS_GAIN;
+    }
+
+    @Override
     public boolean countsCostOfViewChange() {
         return bug != PlantedBug.VIEW_CHANGES_ARE_FREE;
     }
