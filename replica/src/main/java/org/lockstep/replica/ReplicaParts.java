@@ -81,7 +81,7 @@ final class ReplicaParts {
         clock = new EnsembleClock(loop::nanoTime, loop::timeMillis);
         fatal = new FailStop(loop, end, shutdown::abandon);
         metrics = new ReplicaMetrics(registry);
-        departure = new Departure(loop);
+        departure = new Departure(loop, () -> !incarnation().isOver() && core().isChangingView());
         barriers = new Barriers(
                 state.barrierPaths(), loop::nanoTime, millis -> loop.schedule(background::startPostponedBarrier, millis));
         settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()));
