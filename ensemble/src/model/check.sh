@@ -9,6 +9,8 @@ readonly MODELS
 readonly MEGABYTES=${MODEL_MEGABYTES:-4000}
 # These passes of -O2 double the compile time of a verifier and do not make it faster.
 readonly FAST="-O2 -fno-tree-pre -fno-gcse -fno-tree-vrp -fno-code-hoisting -fno-schedule-insns2 -fno-thread-jumps -fno-tree-vectorize"
+# Partial-order reduction and state compression cost time, and save next to nothing in these models.
+readonly VERIFIER=(-DSAFETY -DNOFAIR -DNOREDUCE -DNOCOMP -DMEMLIM="$MEGABYTES")
 
 # What is searched to the end. VIEWS, MEMBERS and so on are explained in the models; -DMODEL names one other than lockstep.pml.
 readonly SOUND=(
@@ -22,6 +24,7 @@ readonly SOUND=(
     "five     -DSLOTS=1 -DINDEXES=1 -DBALLOTS=1 -DCRASHES=3 -DAT_ONCE -DFLUSHED_LATER -DVOTERS=5"
     "voters   -DMODEL=membership -DWIPES=1"
     "changes  -DMODEL=membership -DWIPES=1 -DVIEWS=2 -DBALLOTS=1 -DLEASE=1"
+    "standby  -DMODEL=cut"
 )
 
 # Each planted error, the configuration in which it shows, and what it breaks.
@@ -55,6 +58,16 @@ readonly BUGS=(
     "OLD_VOTERS_NOT_ASKED         voters successors"
     "GUEST_VOTES                  voters uncovered"
     "LEASE_NOT_INHERITED          changes stale"
+    "STANDBY_IGNORED              standby dropped -DBALLOTS=1"
+    "LATE_PROMISE_IGNORED         standby dropped -DBALLOTS=1"
+    "ONLY_LIVE_MEMBER_HEARD       standby dropped -DBALLOTS=1"
+    "CUT_BELOW_EVERY_MARK         standby dropped"
+    "STAGED_CUT_NO_SOURCE         standby stuck -DSTART=2"
+    "FOLLOWS_PAST_CUT             standby passed -DBALLOTS=1"
+    "STAGES_BEHIND_STATE          standby passed -DBALLOTS=1"
+    "SOURCE_FORGETS_CUT           standby passed -DSTART=1"
+    "JOINS_WITHOUT_PROMISE        standby passed -DSTART=1 -DCRASHES=0"
+    "OLD_OFFER_TAKEN              standby passed -DSTART=1 -DCRASHES=0"
 )
 
 # What the sound model must be able to reach: else its soundness says nothing.
@@ -67,6 +80,7 @@ readonly GOALS=(
     "SPREAD                       power  reached"
     "LATE_VOTER                   changes reached"
     "CHANGE_PROPOSED_AGAIN        voters reached"
+    "CUT_FROM_COPY                standby reached -DBALLOTS=1"
 )
 
 # What the assertions say, as spin repeats them.
@@ -75,9 +89,11 @@ declare -rA BROKEN=(
     [lost]='data.*delivered.*trim|decided.*==0\).*<=trim'
     [successors]='value\[.*==value\['
     [base]='staged(Part)?\[|logged\[.*>=trim'
-    [stuck]='^\(stuck==0\)'
+    [stuck]='^ *\(stuck==0\)'
     [uncovered]='^ *\(uncovered==0\)'
     [stale]='^ *\(stale==0\)'
+    [dropped]='^ *\(dropped==0\)'
+    [passed]='^ *\(passed==0\)'
     [reached]='^ *\(goal==0\)'
     [extra]='logged\[.*<=trim'
 )
@@ -115,7 +131,7 @@ search() {
     mkdir -p "$work/$name"
     cd "$work/$name" || exit 1
     spin -a "${last[@]}" "$MODELS/${model#*=}.pml" >spin 2>&1 || fail "$name: spin does not take the model: $(head -n 3 spin)"
-    gcc "${optimise[@]}" -w -DSAFETY -DNOFAIR -DMEMLIM="$MEGABYTES" -o pan pan.c || fail "$name: the verifier does not compile"
+    gcc "${optimise[@]}" -w "${VERIFIER[@]}" -o pan pan.c || fail "$name: the verifier does not compile"
     ./pan -m10000 -w23 >out 2>&1
     cd "$OLDPWD" || exit 1
 }
@@ -130,7 +146,7 @@ must_be_sound() {
     ! grep -qE 'Search not completed|max search depth too small|out of memory' "$out" || fail "$name: not searched to the end"
     found=$(awk '/states, stored/ { print $1 }' "$out")
     printf '%-30s sound: %9d states, %4d s, %s MB\n' "$name" "$found" $((SECONDS - begun)) \
-        "$(awk '/total actual memory/ { printf "%d", $1 }' "$out")"
+        "$(awk '/total actual memory|memory usage \(Mbyte\)/ { printf "%d", $1 }' "$out")"
     states=$((states + found))
     configurations=$((configurations + 1))
 }
