@@ -8,10 +8,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** A part of a measurement that runs on a thread of its own. */
 @NullMarked
-final class Background<T> {
+public final class Background<T> {
     private final FutureTask<T> task;
 
-    Background(String name, Callable<T> work) {
+    public Background(String name, Callable<T> work) {
         task = new FutureTask<>(work);
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
@@ -19,7 +19,7 @@ final class Background<T> {
     }
 
     /** Waits for the result, and passes a failure on. */
-    T join() throws IOException {
+    public T join() throws IOException {
         try {
             return task.get();
         } catch (ExecutionException e) {

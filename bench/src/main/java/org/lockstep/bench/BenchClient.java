@@ -85,7 +85,7 @@ public final class BenchClient implements Closeable {
         return data;
     }
 
-    void setData(String path, byte[] data) throws IOException {
+    public void setData(String path, byte[] data) throws IOException {
         int error = call(OpCode.SET_DATA, path, data).getInt(HEADER_BYTES - Integer.BYTES);
         if (error != ErrorCode.OK) {
             throw new IOException("setData " + path + " failed with error " + error);
@@ -100,7 +100,7 @@ public final class BenchClient implements Closeable {
     }
 
     /** Drops the connection, from any thread; the session lives on. */
-    void drop() throws IOException {
+    public void drop() throws IOException {
         socket.close();
     }
 

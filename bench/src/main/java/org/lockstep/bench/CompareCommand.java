@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.bench.availability.Trial;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -110,6 +111,12 @@ final class CompareCommand implements BenchCommand {
     private @Nullable Double overloadSeconds;
 
     @Option(
+            names = "--cloud-seconds",
+            paramLabel = "S",
+            description = "How long cloud-volumes measures each side (default: ${DEFAULT-VALUE}).")
+    private double cloudSeconds = 600;
+
+    @Option(
             names = "--logs",
             paramLabel = "DIR",
             description = "Copy the server logs of the three-server scenarios to this directory.")
@@ -124,7 +131,8 @@ final class CompareCommand implements BenchCommand {
     @Option(
             names = "--scale",
             paramLabel = "F",
-            description = "Multiply the numbers of znodes and clients of sizes, growth and io-threads (default: 1).")
+            description = "Multiply the numbers of znodes and clients of sizes, growth, io-threads and cloud-volumes"
+                    + " (default: 1).")
     private double scale = 1;
 
     @Option(
@@ -152,7 +160,7 @@ final class CompareCommand implements BenchCommand {
             names = "--sides",
             paramLabel = "A,B",
             description = "What to compare: two of apache, lockstep, before and local (Lockstep with reads=local)."
-                    + " apache,apache shows the measurement noise. Scenarios and sizes also run with one side.")
+                    + " apache,apache shows the measurement noise. Scenarios, trials and sizes also run with one side.")
     private @Nullable String sides;
 
     @Option(
@@ -182,6 +190,13 @@ final class CompareCommand implements BenchCommand {
         lines.addAll(List.of(
                 "--only " + Contest.SATURATED
                         + " compares an ensemble's throughput with that of the build in --before.",
+                "",
+                "These trials need --servers 3 and gcc; --only " + Trial.ALL + " runs all but the last:"));
+        for (Trial trial : Trial.values()) {
+            lines.add(String.format(Locale.ROOT, "  %-19s %s", trial.word(), trial.description()));
+        }
+        lines.addAll(List.of(
+                Trial.CLOUD_VOLUMES.word() + " also needs root, fuse3, libfuse3-dev and up to 12 GB of memory.",
                 "",
                 "These loads need one server and run only when named; --only " + SizeLoad.ALL + " runs them all:"));
         for (SizeLoad load : SizeLoad.values()) {
@@ -257,6 +272,7 @@ final class CompareCommand implements BenchCommand {
                 choose("--turns", turns, TURNS).stream().map(Integer::valueOf).toList(),
                 Arguments.number("--cold-seconds", coldSeconds, 0.2, MAX_SECONDS),
                 Arguments.number("--overload-seconds", overload, 0.1, MAX_SECONDS),
+                Arguments.number("--cloud-seconds", cloudSeconds, 1, MAX_SECONDS),
                 candidateOnly,
                 logs,
                 Arguments.number("--scale", scale, 0.001, 10));
@@ -285,6 +301,9 @@ final class CompareCommand implements BenchCommand {
                 throw new UsageException("--only " + only + ": needs --servers " + Scenario.SERVERS);
             }
         }
+        if (size != Scenario.SERVERS && selected.stream().anyMatch(Trial.words()::contains)) {
+            throw new UsageException("--only " + only + ": needs --servers " + Scenario.SERVERS);
+        }
         if (report == null && size != 1 && selected.stream().anyMatch(sizeWords()::contains)) {
             throw new UsageException("--only " + only + ": needs --servers 1");
         }
@@ -304,6 +323,8 @@ final class CompareCommand implements BenchCommand {
         known.add(Contest.SATURATED);
         known.add(Scenario.ALL);
         known.addAll(Scenario.words());
+        known.add(Trial.ALL);
+        known.addAll(Trial.words());
         known.add(SizeLoad.ALL);
         known.addAll(sizeWords());
         known.add(Greed.ALL);
@@ -317,6 +338,9 @@ final class CompareCommand implements BenchCommand {
         }
         if (chosen.remove(Scenario.ALL)) {
             chosen.addAll(Scenario.words());
+        }
+        if (chosen.remove(Trial.ALL)) {
+            chosen.addAll(Trial.shortWords());
         }
         return chosen;
     }
@@ -356,7 +380,9 @@ final class CompareCommand implements BenchCommand {
                         Arrays.stream(Side.values()).filter(side -> side.name().equalsIgnoreCase(word)))
                 .toList();
         boolean isAlone = words.length == 1
-                && (Scenario.words().containsAll(selection) || sizeWords().containsAll(selection));
+                && (Scenario.words().containsAll(selection)
+                        || Trial.words().containsAll(selection)
+                        || sizeWords().containsAll(selection));
         if (pair.size() != words.length || (words.length != 2 && !isAlone)) {
             throw new UsageException("--sides " + value + ": must be two of apache, lockstep, local and before");
         }

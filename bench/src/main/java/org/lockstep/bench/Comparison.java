@@ -63,6 +63,7 @@ final class Comparison {
         }
         if (options.policies().contains("durable")) {
             new ScenarioRunner(options, directory, progress).run(rows);
+            new AvailabilityRunner(options, directory, progress).run(rows);
             new SizeRunner(options, directory, progress).run(rows);
             if (options.only().contains(Growth.NAME)) {
                 new Growth(options, directory, progress).run(rows);

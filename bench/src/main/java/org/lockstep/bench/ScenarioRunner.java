@@ -2,12 +2,9 @@ package org.lockstep.bench;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.Subject.Turn;
@@ -67,7 +64,7 @@ final class ScenarioRunner {
                 try {
                     runDirect(new Subject(side, isBaseline, ensemble, progress));
                 } finally {
-                    copyLogs(side, "direct", ensemble);
+                    options.scenarios().copyLogs(side, "direct", ensemble);
                 }
             }
         }
@@ -78,7 +75,7 @@ final class ScenarioRunner {
                 try {
                     runDelayed(new Subject(side, isBaseline, ensemble, progress), network);
                 } finally {
-                    copyLogs(side, "delayed", ensemble);
+                    options.scenarios().copyLogs(side, "delayed", ensemble);
                 }
             }
         }
@@ -180,14 +177,6 @@ final class ScenarioRunner {
                         .count(subject.isBaseline(), outage.unanswered());
             }
             subject.awaitHealthy();
-        }
-    }
-
-    private void copyLogs(Side side, String network, EnsembleProcesses ensemble) throws IOException {
-        Path logs = options.scenarios().logs();
-        for (int server = 0; logs != null && server < ensemble.size(); server++) {
-            String name = side.name().toLowerCase(Locale.ROOT) + "-" + network + "-" + (server + 1) + ".log";
-            Files.copy(ensemble.server(server).logFile(), logs.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 

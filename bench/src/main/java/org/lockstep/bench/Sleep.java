@@ -5,10 +5,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** Sleeps, and reports an interrupt like any other failure of a measurement. */
 @NullMarked
-final class Sleep {
+public final class Sleep {
     private Sleep() {}
 
-    static void millis(int millis) throws IOException {
+    public static void millis(int millis) throws IOException {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException e) {

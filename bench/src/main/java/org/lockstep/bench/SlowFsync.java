@@ -1,43 +1,48 @@
 package org.lockstep.bench;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
-/** Makes each fsync of a server take 5 ms, with a preloaded library that is compiled on the spot. */
+/** Slows the fsyncs of a server with a preloaded library. An instance changes the delay while its server runs. */
 @NullMarked
-final class SlowFsync {
-    private static final String SOURCE = "slow-fsync.c";
+public final class SlowFsync {
+    private final Path control;
+    private final Path witness;
+    private final Map<String, String> variables;
 
-    private SlowFsync() {}
+    /** Starts without a delay. The library and the control files go into {@code directory}. */
+    SlowFsync(Path directory) throws IOException {
+        control = Files.createTempFile(directory, "fsync-millis", "").toAbsolutePath();
+        witness = Path.of(control + ".delayed");
+        variables = new HashMap<>(environment(directory));
+        variables.put("SLOW_FSYNC_FILE", control.toString());
+        variables.put("SLOW_FSYNC_WITNESS", witness.toString());
+    }
 
-    /** Builds the library in {@code directory}, and returns the environment variables that load it. */
+    /** Builds the library in {@code directory}, and returns the environment variables for a fixed delay of 5 ms. */
     static Map<String, String> environment(Path directory) throws IOException {
-        Path source = directory.resolve(SOURCE);
-        Path library = directory.resolve("slow-fsync.so");
-        try (InputStream in = Objects.requireNonNull(SlowFsync.class.getResourceAsStream(SOURCE))) {
-            Files.copy(in, source);
-        }
-        try {
-            Process compiler = new ProcessBuilder(
-                            "cc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl")
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(compiler.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (compiler.onExit().join().exitValue() != 0) {
-                throw new IOException(output);
-            }
-        } catch (IOException e) {
-            throw new IOException(
-                    SizeLoad.SLOW_FSYNC.word() + " needs a C compiler. Install gcc, or leave it out with --skip: "
-                            + e.getMessage(),
-                    e);
-        }
+        Path library = NativeBuild.compile("slow-fsync", directory, "-shared", "-fPIC", "-ldl");
         return Map.of("LD_PRELOAD", library.toString());
+    }
+
+    /** The environment variables of the server that this instance controls. */
+    Map<String, String> variables() {
+        return variables;
+    }
+
+    /** Sets the least duration of an fsync, including those that are waiting. */
+    public void setMillis(int millis) throws IOException {
+        Path next = Files.writeString(Path.of(control + ".next"), Integer.toString(millis));
+        Files.move(next, control, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Whether any fsync has been delayed. */
+    public boolean hasDelayed() {
+        return Files.exists(witness);
     }
 }

@@ -1,0 +1,113 @@
+package org.lockstep.bench.availability;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.BenchClient;
+import org.lockstep.bench.Sleep;
+
+/** Clients that each keep setting a znode of their own at one server. They reconnect, so an outage shows as a gap. */
+@NullMarked
+final class Writers implements Closeable {
+    /** A longer gap is not waited for. */
+    static final int MAX_GAP_SECONDS = 20;
+
+    private static final int CONNECT_MILLIS = 10_000;
+    private static final int RETRY_MILLIS = 10;
+
+    private final GapMeter meter = new GapMeter(System.nanoTime());
+    private final List<BenchClient> clients = new ArrayList<>();
+    private final int pauseMillis;
+    private final byte[] value;
+    private volatile boolean closed;
+
+    private Writers(List<InetSocketAddress> servers, int perServer, int valueBytes, int pauseMillis) {
+        this.pauseMillis = pauseMillis;
+        value = new byte[valueBytes];
+        new Random(0).nextBytes(value);
+        for (int i = 0; i < perServer * servers.size(); i++) {
+            InetSocketAddress server = servers.get(i % servers.size());
+            String path = "/zkbench-writer" + i;
+            Thread thread = new Thread(() -> run(server, path), "writer");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    /** One client that writes 100 bytes, 2 ms after each reply. */
+    static Writers single(InetSocketAddress server) {
+        return new Writers(List.of(server), 1, 100, 2);
+    }
+
+    /** Eight clients per server that never pause. */
+    static Writers saturating(List<InetSocketAddress> servers, int valueBytes) {
+        return new Writers(servers, 8, valueBytes, 0);
+    }
+
+    long acknowledged() {
+        return meter.count();
+    }
+
+    double takeLongestGapMillis() {
+        return meter.takeLongest(System.nanoTime()) / 1e6;
+    }
+
+    /** Waits for that many more acknowledgements. Returns false once a gap exceeds {@link #MAX_GAP_SECONDS}. */
+    boolean awaitWrites(int count) throws IOException {
+        long wanted = meter.count() + count;
+        while (meter.count() < wanted) {
+            if (meter.sinceLast(System.nanoTime()) > TimeUnit.SECONDS.toNanos(MAX_GAP_SECONDS)) {
+                return false;
+            }
+            Sleep.millis(RETRY_MILLIS);
+        }
+        return true;
+    }
+
+    /** Waits until the load has begun. */
+    void awaitFirstWrite() throws IOException {
+        if (!awaitWrites(1)) {
+            throw new IOException("no write was acknowledged before the fault");
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        for (BenchClient client : clients) {
+            client.drop();
+        }
+    }
+
+    private void run(InetSocketAddress server, String path) {
+        try {
+            while (!closed) {
+                writeUntilDisconnected(server, path);
+                Sleep.millis(RETRY_MILLIS);
+            }
+        } catch (IOException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void writeUntilDisconnected(InetSocketAddress server, String path) {
+        try (BenchClient client = new BenchClient(server, CONNECT_MILLIS)) {
+            synchronized (this) {
+                clients.add(client);
+            }
+            client.createPath(path);
+            while (!closed) {
+                client.setData(path, value);
+                meter.acknowledged(System.nanoTime());
+                Sleep.millis(pauseMillis);
+            }
+        } catch (IOException disconnected) {
+            // The time until the next acknowledgement counts as a gap.
+        }
+    }
+}
