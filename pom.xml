@@ -26,6 +26,7 @@
     <module>backup</module>
     <module>config</module>
     <module>tls</module>
+    <module>node</module>
     <module>admin</module>
     <module>server</module>
     <module>simulation</module>
@@ -97,6 +98,7 @@
       <dependency><groupId>org.lockstep</groupId><artifactId>migration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>tls</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.lockstep</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>harness</artifactId><version>${project.version}</version></dependency>

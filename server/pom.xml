@@ -23,6 +23,7 @@
     <dependency><groupId>org.lockstep</groupId><artifactId>frontend</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>tls</artifactId></dependency>
+    <dependency><groupId>org.lockstep</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>

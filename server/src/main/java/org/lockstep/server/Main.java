@@ -67,7 +67,7 @@ public final class Main {
         } catch (StartException e) {
             return refuse(e.exitCode(), e.getMessage());
         } catch (DataDirectoryException e) {
-            return refuse(LockstepServer.exitCodeOf(e), e.getMessage());
+            return refuse(Failures.exitCodeOf(e), e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.UNEXPECTED_ERROR;
@@ -109,14 +109,14 @@ public final class Main {
      */
     private static FatalHandler haltOnFailure() {
         AtomicBoolean stopping = new AtomicBoolean();
-        int unexpected = ExitCode.UNEXPECTED_ERROR.value();
+        int unexpected = Failures.UNEXPECTED.value(); // also loads the class that is needed below
         return (what, cause) -> {
             while (!stopping.compareAndSet(false, true)) {
                 LockSupport.park();
             }
             int exitCode = unexpected;
             try {
-                ExitCode code = LockstepServer.exitCodeOf(cause);
+                ExitCode code = Failures.exitCodeOf(cause);
                 exitCode = code.value();
                 sayWhy(code, what, cause);
             } finally {

@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.tcp.PeerSecurity;
 import org.lockstep.ensemble.tcp.TcpOptions;
+import org.lockstep.node.host.PeerNetwork;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 import org.slf4j.Logger;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** The port on which this server talks to the others. It stays open across incarnations, and moves on a reconfig. */
 @NullMarked
-final class PeerPort implements AutoCloseable {
+final class PeerPort implements PeerNetwork, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
     /** What a frame holds besides its largest slot: fields, and the smaller slots that a follower is sent with it. */
     private static final int FRAME_MARGIN_BYTES = 3 << 20;
@@ -48,27 +49,15 @@ final class PeerPort implements AutoCloseable {
         this.bindAttempts = bindAttempts;
     }
 
-    /**
-     * Returns the connections of a new incarnation, and ends those of the previous one. The first call opens the port,
-     * and must not be made on the main event loop.
-     *
-     * @return null for a standalone server, except while it has an empty disk and waits for an ensemble to connect
-     */
-    @Nullable
-    Transport connect(
-            ServerMembership membership, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
-        FoundingGuard guard = membership.guard();
-        boolean standalone = membership.ensemble().standalone();
-        if (standalone && guard == null) {
-            return null;
-        }
+    @Override
+    public @Nullable Transport connect(Use use, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
         Transport before = transport;
         if (before != null) {
             transport = Transports.reincarnate(before, self, ensembleId, listener);
-        } else if (standalone && guard != null && !guard.remembersOthers()) {
-            transport = openIfPossible(membership, self, listener);
+        } else if (use.optional()) {
+            transport = openIfPossible(use, self, listener);
         } else {
-            transport = open(membership, self, ensembleId, listener);
+            transport = open(use, self, ensembleId, listener);
         }
         return transport;
     }
@@ -77,9 +66,9 @@ final class PeerPort implements AutoCloseable {
      * A standalone server does not need its port. If it cannot listen there, no ensemble can be using that address for
      * it.
      */
-    private @Nullable Transport openIfPossible(ServerMembership membership, MemberId self, TransportListener listener) {
+    private @Nullable Transport openIfPossible(Use use, MemberId self, TransportListener listener) {
         try {
-            return transports.open(self, null, tcpOptions(configured.self(), membership), random, listener);
+            return transports.open(self, null, tcpOptions(configured.self(), use), random, listener);
         } catch (IOException | StartException e) {
             LOG.info("This standalone server starts without checking for an existing ensemble: {}", e.getMessage());
             return null;
@@ -90,12 +79,12 @@ final class PeerPort implements AutoCloseable {
      * A reconfig may have given this server an address that it does not have. The others still accept its connections.
      */
     private Transport open(
-            ServerMembership membership, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
-        EnsembleServer own = membership.ensemble().self();
+            Use use, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
+        EnsembleServer own = use.servers().self();
         EnsembleServer fallback = configured.self();
         try {
-            return openAt(own, membership, self, ensembleId, listener);
-        } catch (CannotOpenException e) {
+            return openAt(own, use, self, ensembleId, listener);
+        } catch (UncheckedStartException e) {
             if (fallback.addresses().isEmpty() || fallback.addresses().equals(own.addresses())) {
                 throw e;
             }
@@ -103,27 +92,27 @@ final class PeerPort implements AutoCloseable {
                     "{}. Listening at {} instead, the address in this server's configuration file",
                     e.getMessage(),
                     fallback.address());
-            return openAt(fallback, membership, self, ensembleId, listener);
+            return openAt(fallback, use, self, ensembleId, listener);
         }
     }
 
     /** Retries, because in a container the server's own name may resolve only a while after the start. */
     private Transport openAt(
             EnsembleServer own,
-            ServerMembership membership,
+            Use use,
             MemberId self,
             @Nullable UUID ensembleId,
             TransportListener listener) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return transports.open(self, ensembleId, tcpOptions(own, membership), random, listener);
+                return transports.open(self, ensembleId, tcpOptions(own, use), random, listener);
             } catch (StartException e) {
-                throw new CannotOpenException(e);
+                throw new UncheckedStartException(e);
             } catch (IOException e) {
                 StartException why =
-                        PeerPortError.of(membership.ensemble(), e.getCause() instanceof IOException cause ? cause : e);
+                        PeerPortError.of(use.servers(), e.getCause() instanceof IOException cause ? cause : e);
                 if (attempt == bindAttempts) {
-                    throw new CannotOpenException(why);
+                    throw new UncheckedStartException(why);
                 }
                 LOG.warn(
                         "{}; retrying in {} ms (electionPortBindRetry={})",
@@ -140,13 +129,13 @@ final class PeerPort implements AutoCloseable {
             Thread.sleep(BIND_PAUSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CannotOpenException(why);
+            throw new UncheckedStartException(why);
         }
     }
 
-    private TcpOptions tcpOptions(EnsembleServer own, ServerMembership membership) {
-        int frameBytes = membership.options().slotBytesMax() + FRAME_MARGIN_BYTES;
-        return TcpOptions.of(listenAddress(own), membership.ensemble().peers())
+    private TcpOptions tcpOptions(EnsembleServer own, Use use) {
+        int frameBytes = use.slotBytesMax() + FRAME_MARGIN_BYTES;
+        return TcpOptions.of(listenAddress(own), use.servers().peers())
                 .withListenOnAllIps(configured.listenOnAllIps())
                 .withBounds(frameBytes, 2L * frameBytes)
                 .withSecurity(security)
@@ -165,11 +154,9 @@ final class PeerPort implements AutoCloseable {
                 : own.peerAddress();
     }
 
-    /**
-     * Listens at another address from now on, if the port is open. Returns at once, because the name may have to be
-     * resolved.
-     */
-    void move(EnsembleServer self) {
+    /** Uses a thread of its own, because the name may have to be resolved. */
+    @Override
+    public void move(EnsembleServer self) {
         Transport opened = transport;
         if (opened != null) {
             movesTo = self;
@@ -197,15 +184,6 @@ final class PeerPort implements AutoCloseable {
         transport = null;
         if (opened != null) {
             opened.close();
-        }
-    }
-
-    /** The port cannot be opened; the cause says why. */
-    static final class CannotOpenException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        CannotOpenException(StartException cause) {
-            super(cause.getMessage(), cause);
         }
     }
 }

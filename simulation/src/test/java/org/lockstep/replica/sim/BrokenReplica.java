@@ -11,22 +11,25 @@ import java.util.Map;
  * faults.
  */
 final class BrokenReplica extends ClassLoader {
-    private static final String REPLICA = "org.lockstep.replica.";
-    private static final String LOG = "org.lockstep.log.";
-    private static final String FRONTEND = "org.lockstep.frontend.";
+    private static final List<String> USUAL =
+            List.of("org.lockstep.replica.", "org.lockstep.log.", "org.lockstep.frontend.", "org.lockstep.node.");
 
+    /** The packages that are defined here. A fault below the replica needs all, which costs the JIT more time. */
+    private final List<String> packages;
     private final Map<String, byte[]> changed;
 
     /** In the class {@code name} of {@code room}, {@code broken} stands for {@code sound}. */
     BrokenReplica(Path room, String name, String sound, String broken) throws IOException {
         super(BrokenReplica.class.getClassLoader());
         changed = SourceEdit.compile(List.of(new SourceEdit(room.resolve(name + ".java"), sound, broken)));
+        boolean isUsual = changed.keySet().stream().allMatch(type -> USUAL.stream().anyMatch(type::startsWith));
+        packages = isUsual ? USUAL : List.of("org.lockstep.");
     }
 
     /** The rooms' classes are defined here, so that all of them see the changed ones. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(REPLICA) && !name.startsWith(LOG) && !name.startsWith(FRONTEND)) {
+        if (packages.stream().noneMatch(name::startsWith)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -36,6 +36,7 @@ final class Checker {
     private final Map<Long, Long> answeredAt = new HashMap<>();
     private final Set<Long> expired = new HashSet<>();
     private final Set<Long> silent = new HashSet<>();
+    private final Map<Long, ViewRecord> views = new HashMap<>();
     private long acknowledged;
     private long barriers;
     private long expiries;
@@ -79,6 +80,12 @@ final class Checker {
             state.forEachSession(id -> sum[0] += state.ephemeralsOf(id).size());
             require(sum[0] == state.ephemeralCount(), "of %d ephemerals %d have a session", state.ephemeralCount(), sum[0]);
         }
+    }
+
+    /** Two different views with one id would mean that the ensemble has split. */
+    void installed(ViewRecord view) {
+        ViewRecord other = views.putIfAbsent(view.viewId(), view);
+        require(other == null || other.equals(view), "two views have the same id: %s and %s", other, view);
     }
 
     /** A voter says what it has promised or accepted: its disk knows that already. */

@@ -204,6 +204,11 @@ final class Client {
     }
 
     private void askNow() {
+        JuteWriter reconfig = canSend() ? simulation.operator().reconfigAt(simulation.machine(server)) : null;
+        if (reconfig != null) {
+            send(OpCode.RECONFIG, reconfig, simulation.operator().reconfigAnswer());
+            return;
+        }
         if (simulation.config().hasFarewells() && world.oneIn(3)) {
             if (world.oneIn(8)) {
                 closeSession();

@@ -37,6 +37,7 @@ final class Divergence {
     private boolean applies() {
         return config.seed() % SEEDS_PER_DIVERGENCE == 1
                 && config.voters() > 1
+                && !config.changesMembership()
                 && config.lasting() == SimConfig.Lasting.NOTHING;
     }
 

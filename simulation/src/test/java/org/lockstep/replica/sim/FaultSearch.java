@@ -27,7 +27,8 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
         REAL_LOG(20),
         SEGMENTS(20, SimConfig.FIRST_SEGMENTS_SEED),
         FRONTEND(100),
-        STANDBY(200, SimConfig.FIRST_STANDBY_SEED);
+        STANDBY(200, SimConfig.FIRST_STANDBY_SEED),
+        MEMBERSHIP(100, SimConfig.FIRST_MEMBERSHIP_SEED);
 
         private final long seeds;
         private final long seedOffset;

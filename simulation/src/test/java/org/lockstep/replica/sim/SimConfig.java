@@ -30,6 +30,8 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
     static final long FIRST_SEGMENTS_SEED = 50_000_000;
     /** From this seed on, servers have a lag timeout, pause often, and leave the view before they stop. */
     static final long FIRST_STANDBY_SEED = 100_000_000;
+    /** From this seed on, for ten million more, an operator also changes the membership. The observers are spare machines then. */
+    static final long FIRST_MEMBERSHIP_SEED = 130_000_000;
 
     private static final long MILLI = World.MILLI;
 
@@ -49,6 +51,10 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
             default -> 3;
         };
         int observers = random.nextInt(4) == 0 ? 1 : 0;
+        if (changesMembership(seed)) {
+            voters = 3;
+            observers = 2;
+        }
         FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
         policy = hasSegments(seed) ? FsyncPolicy.DURABLE : policy;
         List<Fault> faults = new ArrayList<>(List.of(Fault.CLIENT_GONE));
@@ -62,7 +68,7 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
         }
         boolean busy = random.nextInt(8) == 0 && seed % 4 == 0; // these take as long as ten others
         boolean losesDisks = faults.contains(Fault.LOSE_DISK) || faults.contains(Fault.LOSE_STATE);
-        Lasting lasting = voters == 1 || losesDisks || random.nextBoolean() ? Lasting.NOTHING
+        Lasting lasting = voters == 1 || losesDisks || changesMembership(seed) || random.nextBoolean() ? Lasting.NOTHING
                 : Lasting.values()[random.nextInt(Lasting.values().length)];
         return new SimConfig(seed, voters, observers, policy, faults, (500 + random.nextInt(3000)) * MILLI,
                 random.nextInt(3) == 0 ? 20 + random.nextInt(200) : 0, random.nextInt(3) == 0 ? 1 + random.nextInt(voters) : 0,
@@ -75,6 +81,14 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
 
     static boolean hasSegments(long seed) {
         return seed >= FIRST_SEGMENTS_SEED && seed < FIRST_STANDBY_SEED;
+    }
+
+    private static boolean changesMembership(long seed) {
+        return seed >= FIRST_MEMBERSHIP_SEED && seed < FIRST_MEMBERSHIP_SEED + 10_000_000;
+    }
+
+    boolean changesMembership() {
+        return changesMembership(seed);
     }
 
     boolean hasStandby() {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.lockstep.frontend.Frontend;
 import org.lockstep.frontend.SimFrontends;
+import org.lockstep.node.host.Backend;
 import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.RequestOrder;
@@ -28,23 +29,26 @@ final class SimFrontend {
     private final CheckedOrder order;
     private final Frontend frontend;
     private final SimDoor door;
+    private final ViewListener viewListener;
     private final List<WireLine> lines = new ArrayList<>();
     private boolean isMember;
-    private boolean draining;
 
-    SimFrontend(Simulation simulation, Machine machine, SimProcess process, Replica replica, LostWrites lostWrites) {
+    SimFrontend(Simulation simulation, Machine machine, SimProcess process, Backend backend) {
         this.world = simulation.world();
         this.process = process;
-        this.lostWrites = lostWrites;
+        this.lostWrites = backend.lostWrites();
         this.loop = new SimEventLoop(world, process);
-        this.order = new CheckedOrder(simulation, machine, replica, lostWrites);
+        this.order = new CheckedOrder(simulation, machine, backend.replica(), lostWrites);
         this.frontend = SimFrontends.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
                 simulation.config().seed() % TIGHT_SEEDS == 0);
         this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
-        if (machine.isObserver()) {
+        if (backend.reconfig() != null) {
+            frontend.offerReconfig(backend.reconfig());
+        }
+        if (backend.observer()) {
             frontend.beginCutOff();
         }
-        replica.setViewListener(Proxies.of(ViewListener.class, (proxy, method, arguments) -> {
+        viewListener = Proxies.of(ViewListener.class, (proxy, method, arguments) -> {
             if (method.getName().equals("viewBegan")) {
                 boolean wasMember = isMember && frontend.isServing();
                 isMember = ((EnsembleView) arguments[0]).isMember();
@@ -53,7 +57,11 @@ final class SimFrontend {
                 }
             }
             return Proxies.pass(frontend, method, arguments);
-        }));
+        });
+    }
+
+    ViewListener viewListener() {
+        return viewListener;
     }
 
     /** Of what the front end throws the door would only close one connection: here it fails the run. */
@@ -93,14 +101,9 @@ final class SimFrontend {
         return line;
     }
 
-    /** The first steps of a planned stop. Returns false if another stop has already begun. */
-    boolean drain(Replica replica) {
-        if (draining) {
-            return false;
-        }
-        draining = true;
+    /** The first steps of a planned stop. */
+    void drain(Replica replica) {
         process.await(done -> process.execute(() -> replica.leave(() -> frontend.drain(DRAIN_MILLIS, done))));
-        return true;
     }
 
     boolean isServing() {

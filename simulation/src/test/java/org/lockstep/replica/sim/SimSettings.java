@@ -40,14 +40,16 @@ final class SimSettings {
         random = new SplittableRandom(~config.seed());
         wanted = new SharedSettings[config.servers() + 1];
         int level = config.seed() % 4 == 3 ? 1 : 2;
-        Arrays.fill(wanted, new SharedSettings(level, config.policy(), List.of(), false, true, true, true, false));
+        boolean reconfig = config.changesMembership(); // which any client may ask for, because ACLs are skipped
+        Arrays.fill(
+                wanted, new SharedSettings(level, config.policy(), List.of(), reconfig, true, true, true, reconfig));
     }
 
     void start() {
         if (config.faults().isEmpty()) {
             return;
         }
-        if (config.seed() % 4 == 1) {
+        if (config.seed() % 4 == 1 && !config.changesMembership()) {
             changeLater();
             probeLater();
         } else if (config.seed() % 8 == 3) {

@@ -11,11 +11,6 @@ final class SimStateFile implements StateFile {
     private final Replica replica;
     private final StateDisk stored;
 
-    /** The stored znodes do not match their digest. */
-    static final class ContentRejected extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
-
     private SimStateFile(SimProcess process, Replica replica, StateDisk stored) {
         this.process = process;
         this.replica = replica;
@@ -40,6 +35,6 @@ final class SimStateFile implements StateFile {
 
     @Override
     public void rejectContent() {
-        replica.fail("the scrub failed", new ContentRejected());
+        replica.fail("the scrub failed", new SimDirectory.Damaged("the content of the state"));
     }
 }

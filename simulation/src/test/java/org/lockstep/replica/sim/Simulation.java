@@ -25,6 +25,7 @@ final class Simulation {
     private final WallClocks wallClocks;
     private final Nemesis nemesis;
     private final SimSettings settings;
+    private final MembershipOperator operator;
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
     private long demotions;
@@ -50,6 +51,7 @@ final class Simulation {
         this.wallClocks = new WallClocks(this);
         this.nemesis = new Nemesis(this);
         this.settings = new SimSettings(this, config);
+        this.operator = new MembershipOperator(this);
         this.machines = new Machine[config.servers() + 1];
         for (int id = 1; id < machines.length; id++) {
             machines[id] = new Machine(this, config, id);
@@ -96,6 +98,10 @@ final class Simulation {
         return settings;
     }
 
+    MembershipOperator operator() {
+        return operator;
+    }
+
     int servers() {
         return config.servers();
     }
@@ -132,6 +138,7 @@ final class Simulation {
         }
         nemesis.start();
         settings.start();
+        operator.start();
         world.runUntil(config.calmNanos());
         calm();
         world.runUntil(config.endNanos());
@@ -216,11 +223,15 @@ final class Simulation {
 
     /** The machines that must work in the end. */
     private List<Machine> counted() {
-        return Arrays.stream(machines).skip(1).filter(machine -> !config.isLeftOut(machine.serverId())).toList();
+        return Arrays.stream(machines).skip(1).filter(machine -> !config.isLeftOut(machine.serverId()))
+                .filter(machine -> operator.lists(machine.serverId())).toList();
     }
 
     /** All voters are in one view, but for one that cannot be, and every server serves that can. */
     boolean isWhole() {
+        if (config.changesMembership()) {
+            return operator.isWhole();
+        }
         ViewRecord view = machines[1].isUp() ? machines[1].replica().view() : null;
         if (config.lasting() == SimConfig.Lasting.BROKEN_LINK && view == null && machines[config.voters()].isUp()) {
             view = machines[config.voters()].replica().view();
@@ -250,7 +261,7 @@ final class Simulation {
 
     /** Every session has ended, and all states are the same. */
     private boolean isQuiet() {
-        long digest = machines[1].state().digest();
+        long digest = counted().get(0).state().digest();
         return counted().stream().map(Machine::state)
                 .allMatch(state -> state.sessionCount() == 0 && state.digest() == digest);
     }

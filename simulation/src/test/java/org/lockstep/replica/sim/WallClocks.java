@@ -54,6 +54,9 @@ final class WallClocks {
     }
 
     void step(Machine machine, long byNanos) {
+        if (config.changesMembership()) {
+            return; // the bounds on the median hold only for fixed voters
+        }
         world.trace(machine.serverId(), "steps its wall clock", byNanos / World.MILLI);
         machine.setClock(byNanos);
         if (!machine.isObserver()) {

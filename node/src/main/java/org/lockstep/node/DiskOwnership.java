@@ -1,0 +1,101 @@
+package org.lockstep.node;
+
+import java.io.IOException;
+import java.util.OptionalInt;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.node.host.OwnerRecord;
+import org.lockstep.node.host.Storage;
+import org.lockstep.server.config.EnsembleConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps two servers from running on copies of one data directory, which would give them the same disk id and the same
+ * votes.
+ *
+ * <p>A directory that has been in a view is refused and left as it is: it may be the original, under a wrong {@code
+ * myid}. One that has not holds nothing that the ensemble depends on, and is replaced.
+ */
+@NullMarked
+final class DiskOwnership {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskOwnership.class);
+
+    private final EnsembleConfig configured;
+    private final Storage storage;
+    private final OwnerRecord owner;
+
+    DiskOwnership(EnsembleConfig configured, Storage storage, OwnerRecord owner) {
+        this.configured = configured;
+        this.storage = storage;
+        this.owner = owner;
+    }
+
+    /** The other server whose directory this is, if it may be replaced by an empty one. */
+    OptionalInt replaceableOwner(Recovered found) {
+        return found.decided() == null && !configured.isAlone() ? otherOwner(found) : OptionalInt.empty();
+    }
+
+    /** Refuses the directory of another server, and records this server as the owner of any other. */
+    void claim(Recovered found) {
+        ViewRecord view = found.decided();
+        OptionalInt other = view == null ? OptionalInt.empty() : otherOwner(found);
+        if (other.isPresent() && configured.standalone()) {
+            throw StartRefusedException.foreign(
+                    storage.path() + " belongs to server " + other.getAsInt() + " of an ensemble, but the"
+                            + " configuration is that of a standalone server; nothing was changed. Restore the"
+                            + " server.N lines. To serve this data without the other servers, stop them for good"
+                            + " and run zkServer.sh recover (docs/recovery.md)");
+        }
+        if (other.isPresent()) {
+            throw StartRefusedException.foreign(
+                    storage.path() + " holds the identity and votes of server " + other.getAsInt()
+                            + ", but this is server " + configured.myId()
+                            + "; nothing was changed. If it is a copy, delete "
+                            + directoriesToDelete()
+                            + " and start again: the server then gets the data from the ensemble."
+                            + " If it is the original, correct myid or the server.N lines");
+        }
+        try {
+            if (configured.standalone() && !owner.hasJoined()) {
+                owner.clearServerId();
+            } else if (view == null || !isStandalones(view) || view.listsDisk(configured.myId(), storage.diskId())) {
+                owner.setServerId(configured.myId());
+            }
+        } catch (IOException e) { // a server on a full disk must still start, so that znodes can be deleted
+            LOG.warn("Cannot record this server's id in {}: {}", storage.path(), e.toString());
+        }
+    }
+
+    private String directoriesToDelete() {
+        return storage.path().equals(storage.logPath()) ? "it" : "it and " + storage.logPath();
+    }
+
+    /** Asks the log as well as the file, which earlier releases did not write. */
+    private OptionalInt otherOwner(Recovered found) {
+        ViewRecord view = found.decided();
+        OptionalInt owning = owner.serverId();
+        if (view != null && (view.listsDisk(configured.myId(), storage.diskId()) || isStandalones(view))) {
+            return OptionalInt.empty();
+        }
+        if (owning.isEmpty() && view != null) {
+            owning = view.voters().stream()
+                    .filter(voter -> storage.diskId().equals(voter.diskId()))
+                    .mapToInt(Voter::serverId)
+                    .findFirst();
+        }
+        if (owning.isEmpty() && found.installedAs() != null) {
+            owning = OptionalInt.of(found.installedAs().serverId());
+        }
+        return owning.stream().filter(id -> id != configured.myId()).findFirst();
+    }
+
+    /** A standalone server has no myid, so its directory may take any id when it first joins a server list. */
+    private boolean isStandalones(ViewRecord view) {
+        return view.voters().size() == 1
+                && view.rosterVersion() == 0
+                && owner.serverId().isEmpty();
+    }
+}

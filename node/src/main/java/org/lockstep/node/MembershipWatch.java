@@ -1,0 +1,145 @@
+package org.lockstep.node;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.loop.MainLoop;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows this server's standing in its ensemble, on the main event loop. It drives the {@link FoundingGuard} until
+ * there is a view, passes on each decided view, and tells the operator about a long wait for a majority.
+ */
+@NullMarked
+final class MembershipWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
+    private static final int GUARD_POLL_MILLIS = 25;
+    private static final int POLL_MILLIS = 500;
+    private static final int MAJORITY_WAIT_TIMEOUTS = 10;
+
+    private final MainLoop loop;
+    private final ServerMembership membership;
+    private final Supplier<EnsembleMember> cores;
+    private final Runnable needsOthers;
+    private final Runnable reopen;
+    private final FatalHandler fatal;
+    private long startedNanos;
+    private long lastHelpedNanos;
+    private boolean warned;
+    private @Nullable ViewRecord seen;
+    private boolean closed;
+
+    /**
+     * @param cores supplies the core of the current incarnation
+     * @param needsOthers called when a server that is configured alone turns out to depend on others
+     * @param reopen called when a standalone server has joined an ensemble, and has to be opened again as a member
+     */
+    MembershipWatch(
+            MainLoop loop,
+            ServerMembership membership,
+            Supplier<EnsembleMember> cores,
+            Runnable needsOthers,
+            Runnable reopen,
+            FatalHandler fatal) {
+        this.loop = loop;
+        this.membership = membership;
+        this.cores = cores;
+        this.needsOthers = needsOthers;
+        this.reopen = reopen;
+        this.fatal = fatal;
+    }
+
+    /** Call this once the peer port is open, because {@code bootstrap.wait} counts from here. */
+    void start() {
+        loop.execute(() -> {
+            startedNanos = loop.nanoTime();
+            lastHelpedNanos = startedNanos;
+            poll();
+        });
+    }
+
+    private void poll() {
+        if (closed) {
+            return;
+        }
+        try {
+            EnsembleMember core = cores.get();
+            FoundingGuard guard = membership.guard();
+            if (core.decided() != null) {
+                checkView();
+                checkMajority(core);
+            } else if (guard != null && guard.check(core, loop.nanoTime() - startedNanos)) {
+                needsOthers.run();
+            }
+            loop.schedule(this::poll, membership.guard() == null ? POLL_MILLIS : GUARD_POLL_MILLIS);
+        } catch (RuntimeException e) {
+            fatal.onFatal("checking the membership failed", e);
+        }
+    }
+
+    /** Takes note of the newest decided view now, rather than at the next poll. */
+    void checkView() {
+        ViewRecord view = cores.get().decided();
+        if (view == null || view.equals(seen)) {
+            return;
+        }
+        seen = view;
+        if (membership.viewDecided(view, cores.get().self())) {
+            needsOthers.run();
+            if (membership.ensemble().standalone()) {
+                reopen.run();
+            }
+        }
+    }
+
+    private void checkMajority(EnsembleMember core) {
+        ViewRecord view = core.decided();
+        long now = loop.nanoTime();
+        boolean hasVote = view.listsDisk(core.self().serverId(), core.self().diskId());
+        if (!hasVote || membership.isAlone() || core.serves() || core.standing().feederId() != Peers.NOBODY) {
+            lastHelpedNanos = now;
+            warned = false;
+        } else if (!warned
+                && now - lastHelpedNanos
+                        >= MAJORITY_WAIT_TIMEOUTS * membership.options().failureTimeoutNanos()) {
+            warned = true;
+            LOG.warn(
+                    "This server has waited {} s for a majority of the voters {}. Start"
+                            + " them with their data, or repair the"
+                            + " network. If a majority of the disks is lost for good, stop"
+                            + " all servers and run zkServer.sh"
+                            + " recover on the one with the newest data (docs/recovery.md)",
+                    TimeUnit.NANOSECONDS.toSeconds(now - lastHelpedNanos),
+                    view.voters().stream().map(Voter::serverId).toList());
+        }
+    }
+
+    /**
+     * Checks once more, so that the next start knows of a view that came after the last poll. Not on the main event
+     * loop.
+     */
+    @Override
+    public void close() {
+        AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+        loop.runAndWait(() -> {
+            closed = true;
+            try {
+                checkView();
+            } catch (RuntimeException e) {
+                failure.set(e);
+            }
+        });
+        RuntimeException thrown = failure.get();
+        if (thrown != null) {
+            throw thrown;
+        }
+    }
+}

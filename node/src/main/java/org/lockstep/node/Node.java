@@ -1,0 +1,121 @@
+package org.lockstep.node;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.node.host.Closer;
+import org.lockstep.node.host.Host;
+import org.lockstep.node.host.NodeOptions;
+import org.lockstep.node.host.PeerNetwork;
+import org.lockstep.node.host.Platform;
+import org.lockstep.node.host.Storage;
+import org.lockstep.node.membership.MembershipReporter;
+import org.lockstep.server.config.EnsembleConfig;
+
+/**
+ * One server of an ensemble, from its start to its end. It opens and repairs the storage, runs a replica on it, keeps
+ * the membership, and opens everything again after a state transfer, damage or a change of role.
+ *
+ * <p>A node makes no thread, reads no clock and touches no file: all that comes from its {@link Host}. The host must
+ * not let {@link #start}, {@link #close} and a {@linkplain Host#runExclusively reopening} overlap.
+ */
+@NullMarked
+public final class Node {
+    private final Host host;
+    private final MembershipReporter reporter;
+    private final Closer closer = new Closer();
+    private @Nullable Platform platform;
+    private boolean closed;
+    private volatile int reopenCount;
+    private volatile EnsembleConfig ensemble;
+    /** The disk knows nothing of a view without this server, so that is carried over to the next opening. */
+    private volatile @Nullable ViewRecord lastDecided;
+
+    public Node(Host host) {
+        this.host = host;
+        NodeOptions options = host.options();
+        ensemble = options.configured();
+        reporter = new MembershipReporter(options, host.files());
+    }
+
+    /**
+     * Opens the node. It must be closed even if this fails.
+     *
+     * @throws StartRefusedException if the data cannot be used; also whatever the host throws
+     */
+    public void start() {
+        openRepaired(0);
+    }
+
+    private void openRepaired(int exclusions) {
+        try {
+            open(exclusions);
+        } catch (CondemnedException e) {
+            closeOpening(false);
+            open(exclusions);
+        }
+    }
+
+    private void open(int exclusions) {
+        Platform opened = host.open(closer);
+        platform = opened;
+        NodeOptions options = host.options();
+        Storage storage = opened.openStorage(ServerMembership.hasPeers(ensemble, options.configured(), opened.owner()));
+        PeerNetwork network = opened.openNetwork();
+        ServerMembership membership =
+                new ServerMembership(options, ensemble, opened, network, host.files(), this::ensembleChanged);
+        DiskRepair repair = new DiskRepair(opened, storage, membership);
+        OpenDisk disk = repair.open(lastDecided);
+        Opening opening = repair.closingOnFailure(
+                disk.log(), () -> new Opening(host, opened, membership, disk, repair, exclusions, this::reopenLater));
+        opening.start(reporter, closer);
+    }
+
+    private void ensembleChanged(EnsembleConfig next) {
+        ensemble = next;
+        host.ensembleChanged(next);
+    }
+
+    private void reopenLater(@Nullable ViewRecord decided, int exclusions) {
+        lastDecided = decided;
+        host.runExclusively(() -> {
+            try {
+                reopen(exclusions);
+            } catch (RuntimeException e) {
+                host.onFatal("the server could not be reopened", e);
+            }
+        });
+    }
+
+    private void reopen(int exclusions) {
+        if (!closed) {
+            closeOpening(false);
+            reopenCount++;
+            openRepaired(exclusions);
+        }
+    }
+
+    /** Any thread. */
+    public int reopenCount() {
+        return reopenCount;
+    }
+
+    /**
+     * Puts everything on disk and releases the storage.
+     *
+     * @param planned whether to leave the view and answer the requests in flight first; a failed node cannot
+     */
+    public void close(boolean planned) {
+        closed = true;
+        closeOpening(planned);
+    }
+
+    private void closeOpening(boolean planned) {
+        Platform opened = platform;
+        platform = null;
+        if (opened != null) {
+            closer.add(() -> opened.beforeClose(planned));
+        }
+        closer.closeAll(host::closeFailed);
+    }
+}

@@ -1,0 +1,129 @@
+package org.lockstep.node;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.frontend.ServerLists;
+import org.lockstep.node.host.Backend;
+import org.lockstep.node.host.Closer;
+import org.lockstep.node.host.Host;
+import org.lockstep.node.host.NodeOptions;
+import org.lockstep.node.host.Platform;
+import org.lockstep.node.membership.MembershipKeeper;
+import org.lockstep.node.membership.MembershipReporter;
+import org.lockstep.node.membership.ReconfigPlanner;
+import org.lockstep.replica.EnsembleView;
+import org.lockstep.replica.Replica;
+import org.lockstep.replica.ViewListener;
+import org.lockstep.replica.loop.MainLoop;
+
+/** Runs a replica on an open disk, with the tasks that keep its membership, and passes its views to the front end. */
+@NullMarked
+final class Opening {
+    /** Closes the node and opens it again. Returns at once. */
+    interface Reopener {
+        void reopen(@Nullable ViewRecord decided, int exclusions);
+    }
+
+    private final Host host;
+    private final Platform platform;
+    private final ServerMembership membership;
+    private final OpenDisk disk;
+    private final Reopener reopener;
+    private final Incarnations incarnations;
+    private final Replica replica;
+
+    /** @param exclusions see {@link EnsembleMember#setExclusions} */
+    Opening(
+            Host host,
+            Platform platform,
+            ServerMembership membership,
+            OpenDisk disk,
+            DiskRepair repair,
+            int exclusions,
+            Reopener reopener) {
+        this.host = host;
+        this.platform = platform;
+        this.membership = membership;
+        this.disk = disk;
+        this.reopener = reopener;
+        incarnations = new Incarnations(membership, disk, exclusions, this::reopen);
+        replica = new Replica(
+                platform.loop(),
+                disk.state(),
+                disk.log(),
+                disk.stored().checkpoints(),
+                disk.applied(),
+                incarnations,
+                disk.lostWrites(),
+                platform.replicaOptions(membership.options().slotBytesMax()),
+                platform.metrics(),
+                new StateRepair(repair, disk.stored(), () -> reopen(0), host));
+    }
+
+    private void reopen(int exclusions) {
+        reopener.reopen(incarnations.core().decided(), exclusions);
+    }
+
+    /** A server that is alone needs nobody for its first view, so it is ready only with that. Any other is at once. */
+    void start(MembershipReporter reporter, Closer closer) {
+        MainLoop loop = platform.loop();
+        MembershipKeeper keeper = new MembershipKeeper(replica, loop::nanoTime, reporter, disk.formerId());
+        MembershipWatch watch =
+                new MembershipWatch(loop, membership, incarnations::core, host::ready, () -> reopen(0), host);
+        ViewListener clients = platform.attach(
+                new Backend(replica, disk.lostWrites(), membership.follows(), reconfig(keeper), keeper::shownIn));
+        replica.setViewListener(new Views(watch, keeper, clients));
+        closer.add(replica::stop);
+        replica.start(disk.found());
+        closer.add(watch).start();
+        Runnable stopChecking = loop.repeat(keeper::check, MembershipKeeper.INTERVAL_MILLIS);
+        closer.add(stopChecking::run);
+        if (!membership.isAlone()) {
+            host.ready();
+        }
+        platform.serve();
+    }
+
+    private @Nullable ServerLists reconfig(MembershipKeeper keeper) {
+        NodeOptions options = host.options();
+        return options.reconfigEnabled() && !membership.ensemble().standalone()
+                ? new ReconfigPlanner(keeper::current, replica, options.standaloneEnabled() ? 2 : 1)
+                : null;
+    }
+
+    /** The membership learns of each view before the clients do. */
+    private final class Views implements ViewListener {
+        private final MembershipWatch watch;
+        private final MembershipKeeper keeper;
+        private final ViewListener clients;
+
+        Views(MembershipWatch watch, MembershipKeeper keeper, ViewListener clients) {
+            this.watch = watch;
+            this.keeper = keeper;
+            this.clients = clients;
+        }
+
+        @Override
+        public void viewBegan(EnsembleView view) {
+            watch.checkView();
+            keeper.viewBegan(view);
+            if (!keeper.awaitsOthers()) {
+                clients.viewBegan(view);
+            }
+            host.ready();
+        }
+
+        @Override
+        public void cutOff(boolean value) {
+            clients.cutOff(value);
+        }
+
+        @Override
+        public void excluded() {
+            keeper.excluded();
+            clients.excluded();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package org.lockstep.node.host;
+
+import java.nio.file.Path;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.MemberLog;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.replica.DeadlyRequests;
+import org.lockstep.replica.MissingWrites;
+import org.lockstep.state.IncomingState;
+
+/** An open data directory. It reports damage and carries out repairs, but the node decides on them. */
+@NullMarked
+public interface Storage {
+    /** Changes when the disk is replaced. */
+    UUID diskId();
+
+    /** Where the state is. Like the next two, only for messages. */
+    Path path();
+
+    Path logPath();
+
+    Path logFile();
+
+    /** @param hasPeers whether other servers can supply a damaged end of the log */
+    MemberLog openLog(boolean hasPeers);
+
+    StoredState openState();
+
+    /** Begins to store the state of another server, in place of any earlier copy. Any thread. */
+    IncomingState importState(byte[] header);
+
+    /** The position of a state that was copied completely, and is not in use yet. Null if there is none. */
+    @Nullable
+    Position importedPosition();
+
+    /** Puts that state in the place of this server's own, which must be closed. */
+    void activateImport();
+
+    void discardImport();
+
+    /** Whether this failure means that stored data is of no use. */
+    boolean isDamage(Throwable failure);
+
+    /** Quarantines everything, and makes a blank disk that {@link #isReplacement}. Nothing may be open. */
+    void replaceDisk(String reason);
+
+    /** Moves the files of another server aside, and makes a blank disk. Nothing may be open. */
+    void replaceCopy(int ownerId);
+
+    /** Quarantines the state, and makes an empty one. The log and its votes stay. */
+    void replaceState(String reason);
+
+    /** Has the disk replaced at the next opening. */
+    void condemnDisk();
+
+    /** Has the state replaced at the next opening. Returns false if that cannot be recorded. Any thread. */
+    boolean condemnState();
+
+    /** Whether this disk was made in place of a damaged one. */
+    boolean isReplacement();
+
+    /** The only ensemble that a disk without a view may join; null for any. */
+    @Nullable
+    UUID expectedEnsembleId();
+
+    /** See {@link MissingWrites#find}. Must precede {@link #openDeadlyRequests}, which overwrites the evidence. */
+    @Nullable
+    MissingWrites findMissingWrites(Recovered log, Position state);
+
+    /** Finds out whether the previous process crashed while it applied a request. */
+    DeadlyRequests openDeadlyRequests(MemberLog log, boolean alone);
+}

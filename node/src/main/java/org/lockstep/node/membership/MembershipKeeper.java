@@ -1,0 +1,285 @@
+package org.lockstep.node.membership;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.node.membership.ListSurvey.Verdict;
+import org.lockstep.replica.EnsembleView;
+import org.lockstep.replica.Replica;
+import org.lockstep.server.config.EnsembleConfig;
+import org.lockstep.server.config.ServerList;
+import org.lockstep.state.Identities;
+import org.lockstep.state.Membership;
+import org.lockstep.state.MembershipChange;
+import org.lockstep.state.MembershipChange.Kind;
+import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.OpCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Orders the membership requests that come from servers instead of clients: it records the configured lists, adopts an
+ * edited one, rolls back a change whose voters are absent, and publishes a change that has come into force. On the
+ * main event loop.
+ */
+@NullMarked
+public final class MembershipKeeper {
+    /** How often {@link #check} is to be called. */
+    public static final long INTERVAL_MILLIS = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipKeeper.class);
+    /**
+     * With reconfig on, ZooKeeper's first configuration has the zxid of its first leader; otherwise it has version 0.
+     */
+    private static final long INITIAL_VERSION = 1L << Integer.SIZE;
+    /** New voters are dialed only once the change is ordered, so they need some time. */
+    private static final long ABSENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private final Replica replica;
+    private final LongSupplier nanoTime;
+    private final MembershipReporter reporter;
+    private final EnsembleConfig configured;
+    private final ConfiguredList own;
+    private final AnnouncedLists announced;
+    private final int formerId;
+    private @Nullable Membership seen;
+    private ListHistory history = ListHistory.EMPTY;
+    private ConfiguredList current;
+    private @Nullable EnsembleView view;
+    private boolean requestInFlight;
+    private long pendingVersion;
+    private long absentSinceNanos;
+
+    /** @param formerId see {@link StandaloneGrowth#formerId} */
+    public MembershipKeeper(Replica replica, LongSupplier nanoTime, MembershipReporter reporter, int formerId) {
+        this.replica = replica;
+        this.nanoTime = nanoTime;
+        this.reporter = reporter;
+        this.formerId = formerId;
+        configured = reporter.configured();
+        own = ConfiguredList.of(configured);
+        announced = new AnnouncedLists(replica, configured.myId(), own);
+        current = own;
+        refresh();
+    }
+
+    /** The published servers and version, with real hosts where this server's own file has a wildcard. */
+    public EnsembleConfig current() {
+        refresh();
+        return configured.with(current.servers(), current.fileVersion());
+    }
+
+    /** {@code ensemble} with the published membership instead of one that may yet be rolled back. */
+    public EnsembleConfig shownIn(EnsembleConfig ensemble) {
+        refresh();
+        return ensemble.standalone() ? ensemble : ensemble.with(current.servers(), current.fileVersion());
+    }
+
+    public void viewBegan(EnsembleView next) {
+        view = next;
+        check();
+    }
+
+    /** This server has left the view, and its request in flight will not be answered. */
+    public void excluded() {
+        view = null;
+        requestInFlight = false;
+    }
+
+    /** Whether clients must wait: a standalone server's data under another id may be a copy of one that serves. */
+    public boolean awaitsOthers() {
+        ViewRecord decided = replica.decided();
+        return formerId != StandaloneGrowth.NONE
+                && own.voterIds().size() > 1
+                && decided != null
+                && decided.rosterVersion() == 0;
+    }
+
+    /** Takes the next step, if one is due. */
+    public void check() {
+        try {
+            step();
+        } catch (RuntimeException e) { // a timer would drop it, and never run again
+            replica.fail("checking the membership failed", e);
+        }
+    }
+
+    private void step() {
+        Membership now = refresh();
+        ViewRecord decided = replica.decided();
+        if (view == null
+                || decided == null
+                || requestInFlight
+                || replica.state().isFollower()) {
+            return;
+        }
+        if (now.isToPublish()) {
+            submit(MembershipChange.publish(now.version()));
+        } else if (now.isPending()) {
+            watchPending(now, view.rank() == 0);
+        } else if (decided.rosterVersion() <= now.version() && (!configured.standalone() || isRecorded(now))) {
+            compareLists(now, decided, view.rank());
+        }
+    }
+
+    /** A server that has only ever been standalone has nothing to record. */
+    private static boolean isRecorded(Membership now) {
+        return now.version() > 0 || now.configuredLists().length > 0;
+    }
+
+    /**
+     * Follows the replicated state. Until the first change, clients are shown this server's own spelling of the list.
+     */
+    private Membership refresh() {
+        Membership now = replica.state().membership();
+        if (now == seen) {
+            return now;
+        }
+        seen = now;
+        history = ListHistory.decode(now.configuredLists());
+        ConfiguredList initial = history.initial() == null ? own : history.initial();
+        long initialVersion =
+                initial.fileVersion() == 0 && reporter.reconfigEnabled() ? INITIAL_VERSION : initial.fileVersion();
+        if (now.version() > 0) {
+            long version = now.publishedVersion() == 0 ? initialVersion : now.publishedVersion();
+            current = new ConfiguredList(ServerList.readOrdered(now.publishedText()), version);
+        } else {
+            ConfiguredList list = own.matches(initial) ? own.completedFrom(List.of(initial)) : initial;
+            current = new ConfiguredList(list.servers(), initialVersion);
+        }
+        if (!configured.standalone() || current.servers().size() > 1) {
+            replica.state().showMembership(current.text().getBytes(StandardCharsets.UTF_8), current.fileVersion());
+        }
+        return now;
+    }
+
+    private void watchPending(Membership now, boolean inCharge) {
+        long nanos = nanoTime.getAsLong();
+        if (now.version() != pendingVersion || Arrays.equals(now.text(), now.inForce()) || hearsVoters(now)) {
+            pendingVersion = now.version();
+            absentSinceNanos = nanos;
+        } else if (inCharge && nanos - absentSinceNanos > ABSENT_NANOS_MAX) {
+            LOG.warn(
+                    "Reconfig rolled back: no majority of the new voters responded within {} s. Start them, each with the"
+                            + " current servers and itself in its configuration, and try again",
+                    TimeUnit.NANOSECONDS.toSeconds(ABSENT_NANOS_MAX));
+            submit(new MembershipChange(ErrorCode.OK, now.version(), now.text(), now.inForce(), reconfigKind(replica)));
+        }
+    }
+
+    /** How a reconfig or a rollback is ordered at the ensemble's feature level. */
+    static Kind reconfigKind(Replica replica) {
+        return isReplicating(replica) ? Kind.RECONFIG : Kind.PUBLISHED_AT_ONCE;
+    }
+
+    private static boolean isReplicating(Replica replica) {
+        return replica.settings().featureLevel() >= SharedSettings.LEVEL_REPLICATED;
+    }
+
+    private boolean hearsVoters(Membership pending) {
+        return hearsVoters(
+                ServerList.voterIds(ServerList.readOrdered(pending.inForce())),
+                ServerList.voterIds(ServerList.readOrdered(pending.text())));
+    }
+
+    /** A view needs a majority of the new voters, and one of them that votes already, to hand over the data. */
+    private boolean hearsVoters(List<Integer> before, List<Integer> voters) {
+        return voters.stream().filter(replica::hears).count() > voters.size() / 2
+                && voters.stream().anyMatch(id -> before.contains(id) && replica.hears(id));
+    }
+
+    private void compareLists(Membership now, ViewRecord decided, int rank) {
+        List<Integer> voterIds = decided.voters().stream().map(Voter::serverId).toList();
+        Map<Integer, ConfiguredList> lists = announced.collect(voterIds);
+        ConfiguredList published =
+                now.version() == 0 ? null : new ConfiguredList(current.servers(), now.publishedVersion());
+        ListSurvey survey =
+                new ListSurvey(voterIds, decided.countedVoterIds(), lists, published, now.reconfigVersion(), history);
+        boolean replicating = isReplicating(replica);
+        if (now.publishedVersion() > 0) {
+            reporter.inForce(current, replicating && survey.isEdited(configured.myId()));
+        }
+        if (replicating && rank == 0 && !survey.history().equals(history)) {
+            // The initial list is chosen once, so it waits for every member's.
+            if (history.initial() != null
+                    || now.version() > 0
+                    || decided.members().stream().allMatch(member -> lists.containsKey(member.serverId()))) {
+                submit(MembershipChange.recordLists(
+                        now.configuredLists(), survey.history().encode()));
+            }
+        } else if (configured.standalone() || !survey.differs(own) || published != null && own.matches(published)) {
+            reporter.listAgrees();
+        } else {
+            consider(survey, now, voterIds);
+        }
+    }
+
+    /** Each server proposes only its own list, because it is connected to the servers in that list. */
+    private void consider(ListSurvey survey, Membership now, List<Integer> voterIds) {
+        Verdict verdict = survey.judge(own);
+        String obstacle = obstacle(verdict, voterIds);
+        if (obstacle != null) {
+            reporter.listNotAdopted(survey.published(), obstacle);
+        } else if (survey.history().equals(history) && verdict.supporterIds().contains(configured.myId())) {
+            LOG.info(
+                    "Adopting the server list that the voters {} are configured with: {}",
+                    verdict.supporterIds(),
+                    verdict.list().describe());
+            submit(new MembershipChange(
+                    ErrorCode.OK, now.version(), bytes(survey.published()), bytes(verdict.list()), Kind.ADOPTION));
+        }
+    }
+
+    private @Nullable String obstacle(Verdict verdict, List<Integer> voterIds) {
+        List<Integer> next = own.voterIds();
+        if (!isReplicating(replica)) {
+            return "that needs feature level 2. To activate it now, set featureLevel=2 and run zkServer.sh reload";
+        }
+        if (verdict.obstacle() != null) {
+            return verdict.obstacle();
+        }
+        if (next.stream().noneMatch(voterIds::contains)) {
+            return "none of the current voters would remain to hand over the data. Make the change in two steps";
+        }
+        if (!hearsVoters(voterIds, next)) {
+            return "a majority of its voters must be running, and "
+                    + next.stream().filter(id -> !replica.hears(id)).toList() + " cannot be reached";
+        }
+        if (awaitsOthers() && own.server(formerId).isPresent() && !replica.hears(formerId)) {
+            return "this data comes from server " + formerId + ", which must first be started with an empty dataDir";
+        }
+        return null;
+    }
+
+    private static byte[] bytes(ConfiguredList list) {
+        return ServerList.write(list.servers()).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private void submit(MembershipChange change) {
+        byte[] body = change.encode();
+        requestInFlight = true;
+        replica.submit(
+                reply -> {
+                    requestInFlight = false;
+                    if (reply.err == ErrorCode.OK) {
+                        check();
+                    }
+                },
+                OpCode.CHANGE_MEMBERSHIP,
+                0,
+                0,
+                0,
+                Identities.NONE.encoded(),
+                body,
+                0,
+                body.length);
+    }
+}

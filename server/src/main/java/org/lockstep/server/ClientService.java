@@ -1,0 +1,163 @@
+package org.lockstep.server;
+
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.frontend.Frontend;
+import org.lockstep.frontend.Reaper;
+import org.lockstep.frontend.audit.AuditLog;
+import org.lockstep.node.host.Backend;
+import org.lockstep.node.host.Closer;
+import org.lockstep.replica.EnsembleView;
+import org.lockstep.replica.Replica;
+import org.lockstep.replica.ViewListener;
+import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.FourLetterWords;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.EnsembleConfig;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.state.MigrationStatus;
+
+/** Wires the front end, the client ports and the admin interfaces to the replica of one opening. */
+@NullMarked
+final class ClientService {
+    private static final int ANSWER_SECONDS_MAX = 5;
+
+    private final ServerHost host;
+    private final MainThread main;
+    private final Replica replica;
+    private final Frontend frontend;
+    private final ServerFacts facts;
+    private final ViewMetrics viewMetrics;
+    private final Future<?> reaping;
+
+    /** On the main event loop, before the replica starts. */
+    ClientService(ServerHost host, MainThread main, Backend backend, LmdbStorage storage, Credentials credentials) {
+        this.host = host;
+        this.main = main;
+        replica = backend.replica();
+        ServerConfig config = host.config();
+        DiskRoom room = storage.state().room();
+        frontend = new Frontend(
+                main.loop(), replica, ConfiguredOptions.desk(config), backend.lostWrites(), host.metrics());
+        credentials.offerTo(frontend, main.loop());
+        if (backend.reconfig() != null) {
+            frontend.offerReconfig(backend.reconfig());
+        }
+        if (backend.observer()) {
+            frontend.beginCutOff();
+        }
+        facts = new LiveServerFacts(
+                () -> published(host.config(), backend),
+                storage.directory(),
+                room,
+                storage.state().store(),
+                replica,
+                frontend,
+                host.metrics(),
+                () -> host.ports().plainPort());
+        viewMetrics = new ViewMetrics(host.metrics(), config.ensemble().standalone(), System::nanoTime);
+        main.spinWhile(() -> frontend.hasSoleClient() || replica.hasLoneRequests());
+        frontend.setDiskLow(room::isLow);
+        frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
+        replica.setRoomIsScarce(room::isScarce);
+        replica.setAnyDiskIsLow(frontend::isDiskLow);
+        replica.setNoteListener(host::onNote);
+        reaping = new Reaper(
+                        main.loop(),
+                        replica,
+                        frontend::isInCharge,
+                        config.containerCheckIntervalMillis(),
+                        config.containerMaxPerMinute(),
+                        config.containerMaxNeverUsedIntervalMillis())
+                .start();
+    }
+
+    private static ServerConfig published(ServerConfig config, Backend backend) {
+        EnsembleConfig shown = backend.published().apply(config.ensemble());
+        return shown.standalone() ? config : config.with(shown);
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    ViewListener viewListener() {
+        return new ViewListener() {
+            @Override
+            public void viewBegan(EnsembleView view) {
+                frontend.viewBegan(view);
+                viewMetrics.viewBegan(view);
+            }
+
+            @Override
+            public void cutOff(boolean value) {
+                viewMetrics.cutOff(value);
+                frontend.cutOff(value);
+            }
+
+            @Override
+            public void excluded() {
+                viewMetrics.excluded();
+                frontend.excluded();
+            }
+        };
+    }
+
+    /** @param failed receives what the ports' threads throw */
+    void openPorts(Closer closer, Thread.UncaughtExceptionHandler failed) throws StartException {
+        ServerConfig config = host.config();
+        if (config.auditEnabled()) {
+            AuditLog audit = closer.add(new AuditLog());
+            main.run(() -> frontend.setAudit(audit));
+        }
+        if (config.clientPortUntilTakeover() == 0) {
+            host.setPorts(closer.add(ClientPorts.open(config, main.loop(), frontend, failed)));
+        } else {
+            host.setPorts(closer.add(ClientPorts.openUntilTakeover(config, main.loop(), frontend, failed)));
+            closer.add(new TakeoverPorts(host::config, main.loop(), frontend, failed, this::isTakenOver, host::setPorts));
+        }
+    }
+
+    private boolean isTakenOver() {
+        return main.call(() -> replica.state().migration().phase() == MigrationStatus.Phase.TAKEN_OVER);
+    }
+
+    void configChanged() {
+        main.run(() -> frontend.setOptions(ConfiguredOptions.desk(host.config())));
+    }
+
+    /** As {@link Facts#ask}. */
+    <T> @Nullable T ask(Function<ServerFacts, T> question) {
+        try {
+            FutureTask<T> answer = new FutureTask<>(() -> question.apply(facts));
+            main.loop().execute(() -> replica.whenWhole(answer));
+            return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (TimeoutException | RejectedExecutionException e) {
+            return null;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the server did not answer the query", e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+
+    /** Leaves the view, and answers the requests in flight. */
+    void drain() {
+        PlannedStop.run(main.loop(), replica, frontend);
+    }
+
+    void close() {
+        main.run(() -> {
+            reaping.cancel(false);
+            frontend.close();
+        });
+    }
+}

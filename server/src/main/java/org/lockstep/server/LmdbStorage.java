@@ -1,0 +1,196 @@
+package org.lockstep.server;
+
+import com.codahale.metrics.MetricRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.MemberLog;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.ExpectedEnsemble;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.ReserveFile;
+import org.lockstep.log.files.StorageOptions;
+import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.log.znodes.StateImport;
+import org.lockstep.node.host.Closer;
+import org.lockstep.node.host.Storage;
+import org.lockstep.node.host.StoredState;
+import org.lockstep.replica.DeadlyRequests;
+import org.lockstep.replica.MissingWrites;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.state.IncomingState;
+
+/** A node's storage in a {@link DataDirectory}. */
+@NullMarked
+final class LmdbStorage implements Storage {
+    private static final StorageOptions OPTIONS = StorageOptions.DEFAULT;
+
+    private final Supplier<ServerConfig> liveConfig;
+    private final ServerConfig config;
+    private final MetricRegistry metrics;
+    private final Closer closer;
+    private final DataDirectory directory;
+    private @Nullable StateImport imported;
+    private volatile @Nullable LmdbStoredState state;
+
+    /** @param hasPeers whether damaged files may be quarantined */
+    LmdbStorage(Supplier<ServerConfig> liveConfig, boolean hasPeers, MetricRegistry metrics, Closer closer) {
+        this.liveConfig = liveConfig;
+        this.config = liveConfig.get();
+        this.metrics = metrics;
+        this.closer = closer;
+        new ReserveFile(config.dataDir()).releaseIfNeeded();
+        new ReserveFile(config.dataLogDir()).releaseIfNeeded();
+        directory = closer.add(
+                hasPeers
+                        ? DataDirectory.openMember(config.dataDir(), config.dataLogDir(), OPTIONS)
+                        : DataDirectory.open(config.dataDir(), config.dataLogDir(), OPTIONS));
+    }
+
+    DataDirectory directory() {
+        return directory;
+    }
+
+    /** Only after {@link #openState}. */
+    LmdbStoredState state() {
+        return Objects.requireNonNull(state);
+    }
+
+    @Override
+    public UUID diskId() {
+        return UUID.fromString(directory.diskId());
+    }
+
+    @Override
+    public Path path() {
+        return directory.path();
+    }
+
+    @Override
+    public Path logPath() {
+        return directory.logPath();
+    }
+
+    @Override
+    public Path logFile() {
+        return directory.logFile();
+    }
+
+    @Override
+    public MemberLog openLog(boolean hasPeers) {
+        return hasPeers
+                ? LmdbLog.openMember(directory, config.fsyncPolicy(), OPTIONS, metrics)
+                : LmdbLog.open(directory, config.fsyncPolicy(), OPTIONS, metrics);
+    }
+
+    @Override
+    public StoredState openState() {
+        LmdbState store = closer.add(LmdbState.open(directory, OPTIONS, metrics));
+        LmdbStoredState opened = new LmdbStoredState(store, directory, liveConfig, metrics, closer);
+        state = opened;
+        return opened;
+    }
+
+    @Override
+    public IncomingState importState(byte[] header) {
+        return StateImport.open(directory, OPTIONS, header);
+    }
+
+    @Override
+    public @Nullable Position importedPosition() {
+        imported = StateImport.whole(directory, OPTIONS);
+        return imported == null ? null : Positions.ofMark(imported.mark());
+    }
+
+    @Override
+    public void activateImport() {
+        Objects.requireNonNull(imported).activate();
+    }
+
+    @Override
+    public void discardImport() {
+        Objects.requireNonNull(imported).close();
+        StateImport.discard(directory);
+    }
+
+    @Override
+    public boolean isDamage(Throwable failure) {
+        return failure instanceof DataDirectoryException e && e.isDamage();
+    }
+
+    @Override
+    public void replaceDisk(String reason) {
+        directory.replaceDisk(OPTIONS, reason);
+    }
+
+    @Override
+    public void replaceCopy(int ownerId) {
+        directory.replaceCopy(OPTIONS, ownerId);
+    }
+
+    @Override
+    public void replaceState(String reason) {
+        directory.replaceState(OPTIONS, reason);
+    }
+
+    @Override
+    public void condemnDisk() {
+        directory.condemnDisk();
+    }
+
+    @Override
+    public boolean condemnState() {
+        return directory.condemnState();
+    }
+
+    @Override
+    public boolean isReplacement() {
+        return directory.isReplacement();
+    }
+
+    @Override
+    public @Nullable UUID expectedEnsembleId() {
+        return ExpectedEnsemble.of(directory);
+    }
+
+    @Override
+    public @Nullable MissingWrites findMissingWrites(Recovered log, Position applied) {
+        try {
+            return MissingWrites.find(log, applied, directory.path());
+        } catch (IOException e) {
+            throw directory.unusable("cannot read a file in " + directory.path(), e);
+        }
+    }
+
+    @Override
+    public DeadlyRequests openDeadlyRequests(MemberLog log, boolean alone) {
+        Path file = directory.path().resolve(DeadlyRequests.FILE);
+        List<DeadlyRequests.Request> leftOut = config.leaveOutRequests().stream()
+                .map(DeadlyRequests.Request::parse)
+                .toList();
+        try {
+            return DeadlyRequests.open(
+                    file,
+                    directory.bootId(),
+                    log.record(DeadlyRequests.RECORD),
+                    log.record(DeadlyRequests.HELD_RECORD),
+                    leftOut,
+                    alone);
+        } catch (IOException e) {
+            throw new UncheckedStartException(
+                    ExitCode.UNABLE_TO_ACCESS_DATADIR,
+                    file + " cannot be used (" + e.getMessage()
+                            + "); give this server's user write access to it, or delete the file",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package org.lockstep.server;
+
+import com.codahale.metrics.MetricRegistry;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.log.files.Damage;
+import org.lockstep.log.files.DataDirectoryException;
+import org.lockstep.log.files.DirectoryFormat;
+import org.lockstep.log.znodes.LmdbState;
+import org.lockstep.node.host.Closer;
+import org.lockstep.node.host.StoredState;
+import org.lockstep.replica.disk.CheckpointStore;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.state.OutgoingState;
+import org.lockstep.state.StateMachine;
+import org.lockstep.state.StateOptions;
+import org.lockstep.wire.MalformedRecordException;
+
+/** A node's stored state in LMDB, with the watcher of its free space. */
+@NullMarked
+final class LmdbStoredState implements StoredState {
+    private final LmdbState store;
+    private final DataDirectory directory;
+    private final Supplier<ServerConfig> config;
+    private final MetricRegistry metrics;
+    private final Closer closer;
+    private volatile @Nullable DiskRoom room;
+
+    LmdbStoredState(
+            LmdbState store,
+            DataDirectory directory,
+            Supplier<ServerConfig> config,
+            MetricRegistry metrics,
+            Closer closer) {
+        this.store = store;
+        this.directory = directory;
+        this.config = config;
+        this.metrics = metrics;
+        this.closer = closer;
+    }
+
+    LmdbState store() {
+        return store;
+    }
+
+    /** Only after {@link #load}. */
+    DiskRoom room() {
+        return Objects.requireNonNull(room);
+    }
+
+    /** By how much the state's file may grow while it is checked, so that no client is refused because of the check. */
+    long scrubGrowthBytesMax() {
+        return Math.max(0, room().sizes().usableBytes() - config.get().diskReserveBytes()) / 2;
+    }
+
+    @Override
+    public StateMachine load() {
+        StateMachine machine = newStateMachine(config.get());
+        // The watcher reads the count without synchronization: an outdated one is good enough.
+        LongSupplier sessionEndBytes = () -> store.copiedBytes(machine.ephemeralCount());
+        DiskRoom watcher = closer.add(new DiskRoom(
+                directory, () -> config.get().diskReserveBytes(), store::freeBytes, sessionEndBytes, metrics));
+        watcher.reportTo(store::setDiskSpace);
+        room = watcher;
+        return machine;
+    }
+
+    private StateMachine newStateMachine(ServerConfig now) {
+        StateOptions options = new StateOptions(
+                now.skipAcl(),
+                now.extendedTypesEnabled(),
+                now.enforceQuota(),
+                now.reconfigEnabled(),
+                now.digestAuthEnabled(),
+                now.cacheBytes());
+        try {
+            return new StateMachine(store, options);
+        } catch (RuntimeException e) {
+            store.check(); // tables that contradict each other may have lost entries to a damaged page
+            if (e.getCause() instanceof MalformedRecordException unreadable) { // its checksum was right
+                throw DirectoryFormat.otherVersion(now.dataDir(), unreadable.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public CheckpointStore checkpoints() {
+        return new StoredCheckpoints(store);
+    }
+
+    @Override
+    public @Nullable OutgoingState export(int chunkBytes, long growthBytesMax) {
+        return store.export(chunkBytes, growthBytesMax);
+    }
+
+    @Override
+    public @Nullable Throwable findDamage() {
+        try {
+            store.check();
+            return null;
+        } catch (DataDirectoryException damage) {
+            return damage;
+        }
+    }
+
+    @Override
+    public boolean explains(Throwable failure) {
+        return failure instanceof DataDirectoryException && store.isDamaged();
+    }
+
+    @Override
+    public String reasonOf(Throwable failure) {
+        return Damage.reason(failure.getMessage());
+    }
+}

@@ -1,0 +1,180 @@
+package org.lockstep.server;
+
+import com.codahale.metrics.MetricFilter;
+import com.codahale.metrics.MetricRegistry;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.node.host.Closer;
+import org.lockstep.node.host.Host;
+import org.lockstep.node.host.MembershipFiles;
+import org.lockstep.node.host.NodeOptions;
+import org.lockstep.node.host.Platform;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.ConfigChange;
+import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.config.EnsembleConfig;
+import org.lockstep.server.config.ServerConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a real server keeps across the reopenings of its node: configuration, metrics and the current platform. */
+@NullMarked
+final class ServerHost implements Host, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerHost.class);
+
+    private final Object lifecycleLock;
+    private final FatalHandler fatal;
+    private final EnsembleConfig configured;
+    private final AtomicReference<ServerConfig> config;
+    private final ConfigDirectory files;
+    private final MetricRegistry metrics = new MetricRegistry();
+    private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
+    private final long startNanos = System.nanoTime();
+    private volatile @Nullable ServerPlatform platform;
+    private volatile @Nullable ClientPorts ports;
+    private volatile BiConsumer<Integer, byte[]> noteListener = (serverId, note) -> {};
+    private boolean closed;
+
+    /** @param lifecycleLock held while the node starts, reopens or closes, and while the configuration is reloaded */
+    ServerHost(ServerConfig config, FatalHandler fatal, Object lifecycleLock) {
+        this.lifecycleLock = lifecycleLock;
+        this.fatal = fatal;
+        this.configured = config.ensemble();
+        this.config = new AtomicReference<>(config);
+        this.files = new ConfigDirectory(config);
+    }
+
+    ServerConfig config() {
+        return config.get();
+    }
+
+    MetricRegistry metrics() {
+        return metrics;
+    }
+
+    long startNanos() {
+        return startNanos;
+    }
+
+    /** Of the latest opening, which may be incomplete or closed unless the caller has the lifecycle lock. */
+    ServerPlatform platform() {
+        return Objects.requireNonNull(platform);
+    }
+
+    /** The ports that were opened last. */
+    ClientPorts ports() {
+        return Objects.requireNonNull(ports);
+    }
+
+    void setPorts(ClientPorts opened) {
+        ports = opened;
+    }
+
+    void setNoteListener(BiConsumer<Integer, byte[]> listener) {
+        noteListener = listener;
+    }
+
+    void onNote(int serverId, byte[] note) {
+        noteListener.accept(serverId, note);
+    }
+
+    /** As {@link Facts#ask}. */
+    <T> @Nullable T ask(Function<ServerFacts, T> question) {
+        ServerPlatform current = platform;
+        return current == null ? null : current.ask(question);
+    }
+
+    /** Lets changed settings take effect, except those of the ports. */
+    void adopt(ConfigChange change) {
+        config.updateAndGet(now -> change.config().with(now.ensemble()));
+        if (!closed) {
+            platform().clients().configChanged();
+        }
+        change.lines().forEach(LOG::info);
+    }
+
+    /** Waits for {@link #ready}, or throws the failure that has come first. */
+    void awaitReady() {
+        try {
+            started.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    @Override
+    public NodeOptions options() {
+        ServerConfig now = config();
+        return new NodeOptions(
+                configured, now.dataDir(), now.clientPort(), now.reconfigEnabled(), now.standaloneEnabled());
+    }
+
+    @Override
+    public MembershipFiles files() {
+        return files;
+    }
+
+    @Override
+    public Platform open(Closer closer) {
+        metrics.removeMatching(MetricFilter.ALL);
+        try {
+            ServerPlatform opened = new ServerPlatform(this, closer);
+            platform = opened;
+            return opened;
+        } catch (StartException e) {
+            throw new UncheckedStartException(e);
+        } catch (ConfigException e) {
+            throw new UncheckedStartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void ensembleChanged(EnsembleConfig ensemble) {
+        config.updateAndGet(now -> now.with(ensemble));
+    }
+
+    @Override
+    public void ready() {
+        started.complete(null);
+    }
+
+    /** Until the start is over, a failure goes to the caller of the start. */
+    @Override
+    public void onFatal(String what, Throwable cause) {
+        if (started.isDone()
+                || !started.completeExceptionally(
+                        cause instanceof RuntimeException ? cause : Failures.describe(what, cause))) {
+            fatal.onFatal(what, cause);
+        }
+    }
+
+    @Override
+    public void runExclusively(Runnable reopen) {
+        Runnable locked = () -> {
+            synchronized (lifecycleLock) {
+                reopen.run();
+            }
+        };
+        new Thread(locked, "lockstep-start-over").start();
+    }
+
+    @Override
+    public void closeFailed(Exception cause) {
+        LOG.warn("Error during shutdown", cause);
+    }
+
+    /** After the node has closed. */
+    @Override
+    public void close() {
+        closed = true;
+        files.close();
+    }
+}

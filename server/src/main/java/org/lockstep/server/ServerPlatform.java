@@ -1,0 +1,191 @@
+package org.lockstep.server;
+
+import com.codahale.metrics.MetricRegistry;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.tcp.PeerSecurity;
+import org.lockstep.node.host.Backend;
+import org.lockstep.node.host.Closer;
+import org.lockstep.node.host.OwnerRecord;
+import org.lockstep.node.host.PeerNetwork;
+import org.lockstep.node.host.Platform;
+import org.lockstep.node.host.Storage;
+import org.lockstep.replica.Replica;
+import org.lockstep.replica.ReplicaOptions;
+import org.lockstep.replica.ViewListener;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.config.EnsembleConfig;
+import org.lockstep.server.config.ServerConfig;
+
+/** One opening of a node on real threads, files and sockets. */
+@NullMarked
+final class ServerPlatform implements Platform {
+    private final ServerHost host;
+    private final ServerConfig config;
+    private final Closer closer;
+    private final Credentials credentials;
+    private final MainThread main;
+    private final SecureRandom random = new SecureRandom();
+    private volatile @Nullable LmdbStorage storage;
+    private volatile @Nullable ClientService clients;
+    private @Nullable SettingsWatch settings;
+    private boolean serving;
+    private volatile boolean closing;
+
+    ServerPlatform(ServerHost host, Closer closer) throws StartException, ConfigException {
+        this.host = host;
+        this.config = host.config();
+        this.closer = closer;
+        if (!config.dataDirAutocreate() && !Files.isDirectory(config.dataDir())) {
+            throw new StartException(
+                    ExitCode.UNABLE_TO_ACCESS_DATADIR,
+                    "dataDir " + config.dataDir() + " does not exist and datadir.autocreate=false; create or mount the"
+                            + " directory, or remove datadir.autocreate",
+                    null);
+        }
+        credentials = new Credentials(config, host::ask, closer);
+        ZooKeeperTakeover.run(config);
+        main = closer.add(new MainThread(config, this::loopFailed));
+    }
+
+    MainThread main() {
+        return main;
+    }
+
+    Credentials credentials() {
+        return credentials;
+    }
+
+    /** Only after {@link #attach}. */
+    ClientService clients() {
+        return Objects.requireNonNull(clients);
+    }
+
+    private LmdbStorage storage() {
+        return Objects.requireNonNull(storage);
+    }
+
+    boolean isDiskLow() {
+        return clients != null && storage().state().room().isLow();
+    }
+
+    /** Null unless the front end is attached, and this opening is not closing. */
+    <T> @Nullable T ask(Function<ServerFacts, T> question) {
+        ClientService service = clients;
+        return service == null || closing ? null : service.ask(question);
+    }
+
+    private void loopFailed(Thread thread, Throwable cause) {
+        ClientService service = clients;
+        FatalHandler handler = service == null ? host : service.replica()::fail;
+        handler.onFatal("the main event loop failed", cause);
+    }
+
+    @Override
+    public MainLoop loop() {
+        return main.forReplica();
+    }
+
+    @Override
+    public MetricRegistry metrics() {
+        return host.metrics();
+    }
+
+    @Override
+    public long newIncarnation() {
+        return random.nextLong();
+    }
+
+    @Override
+    public EnsembleOptions coreOptions(EnsembleConfig servers) {
+        return servers.options(
+                        config.fsyncPolicy(),
+                        config.maxUnsyncedMillis(),
+                        config.juteMaxBufferBytes(),
+                        UUID.randomUUID())
+                .withLag(config.lag());
+    }
+
+    @Override
+    public ReplicaOptions replicaOptions(int slotBytesMax) {
+        return ConfiguredOptions.replica(config, slotBytesMax);
+    }
+
+    @Override
+    public OwnerRecord owner() {
+        return new OwnerFiles(config.dataDir());
+    }
+
+    @Override
+    public Storage openStorage(boolean hasPeers) {
+        LmdbStorage opened = new LmdbStorage(host::config, hasPeers, metrics(), closer);
+        storage = opened;
+        return opened;
+    }
+
+    @Override
+    public PeerNetwork openNetwork() {
+        EnsembleConfig configured = host.options().configured();
+        PeerSecurity security;
+        try {
+            security = credentials.openPeerSecurity();
+        } catch (ConfigException e) {
+            throw new UncheckedStartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
+        }
+        Transports transports = new Transports(
+                configured.transport(), configured.failureTimeoutMillis(), main.loop(), main.select(), metrics());
+        return closer.add(new PeerPort(transports, security, configured, config.peerPortAttempts()));
+    }
+
+    @Override
+    public ViewListener attach(Backend backend) {
+        Replica replica = backend.replica();
+        LmdbStoredState state = storage().state();
+        state.room().setFlushWatch(replica.flushWatch());
+        // In a task of its own, because whoever finds the damage may be in the middle of anything.
+        state.store().onDamage(cause -> main.loop().execute(() -> replica.fail("the state cannot be read", cause)));
+        clients = main.call(() -> new ClientService(host, main, backend, storage(), credentials));
+        settings = new SettingsWatch(host::config, replica, host.startNanos(), storage().directory()::markFeatureLevel);
+        return clients().viewListener();
+    }
+
+    @Override
+    public void serve() {
+        ClientService service = clients();
+        Runnable stopWatching = loop().repeat(Objects.requireNonNull(settings)::check, SettingsWatch.INTERVAL_MILLIS);
+        closer.add(service::close);
+        closer.add(stopWatching::run);
+        host.awaitReady();
+        try {
+            service.openPorts(closer, this::loopFailed);
+        } catch (StartException e) {
+            throw new UncheckedStartException(e);
+        }
+        LmdbStoredState state = storage().state();
+        closer.add(new ScrubbedStateFile(
+                state.store(),
+                service.replica(),
+                main.loop(),
+                config.scrubIntervalMillis(),
+                state::scrubGrowthBytesMax,
+                metrics()));
+        serving = true;
+    }
+
+    @Override
+    public void beforeClose(boolean planned) {
+        closing = true;
+        if (planned && serving) {
+            clients().drain();
+        }
+    }
+}

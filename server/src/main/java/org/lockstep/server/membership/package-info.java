@@ -1,2 +1,0 @@
-/** Keeps the ensemble's membership, {@code /zookeeper/config} and the servers' configuration files in step. */
-package org.lockstep.server.membership;

@@ -1,0 +1,54 @@
+package org.lockstep.replica.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs in which a {@link MembershipOperator} works. {@code -Dreplica.membershipSeeds=N} sets their number. */
+@Tag("slow")
+class MembershipSimulationTest {
+    private static final long SEEDS = Long.getLong("replica.membershipSeeds", 24);
+    private static final long FIRST = SimConfig.FIRST_MEMBERSHIP_SEED + 1;
+    private static final Path CORE = Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core");
+
+    @Test
+    void changesFinishAndClientsKeepTheirGuarantees() {
+        long changes = LongStream.range(FIRST, FIRST + SEEDS)
+                .parallel()
+                .map(MembershipSimulationTest::changesOf)
+                .sum();
+
+        assertTrue(changes > 2 * SEEDS, "only " + changes + " changes finished");
+    }
+
+    @Test
+    void aSeedRunsTheSameTwice() {
+        assertEquals(simulation(FIRST).run(), simulation(FIRST).run());
+    }
+
+    @Test
+    void findsAStandbyThatIsNotAdmittedWhenAllMembersAreToLeave() throws Exception {
+        new FaultSearch(
+                        FaultSearch.Mode.MEMBERSHIP,
+                        CORE,
+                        "context/Electorate",
+                        "boolean needsAsMember(int serverId) {",
+                        "boolean needsAsMember(int serverId) { if (true) { return false; }")
+                .assertDetected("a change of the membership does not finish", 1);
+    }
+
+    private static long changesOf(long seed) {
+        Simulation simulation = simulation(seed);
+        assertDoesNotThrow(simulation::run, "seed " + seed);
+        return simulation.operator().finishedCount();
+    }
+
+    private static Simulation simulation(long seed) {
+        return new Simulation(SimConfig.of(seed, 30 * World.SECOND), null);
+    }
+}

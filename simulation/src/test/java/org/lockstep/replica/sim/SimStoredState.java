@@ -1,0 +1,57 @@
+package org.lockstep.replica.sim;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.node.host.StoredState;
+import org.lockstep.replica.disk.CheckpointStore;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.state.Checkpoint;
+import org.lockstep.state.OutgoingState;
+import org.lockstep.state.StateMachine;
+
+/** The stored state as one process has opened it. The process may crash before or after each checkpoint. */
+@NullMarked
+record SimStoredState(Simulation simulation, Machine machine, StateDisk stored) implements StoredState {
+    @Override
+    public StateMachine load() {
+        return machine.storedState();
+    }
+
+    @Override
+    public CheckpointStore checkpoints() {
+        SimConfig config = simulation.config();
+        CheckpointStore store = this::write;
+        return config.hasBacklogs() ? new CompactedStore(store, config.hasLowDisk(machine.serverId())) : store;
+    }
+
+    private void write(Checkpoint checkpoint) {
+        machine.maybeCrash();
+        simulation.checker().checkpointed(machine, Positions.ofMark(checkpoint.mark()));
+        if (machine.disk().files != null) {
+            machine.disk().files.mayRefuseState();
+        }
+        stored.write(checkpoint);
+        machine.maybeCrash();
+    }
+
+    @Override
+    public @Nullable OutgoingState export(int chunkBytes, long growthBytesMax) {
+        return stored.copyOut();
+    }
+
+    /** An open state is never damaged here, so a contradiction in it fails the run. */
+    @Override
+    public @Nullable Throwable findDamage() {
+        return null;
+    }
+
+    @Override
+    public boolean explains(Throwable failure) {
+        return failure instanceof SimDirectory.Damaged;
+    }
+
+    @Override
+    public String reasonOf(Throwable failure) {
+        return String.valueOf(failure.getMessage());
+    }
+}
