@@ -83,7 +83,6 @@ final class ServerMembership {
         this.owner = platform.owner();
         joined = hasJoined(configured, owner);
         use(latest);
-        follows = ensemble.isObserver();
     }
 
     private static boolean hasJoined(EnsembleConfig configured, OwnerRecord owner) {
@@ -139,7 +138,7 @@ final class ServerMembership {
     }
 
     /**
-     * Takes the list from the state, if it has one. Called once, before the first incarnation.
+     * Takes the list from the state, if it has one, and chooses the role. Called once, before the first incarnation.
      *
      * @param known the newest view that is known to be decided
      */
@@ -150,8 +149,8 @@ final class ServerMembership {
         }
         if (membership.version() > 0) {
             adopt(membership);
-            follows = isToFollow(known);
         }
+        follows = isToFollow(known);
     }
 
     /** Takes a new list from the state, and returns it in the form that the core needs. */

@@ -141,7 +141,7 @@ public final class ServerList {
     /** Whether both lines have the same id, role and peer address. A wildcard host matches any other. */
     public static boolean isSameMember(EnsembleServer one, EnsembleServer other) {
         return one.id() == other.id() && one.observer() == other.observer() && one.address().quorumPort() == other.address().quorumPort()
-            && (hasWildcardHost(one) || hasWildcardHost(other) || one.address().host().equalsIgnoreCase(other.address().host()));
+            && (one.address().host().equalsIgnoreCase(other.address().host()) || hasWildcardHost(one) || hasWildcardHost(other));
     }
 
     public static EnsembleServer asVoter(EnsembleServer line) {
