@@ -67,8 +67,9 @@ public final class Node {
         DiskRepair repair = new DiskRepair(opened, storage, membership);
         OpenDisk disk = repair.open(lastDecided);
         Opening opening = repair.closingOnFailure(
-                disk.log(), () -> new Opening(host, opened, membership, disk, repair, exclusions, this::reopenLater));
-        opening.start(reporter, closer);
+                disk.log(),
+                () -> new Opening(host, opened, membership, disk, repair, reporter, exclusions, this::reopenLater));
+        opening.start(closer);
     }
 
     private void ensembleChanged(EnsembleConfig next) {

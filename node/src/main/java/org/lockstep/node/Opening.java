@@ -33,6 +33,7 @@ final class Opening {
     private final Reopener reopener;
     private final Incarnations incarnations;
     private final Replica replica;
+    private final MembershipKeeper keeper;
 
     /** @param exclusions see {@link EnsembleMember#setExclusions} */
     Opening(
@@ -41,6 +42,7 @@ final class Opening {
             ServerMembership membership,
             OpenDisk disk,
             DiskRepair repair,
+            MembershipReporter reporter,
             int exclusions,
             Reopener reopener) {
         this.host = host;
@@ -60,6 +62,7 @@ final class Opening {
                 platform.replicaOptions(membership.options().slotBytesMax()),
                 platform.metrics(),
                 new StateRepair(repair, disk.stored(), () -> reopen(0), host));
+        keeper = new MembershipKeeper(replica, platform.loop()::nanoTime, reporter, disk.formerId());
     }
 
     private void reopen(int exclusions) {
@@ -67,14 +70,13 @@ final class Opening {
     }
 
     /** A server that is alone needs nobody for its first view, so it is ready only with that. Any other is at once. */
-    void start(MembershipReporter reporter, Closer closer) {
+    void start(Closer closer) {
         MainLoop loop = platform.loop();
-        MembershipKeeper keeper = new MembershipKeeper(replica, loop::nanoTime, reporter, disk.formerId());
         MembershipWatch watch =
                 new MembershipWatch(loop, membership, incarnations::core, host::ready, () -> reopen(0), host);
         ViewListener clients = platform.attach(
-                new Backend(replica, disk.lostWrites(), membership.follows(), reconfig(keeper), keeper::shownIn));
-        replica.setViewListener(new Views(watch, keeper, clients));
+                new Backend(replica, disk.lostWrites(), membership.follows(), reconfig(), keeper::shownIn));
+        replica.setViewListener(new Views(watch, clients));
         closer.add(replica::stop);
         replica.start(disk.found());
         closer.add(watch).start();
@@ -86,7 +88,7 @@ final class Opening {
         platform.serve();
     }
 
-    private @Nullable ServerLists reconfig(MembershipKeeper keeper) {
+    private @Nullable ServerLists reconfig() {
         NodeOptions options = host.options();
         return options.reconfigEnabled() && !membership.ensemble().standalone()
                 ? new ReconfigPlanner(keeper::current, replica, options.standaloneEnabled() ? 2 : 1)
@@ -96,12 +98,10 @@ final class Opening {
     /** The membership learns of each view before the clients do. */
     private final class Views implements ViewListener {
         private final MembershipWatch watch;
-        private final MembershipKeeper keeper;
         private final ViewListener clients;
 
-        Views(MembershipWatch watch, MembershipKeeper keeper, ViewListener clients) {
+        Views(MembershipWatch watch, ViewListener clients) {
             this.watch = watch;
-            this.keeper = keeper;
             this.clients = clients;
         }
 

@@ -5,7 +5,6 @@ import com.codahale.metrics.MetricRegistry;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -33,11 +32,12 @@ final class ServerHost implements Host, AutoCloseable {
     private final Object lifecycleLock;
     private final FatalHandler fatal;
     private final EnsembleConfig configured;
-    private final AtomicReference<ServerConfig> config;
+    private final Object configLock = new Object();
     private final ConfigDirectory files;
     private final MetricRegistry metrics = new MetricRegistry();
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
     private final long startNanos = System.nanoTime();
+    private volatile ServerConfig config;
     private volatile @Nullable ServerPlatform platform;
     private volatile @Nullable ClientPorts ports;
     private volatile BiConsumer<Integer, byte[]> noteListener = (serverId, note) -> {};
@@ -48,12 +48,12 @@ final class ServerHost implements Host, AutoCloseable {
         this.lifecycleLock = lifecycleLock;
         this.fatal = fatal;
         this.configured = config.ensemble();
-        this.config = new AtomicReference<>(config);
+        this.config = config;
         this.files = new ConfigDirectory(config);
     }
 
     ServerConfig config() {
-        return config.get();
+        return config;
     }
 
     MetricRegistry metrics() {
@@ -94,7 +94,9 @@ final class ServerHost implements Host, AutoCloseable {
 
     /** Lets changed settings take effect, except those of the ports. */
     void adopt(ConfigChange change) {
-        config.updateAndGet(now -> change.config().with(now.ensemble()));
+        synchronized (configLock) {
+            config = change.config().with(config.ensemble());
+        }
         if (!closed) {
             platform().clients().configChanged();
         }
@@ -138,7 +140,9 @@ final class ServerHost implements Host, AutoCloseable {
 
     @Override
     public void ensembleChanged(EnsembleConfig ensemble) {
-        config.updateAndGet(now -> now.with(ensemble));
+        synchronized (configLock) {
+            config = config.with(ensemble);
+        }
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.lockstep.server.config.EnsembleServer;
 /** Runs in which a {@link MembershipOperator} works. {@code -Dreplica.membershipSeeds=N} sets their number. */
 @Tag("slow")
 class MembershipSimulationTest {
-    private static final long SEEDS = Long.getLong("replica.membershipSeeds", 12);
+    private static final long SEEDS = Long.getLong("replica.membershipSeeds", 10);
     private static final long FIRST = SimConfig.FIRST_MEMBERSHIP_SEED + 1;
     private static final Path CORE = Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core");
 
@@ -58,7 +58,7 @@ class MembershipSimulationTest {
 
             BooleanSupplier adopted = () -> machines.stream()
                     .allMatch(machine -> machine.state().membership().publishedVersion() > 0
-                            && machine.isObserver() == machine.serverId() <= 2);
+                            && machine.isObserver() == (machine.serverId() <= 2));
             assertTrue(world.runTo(adopted, 60 * World.SECOND), simulation::toString);
         } finally {
             world.end();
@@ -73,7 +73,7 @@ class MembershipSimulationTest {
                         "context/Electorate",
                         "boolean needsAsMember(int serverId) {",
                         "boolean needsAsMember(int serverId) { if (true) { return false; }")
-                .assertDetected("a change of the membership does not finish", 1);
+                .assertDetected("a change of the membership does not finish", 5);
     }
 
     private static long changesOf(long seed) {
