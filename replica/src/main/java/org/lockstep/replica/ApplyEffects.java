@@ -88,7 +88,9 @@ final class ApplyEffects implements Effect.Apply.Executor {
             parts.incarnation().barrier(slot.position());
         }
         parts.medium.applied(slot.payload().length);
+        parts.pacing.applied(slot.payload().length);
         if (!inView) {
+            parts.catchUpReports.tookIn(slot.payload().length);
             parts.barriers.followed(slot);
             if (!parts.resources.isObserver()) {
                 parts.followed().add(slot);
@@ -109,6 +111,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
         parts.view.begin(view, self());
         parts.medium.setIncarnation(parts.incarnation(), view);
         parts.followed().drop();
+        view.members().forEach(member -> parts.pacing.onAdmitted(member.serverId()));
     }
 
     @Override
@@ -178,7 +181,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
         }
         parts.view.zxidsAreUsedUp(parts.own.inFlightCount(), parts.core());
         parts.followed().flush();
-        if (parts.own.hasNext()) {
+        if (parts.own.hasNext() && !parts.pacing.isWaiting()) {
             parts.incarnation().scheduleTurn(); // the next batch may have waited for what is applied now
         }
     }

@@ -1,10 +1,12 @@
 package org.lockstep.replica;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.catchup.CatchUpReports;
 import org.lockstep.replica.digest.DigestCheck;
 
 /**
- * Starts checkpoints, digest comparisons and postponed fsyncs, and resumes what waited for them. On the main event
+ * Starts checkpoints, digest comparisons, catch-up reports and postponed fsyncs, and resumes what waited for them. On the main event
  * loop. Timers run until that loop ends, which is after the threads that they need, so each checks for a shutdown.
  */
 @NullMarked
@@ -19,6 +21,16 @@ final class BackgroundWork {
     void startTimers() {
         parts.loop.repeat(parts.fatal.guard("checkpoint timer", this::checkpoint), parts.options.checkpointMillis());
         parts.loop.repeat(parts.fatal.guard("digest timer", this::compareDigests), DigestCheck.INTERVAL_MILLIS);
+        parts.loop.repeat(parts.fatal.guard("catch-up timer", this::paceCatchUp), CatchUpReports.INTERVAL_MILLIS);
+    }
+
+    private void paceCatchUp() {
+        parts.pacing.tick();
+        ViewRecord decided = parts.core().decided();
+        if (isRunning() && decided != null) {
+            parts.catchUpReports.tick(
+                    parts.role.get().servesClients(), parts.core().isVoterFarBehind(), decided.members(), parts.core().self().serverId());
+        }
     }
 
     /** Begins a checkpoint as soon as no slot is half applied, unless one is under way. */

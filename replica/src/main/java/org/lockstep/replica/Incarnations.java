@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.BaseTransfers;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.catchup.StateTransfers;
+import org.lockstep.replica.catchup.TransferHolds;
 import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.Membership;
@@ -56,6 +57,7 @@ final class Incarnations {
         Incarnation created = new Incarnation(parts, core, followed, skewLog);
         current = created;
         parts.role.reset();
+        parts.catchUpReports.reset();
         parts.settings.setCore(core);
         parts.settings.enter(found.decided());
         parts.logEffects.useInstalled(found.installed());
@@ -66,8 +68,9 @@ final class Incarnations {
     }
 
     private void begin(Incarnation created, @Nullable Transport connections) {
+        TransferHolds holds = new TransferHolds(parts.loop, parts.medium::hold, parts.pacing::appliedBytes, parts.options.logKeptBytes());
         StateTransfers states = new StateTransfers(
-                parts.loop, parts.resources, parts.medium::hold, parts.lostWrites, this::stateReceived, stream -> {
+                parts.loop, parts.resources, holds, parts.catchUpReports::tookIn, parts.lostWrites, this::stateReceived, stream -> {
                     created.core().stateNotFetched(stream);
                     created.scheduleTurn();
                 });

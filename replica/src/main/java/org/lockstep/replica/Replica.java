@@ -109,22 +109,4 @@ public final class Replica {
     public void fail(String what, Throwable cause) {
         parts.fatal.onFatal(what, cause);
     }
-
-    // TRANSITIONAL
-    public org.lockstep.ensemble.core.ViewRecord view() { return status().view(); }
-    public org.lockstep.ensemble.core.ViewRecord decided() { return status().decided(); }
-    public Position applied() { return status().applied(); }
-    public org.lockstep.ensemble.core.Standing standing() { return status().standing(); }
-    public boolean hears(int serverId) { return status().hears(serverId); }
-    public boolean hasLoneRequests() { return status().hasLoneRequests(); }
-    public org.lockstep.replica.disk.FlushWatch flushWatch() { return status().flushWatch(); }
-    public org.lockstep.ensemble.core.SharedSettings settings() { return configuration().inForce(); }
-    public void configure(org.lockstep.ensemble.core.SharedSettings wanted, org.lockstep.ensemble.core.ServerSettings.Activation activation) { configuration().configure(wanted, activation); }
-    public void announce(String key, String value) { configuration().announce(key, value); }
-    public org.lockstep.ensemble.core.ServerSettings announced(int serverId) { return configuration().announced(serverId); }
-    public void setNoteListener(java.util.function.BiConsumer<Integer, byte[]> listener) { notes().setListener(listener); }
-    public void whenWhole(Runnable task) { requests().whenWhole(task); }
-    public void submit(Pending pending, int opcode, long sessionId, int attach, int cxid, byte[] ids, byte[] body, int offset, int length) { requests().submit(pending, opcode, sessionId, attach, cxid, ids, body, offset, length); }
-    public void leave(Runnable done) { shutdown().leave(done); }
-    public void stop() throws InterruptedException { shutdown().stop(); }
 }

@@ -5,6 +5,8 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.catchup.CatchUpPacing;
+import org.lockstep.replica.catchup.CatchUpReports;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.catchup.Notes;
 import org.lockstep.replica.clock.EnsembleClock;
@@ -60,6 +62,8 @@ final class ReplicaParts {
     final OrderCopies copies;
     final HeldRequest held;
     final Replay replay;
+    final CatchUpPacing pacing;
+    final CatchUpReports catchUpReports;
 
     ReplicaParts(
             MainLoop loop,
@@ -129,6 +133,9 @@ final class ReplicaParts {
                 incarnations::startOver,
                 metrics.stats,
                 fatal);
+        pacing = new CatchUpPacing(loop, () -> incarnation().scheduleTurn());
+        catchUpReports = new CatchUpReports(notes, loop::nanoTime);
+        notes.setCatchUpListener(pacing::onReport);
         log.holdBackWhile(() -> medium.isBehind() || replay.isUnderWay() || incarnation().isBehind());
     }
 

@@ -158,7 +158,7 @@ final class RequestIntake implements RequestOrder {
             return; // earlier batches may have to be sent again first, or their clients are about to be dropped
         }
         OwnBatches own = parts.own;
-        while (own.hasNext() && core.mayTakeMore() && !parts.view.zxidsAreUsedUp(own.inFlightCount(), core)) {
+        while (own.hasNext() && core.mayTakeMore() && !parts.view.zxidsAreUsedUp(own.inFlightCount(), core) && parts.pacing.tryPass()) {
             core.submit(own.takeNext());
         }
     }

@@ -53,7 +53,7 @@ final class SettingsWatch {
         this.startNanos = startNanos;
         this.levelReached = levelReached;
         configure();
-        replica.announce(MAX_UNSYNCED_KEY, Integer.toString(config.get().maxUnsyncedMillis()));
+        replica.configuration().announce(MAX_UNSYNCED_KEY, Integer.toString(config.get().maxUnsyncedMillis()));
     }
 
     private void configure() {
@@ -61,14 +61,14 @@ final class SettingsWatch {
         FeatureLevelConfig level = now.featureLevel();
         boolean waited = System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(level.delayMillis());
         Activation automatic = waited ? Activation.READY : Activation.WAITING;
-        replica.configure(now.sharedSettings(), level.automatic() ? automatic : Activation.REQUESTED);
+        replica.configuration().configure(now.sharedSettings(), level.automatic() ? automatic : Activation.REQUESTED);
     }
 
     /** To be called every {@link #INTERVAL_MILLIS}. */
     void check() {
         configure();
         levelReached.accept(replica.state().featureLevel());
-        if (replica.decided() == null) {
+        if (replica.status().decided() == null) {
             return;
         }
         SettingsStatus status = status(config.get(), replica);
@@ -79,12 +79,12 @@ final class SettingsWatch {
     static SettingsStatus status(ServerConfig config, Replica replica) {
         List<Integer> serverIds =
                 config.ensemble().servers().stream().map(server -> server.id()).toList();
-        return SettingsStatus.of(replica.settings(), serverIds, replica::announced, maxUnsyncedMillis(config, replica));
+        return SettingsStatus.of(replica.configuration().inForce(), serverIds, replica.configuration()::announced, maxUnsyncedMillis(config, replica));
     }
 
     private static int maxUnsyncedMillis(ServerConfig config, Replica replica) {
         return config.ensemble().voterIds().stream()
-                .map(replica::announced)
+                .map(replica.configuration()::announced)
                 .filter(Objects::nonNull)
                 .map(settings -> settings.details().getOrDefault(MAX_UNSYNCED_KEY, ""))
                 .filter(text -> text.matches("[0-9]{1,9}"))
@@ -94,7 +94,7 @@ final class SettingsWatch {
     }
 
     private void logChanges(SharedSettings inForce) {
-        ViewRecord newest = replica.decided();
+        ViewRecord newest = replica.status().decided();
         if (newest == null || newest.featureLevel() != inForce.featureLevel()) {
             return; // an empty or lagging server does not know yet what is in force
         }

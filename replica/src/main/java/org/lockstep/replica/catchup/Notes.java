@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What servers tell each other outside the log: monitoring data and session reports. A note may be lost. Each goes as the
+ * What servers tell each other outside the log: monitoring data, session reports and catch-up rates. A note may be lost. Each goes as the
  * head of a bulk stream, so it neither waits for slots nor keeps them waiting. On the main event loop.
  */
 public final class Notes {
@@ -20,11 +20,14 @@ public final class Notes {
     private static final byte MARK = -1;
     /** The first byte of a note that holds a session report. Monitoring uses 0 and 1, and ignores other notes. */
     private static final byte SESSION_REPORT = 2;
+    /** The first byte of a note in which a returning voter says how fast it catches up. */
+    private static final byte CATCH_UP_RATE = 3;
     private static final Logger LOG = LoggerFactory.getLogger(Notes.class);
 
     private Transport transport;
     private BiConsumer<Integer, byte[]> listener = (serverId, note) -> { };
     private Consumer<byte[]> sessionReportListener = report -> { };
+    private BiConsumer<Integer, Long> catchUpListener = (serverId, bytesPerSecond) -> { };
 
     /** An incarnation begins, with these connections; null for a server that is alone. */
     void begin(Transport connections) {
@@ -41,6 +44,14 @@ public final class Notes {
 
     public void sendSessionReport(int serverId, byte[] report) {
         send(serverId, ByteBuffer.allocate(1 + report.length).put(SESSION_REPORT).put(report).array());
+    }
+
+    public void setCatchUpListener(BiConsumer<Integer, Long> newListener) {
+        catchUpListener = newListener;
+    }
+
+    void sendCatchUpRate(int serverId, long bytesPerSecond) {
+        send(serverId, ByteBuffer.allocate(1 + Long.BYTES).put(CATCH_UP_RATE).putLong(bytesPerSecond).array());
     }
 
     /** To a server that cannot be reached it is lost. */
@@ -63,6 +74,8 @@ public final class Notes {
     void hear(int serverId, byte[] head) {
         if (head.length > 1 && head[1] == SESSION_REPORT) {
             sessionReportListener.accept(Arrays.copyOfRange(head, 2, head.length));
+        } else if (head.length == 2 + Long.BYTES && head[1] == CATCH_UP_RATE) {
+            catchUpListener.accept(serverId, ByteBuffer.wrap(head).getLong(2));
         } else {
             listener.accept(serverId, Arrays.copyOfRange(head, 1, head.length));
         }

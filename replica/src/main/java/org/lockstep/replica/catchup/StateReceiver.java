@@ -2,6 +2,7 @@ package org.lockstep.replica.catchup;
 
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.replica.disk.LostWrites;
@@ -33,6 +34,7 @@ final class StateReceiver implements BulkReceiver {
     private final Executor writer;
     private final Opener opener;
     private final Stream stream;
+    private final IntConsumer received;
     private final Outcome outcome;
     private final StallDetector stalls;
     private final PartReader parts = new PartReader(PART_BYTES_MAX);
@@ -40,11 +42,12 @@ final class StateReceiver implements BulkReceiver {
     private IncomingState state;
     private boolean over;
 
-    StateReceiver(MainLoop loop, Executor writer, Opener opener, Stream stream, Outcome outcome) {
+    StateReceiver(MainLoop loop, Executor writer, Opener opener, Stream stream, IntConsumer received, Outcome outcome) {
         this.loop = loop;
         this.writer = writer;
         this.opener = opener;
         this.stream = stream;
+        this.received = received;
         this.outcome = outcome;
         this.stalls = new StallDetector(loop);
     }
@@ -61,6 +64,7 @@ final class StateReceiver implements BulkReceiver {
         }
         try {
             List<byte[]> whole = parts.take(chunk);
+            received.accept(chunk.length);
             stalls.workBegins();
             writer.execute(() -> write(whole));
         } catch (MalformedMessageException e) {

@@ -20,6 +20,7 @@ final class StateSender implements BulkSender.Listener {
     private final Executor reader;
     private final OutgoingState export;
     private final int followerId;
+    private final TransferHolds.Hold hold;
     private final Consumer<StateSender> over;
     private final PartWriter chunks = new PartWriter();
     private BulkSender sender;
@@ -28,11 +29,13 @@ final class StateSender implements BulkSender.Listener {
     private boolean ended;
 
     /** @param over runs when it has come to an end, good or bad, and the export is closed */
-    StateSender(MainLoop loop, Executor reader, OutgoingState export, int followerId, Consumer<StateSender> over) {
+    StateSender(MainLoop loop, Executor reader, OutgoingState export, int followerId, TransferHolds.Hold hold,
+            Consumer<StateSender> over) {
         this.loop = loop;
         this.reader = reader;
         this.export = export;
         this.followerId = followerId;
+        this.hold = hold;
         this.over = over;
     }
 
@@ -45,6 +48,7 @@ final class StateSender implements BulkSender.Listener {
 
     private void add(byte[] part) {
         chunks.add(part, part.length);
+        hold.sent(part.length);
     }
 
     @Override
@@ -101,6 +105,7 @@ final class StateSender implements BulkSender.Listener {
         if (!ended) {
             ended = true;
             reader.execute(export::close);
+            hold.transferEnded();
             over.accept(this);
         }
     }

@@ -4,7 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.Effect;
@@ -28,8 +28,6 @@ public final class StateTransfers {
     private static final int CHUNK_BYTES = 64 << 10;
     /** By how much the file of the state may grow for the sake of one that copies it. */
     private static final long GROWTH_BYTES_MAX = 4L << 30;
-    /** So long the log is kept for a follower that has the state and comes for the rest. */
-    private static final long HOLD_MILLIS = 60_000;
     private static final long RETRY_MILLIS = 1000;
     /** No subscription has this number: the copy is for one that is to join. */
     private static final long TO_JOIN = Long.MAX_VALUE;
@@ -40,7 +38,8 @@ public final class StateTransfers {
 
     private final MainLoop loop;
     private final StateCopies copies;
-    private final Function<Position, Runnable> keepLog;
+    private final TransferHolds holds;
+    private final IntConsumer received;
     private final LongConsumer notFetched;
     private final LostWrites lostWrites;
     private final StateTaken taken;
@@ -63,15 +62,16 @@ public final class StateTransfers {
     }
 
     /**
-     * @param keepLog keeps what follows a place in the log, until its answer is run
+     * @param received is told the size of each chunk of a state that arrives
      * @param lostWrites what this server knows of them, for those who copy its state
      * @param notFetched is told the stream of a state that was asked for and has not come
      */
-    public StateTransfers(MainLoop loop, StateCopies copies, Function<Position, Runnable> keepLog, LostWrites lostWrites,
+    public StateTransfers(MainLoop loop, StateCopies copies, TransferHolds holds, IntConsumer received, LostWrites lostWrites,
             StateTaken taken, LongConsumer notFetched) {
         this.loop = loop;
         this.copies = copies;
-        this.keepLog = keepLog;
+        this.holds = holds;
+        this.received = received;
         this.notFetched = notFetched;
         this.lostWrites = lostWrites;
         this.taken = taken;
@@ -152,11 +152,7 @@ public final class StateTransfers {
         }
         Position at = Positions.ofMark(export.mark());
         LOG.info("Starting a state transfer to server {}, as of {}", follower.serverId(), at);
-        Runnable release = keepLog.apply(at);
-        StateSender sender = new StateSender(loop, mover, export, follower.serverId(), ended -> {
-            senders.remove(ended);
-            loop.schedule(release, HOLD_MILLIS);
-        });
+        StateSender sender = new StateSender(loop, mover, export, follower.serverId(), holds.hold(at), senders::remove);
         senders.add(sender);
         sender.start(transport.openBulk(follower.serverId(), head.encode(), sender), lostWrites);
         return true;
@@ -170,7 +166,7 @@ public final class StateTransfers {
         }
         LOG.info("Copying the state of server {}", from.serverId());
         arriving = true;
-        receiver = new StateReceiver(loop, mover, copies::importState, stream, (mark, lost) -> {
+        receiver = new StateReceiver(loop, mover, copies::importState, stream, received, (mark, lost) -> {
             if (mark == null) {
                 failed(asked);
             } else if (!over && fetching == asked) {

@@ -76,7 +76,7 @@ public final class LogRetention {
      * @param complete whether all voters are in the view, or nothing is to be kept for the others
      * @param alone whether nobody else is in the view
      * @param needed the place behind which followers may still ask; null for none
-     * @param holds places behind which somebody is copying a state: these are kept whatever it takes, for a while
+     * @param holds places behind which somebody is copying a state: these are kept until their holders let go
      */
     public Position floor(boolean complete, boolean alone, Position needed, Collection<Position> holds) {
         Position recent = alone ? latest.getLast() : latest.getFirst();

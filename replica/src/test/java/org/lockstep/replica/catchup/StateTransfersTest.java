@@ -51,7 +51,8 @@ class StateTransfersTest {
             state.beginView(1, 0);
             store.write(state.freeze(Positions.toMark(Position.beginOf(1))));
             StateExport export = store.export(1024, 1 << 20);
-            StateTransfers transfers = new StateTransfers(loop, new OneExport(export), from -> () -> {}, LostWrites.decode(null),
+            StateTransfers transfers = new StateTransfers(loop, new OneExport(export), 
+                    new TransferHolds(loop, from -> () -> {}, () -> 0, 0), bytes -> {}, LostWrites.decode(null),
                     (at, lost) -> {}, stream -> {});
             transfers.start(new DeafTransport());
             loop.runAndWait(() -> transfers.send(new MemberId(2, new UUID(2, 0), 1),

@@ -70,7 +70,7 @@ final class CheckedOrder implements InvocationHandler {
 
     private Runnable checkedDelivery(Runnable after) {
         return () -> {
-            replica.whenWhole(() -> simulation.checker().applied(machine, replica.applied(), replica.state()));
+            replica.requests().whenWhole(() -> simulation.checker().applied(machine, replica.status().applied(), replica.state()));
             after.run();
         };
     }
@@ -79,7 +79,7 @@ final class CheckedOrder implements InvocationHandler {
         if (opcode == OpCode.SYNC) {
             return onSuccess(() -> {
                 if (simulation.settings().policyOf(replica.state().lastZxid()) == FsyncPolicy.WRITE_BARRIER) {
-                    syncs.put(xid, replica.applied());
+                    syncs.put(xid, replica.status().applied());
                 }
             }, pending);
         }

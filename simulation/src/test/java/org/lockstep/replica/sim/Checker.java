@@ -39,6 +39,7 @@ final class Checker {
     /** When each successful write was acknowledged, by zxid. */
     private final TreeMap<Long, Long> writes = new TreeMap<>();
     private long syncedZxid;
+    private final Map<Long, ViewRecord> views = new HashMap<>();
     private long acknowledged;
     private long barriers;
     private long expiries;
@@ -84,6 +85,12 @@ final class Checker {
         }
     }
 
+    /** Two different views with one id would mean that the ensemble has split. */
+    void installed(ViewRecord view) {
+        ViewRecord other = views.putIfAbsent(view.viewId(), view);
+        require(other == null || other.equals(view), "two views have the same id: %s and %s", other, view);
+    }
+
     /** A voter says what it has promised or accepted: its disk knows that already. */
     void said(Machine machine, Message message) {
         if (message instanceof Message.Promise promise) {
@@ -111,7 +118,7 @@ final class Checker {
     /** A state is written that stands at {@code at}. In a view the log has flushed all of that: else a power loss parts the two. */
     void checkpointed(Machine machine, Position at) {
         LogDisk disk = machine.disk();
-        boolean isMember = machine.replica().view() != null && at.viewId() == disk.installed.viewId();
+        boolean isMember = machine.replica().status().view() != null && at.viewId() == disk.installed.viewId();
         require(!isMember || disk.tail.isEmpty() || disk.tail.firstKey().compareTo(at) > 0,
                 "server %d writes its state as of %s, and has not flushed its log", machine.serverId(), at);
     }

@@ -28,6 +28,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
         SEGMENTS(20, SimConfig.FIRST_SEGMENTS_SEED),
         FRONTEND(100),
         STANDBY(200, SimConfig.FIRST_STANDBY_SEED),
+        MEMBERSHIP(100, SimConfig.FIRST_MEMBERSHIP_SEED),
         LASTING_FAULTS(300),
         STANDBY_POWER_LOSS(20),
         RETURNING_VOTER(3);

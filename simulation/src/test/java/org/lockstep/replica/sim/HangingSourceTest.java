@@ -67,6 +67,6 @@ class HangingSourceTest {
 
     private static int membersAt(Simulation simulation, int id) {
         Machine machine = simulation.machine(id);
-        return machine.isUp() && machine.replica().view() != null ? machine.replica().view().members().size() : 0;
+        return machine.isUp() && machine.replica().status().view() != null ? machine.replica().status().view().members().size() : 0;
     }
 }

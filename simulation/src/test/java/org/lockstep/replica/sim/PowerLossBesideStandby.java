@@ -30,7 +30,7 @@ final class PowerLossBesideStandby {
         Machine frozen = simulation.machine(3 - powerless.serverId());
         simulation.network().setDistance(3, 10 * MILLI);
         require(
-                world.runTo(() -> powerless.replica().view().members().size() == 2, 60 * SECOND),
+                world.runTo(() -> powerless.replica().status().view().members().size() == 2, 60 * SECOND),
                 "the distant server stays in the view");
         world.runUntil(world.now() + 2 * SECOND + world.random().nextLong(SECOND));
 

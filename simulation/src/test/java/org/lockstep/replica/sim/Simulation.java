@@ -26,6 +26,7 @@ final class Simulation {
     private final WallClocks wallClocks;
     private final Nemesis nemesis;
     private final SimSettings settings;
+    private final MembershipOperator operator;
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
     private long demotions;
@@ -51,6 +52,7 @@ final class Simulation {
         this.wallClocks = new WallClocks(this);
         this.nemesis = new Nemesis(this);
         this.settings = new SimSettings(this, config);
+        this.operator = new MembershipOperator(this);
         this.machines = new Machine[config.servers() + 1];
         for (int id = 1; id < machines.length; id++) {
             machines[id] = new Machine(this, config, id);
@@ -95,6 +97,10 @@ final class Simulation {
 
     SimSettings settings() {
         return settings;
+    }
+
+    MembershipOperator operator() {
+        return operator;
     }
 
     int servers() {
@@ -150,6 +156,7 @@ final class Simulation {
         begin();
         nemesis.start();
         settings.start();
+        operator.start();
         world.runUntil(config.calmNanos());
         calm();
         world.runUntil(config.endNanos());
@@ -158,7 +165,7 @@ final class Simulation {
         finish();
         wallClocks.requireOneTime(counted());
         divergence.runTies();
-        return new Result(world.hash(), checker.acknowledged(), machines[1].replica().applied().viewId(), checker.barriers(),
+        return new Result(world.hash(), checker.acknowledged(), machines[1].replica().status().applied().viewId(), checker.barriers(),
                 checker.expiries(), copies());
     }
 
@@ -236,22 +243,26 @@ final class Simulation {
     }
 
     private boolean isViewOfAll() {
-        ViewRecord view = machines[1].isUp() ? machines[1].replica().view() : null;
+        ViewRecord view = machines[1].isUp() ? machines[1].replica().status().view() : null;
         return view != null && view.members().size() == config.voters()
                 && view.members().stream().allMatch(member -> machines[member.serverId()].isUp()
-                        && view.equals(machines[member.serverId()].replica().view()));
+                        && view.equals(machines[member.serverId()].replica().status().view()));
     }
 
     /** The machines that must work in the end. */
     private List<Machine> counted() {
-        return Arrays.stream(machines).skip(1).filter(machine -> !config.isLeftOut(machine.serverId())).toList();
+        return Arrays.stream(machines).skip(1).filter(machine -> !config.isLeftOut(machine.serverId()))
+                .filter(machine -> operator.lists(machine.serverId())).toList();
     }
 
     /** All voters are in one view, but for one that cannot be, and every server serves that can. */
     boolean isWhole() {
-        ViewRecord view = machines[1].isUp() ? machines[1].replica().view() : null;
+        if (config.changesMembership()) {
+            return operator.isWhole();
+        }
+        ViewRecord view = machines[1].isUp() ? machines[1].replica().status().view() : null;
         if (config.lasting() == SimConfig.Lasting.BROKEN_LINK && view == null && machines[config.voters()].isUp()) {
-            view = machines[config.voters()].replica().view();
+            view = machines[config.voters()].replica().status().view();
         }
         int missing = config.lasting() == SimConfig.Lasting.NOTHING ? 0 : 1;
         if (view == null || view.members().size() < config.voters() - missing) {
@@ -260,7 +271,7 @@ final class Simulation {
         for (Machine machine : counted()) {
             SimFrontend frontend = machine.frontend();
             boolean isMember = view.members().stream().anyMatch(member -> member.serverId() == machine.serverId());
-            if (frontend == null || !frontend.isServing() || isMember && !view.equals(machine.replica().view())) {
+            if (frontend == null || !frontend.isServing() || isMember && !view.equals(machine.replica().status().view())) {
                 return false;
             }
         }
@@ -278,7 +289,7 @@ final class Simulation {
 
     /** Every session has ended, and all states are the same. */
     private boolean isQuiet() {
-        long digest = machines[1].state().digest();
+        long digest = counted().get(0).state().digest();
         return counted().stream().map(Machine::state)
                 .allMatch(state -> state.sessionCount() == 0 && state.digest() == digest);
     }

@@ -60,7 +60,7 @@ final class WriteProbe {
             return false;
         }
         byte[] ids = Identities.NONE.encoded();
-        machine.replica().submit(reply -> applied.run(), OpCode.MARKER, 0, 0, 0, ids, body, 0, body.length);
+        machine.replica().requests().submit(reply -> applied.run(), OpCode.MARKER, 0, 0, 0, ids, body, 0, body.length);
         return true;
     }
 

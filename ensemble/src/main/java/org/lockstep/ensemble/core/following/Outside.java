@@ -346,6 +346,10 @@ public final class Outside {
         return isObserver() || !context.electorate.isToVote(context.self.serverId());
     }
 
+    public boolean isVoterFarBehind() {
+        return !onlyFollows() && follower.feederId() != Peers.NOBODY && !follower.isNear();
+    }
+
     public int feederId() {
         return follower.feederId();
     }

@@ -320,6 +320,11 @@ public final class EnsembleMember {
         return lifecycle.active() != null && lifecycle.active().isWedged() && !lifecycle.active().isCutOff();
     }
 
+    /** Whether this voter follows a member, and is too far behind to ask for admission. */
+    public boolean isVoterFarBehind() {
+        return lifecycle.outside() != null && lifecycle.outside().isVoterFarBehind();
+    }
+
     /** How often {@link #tick} is to be called. */
     public int tickMillis() {
         return context.options.lag().isEnabled() ? LAG_TICK_MILLIS : TICK_MILLIS;

@@ -1,0 +1,72 @@
+package org.lockstep.replica.catchup;
+
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.replica.loop.MainLoop;
+
+/**
+ * Keeps the log after a state that another server is copying, because that server needs it next. The log may grow by a
+ * fixed allowance plus twice the size of the state, which suffices under {@link CatchUpPacing}. A server that needs
+ * more copies a newer state. On the main event loop.
+ */
+@NullMarked
+public final class TransferHolds {
+    /** What the writers can add before they are slowed. */
+    private static final long HEADROOM_BYTES = 256L << 20;
+    /** How long the other server has to fetch the log once the transfer has ended. */
+    private static final long AFTER_TRANSFER_NANOS = 60_000_000_000L;
+
+    private static final long CHECK_MILLIS = 250;
+
+    private final MainLoop loop;
+    private final Function<Position, Runnable> keepLog;
+    private final LongSupplier appliedBytes;
+    private final long allowanceBytes;
+
+    /**
+     * @param keepLog keeps the log after a position, until its result is run
+     * @param appliedBytes the size of all slots applied so far
+     */
+    public TransferHolds(
+            MainLoop loop, Function<Position, Runnable> keepLog, LongSupplier appliedBytes, long logKeptBytes) {
+        this.loop = loop;
+        this.keepLog = keepLog;
+        this.appliedBytes = appliedBytes;
+        this.allowanceBytes = logKeptBytes + HEADROOM_BYTES;
+    }
+
+    Hold hold(Position from) {
+        Hold hold = new Hold(keepLog.apply(from));
+        hold.check();
+        return hold;
+    }
+
+    /** The hold of one transfer. */
+    final class Hold {
+        private final Runnable release;
+        private long limitBytes = appliedBytes.getAsLong() + allowanceBytes;
+        private long endsAt = Long.MAX_VALUE;
+
+        private Hold(Runnable release) {
+            this.release = release;
+        }
+
+        void sent(int stateBytes) {
+            limitBytes += 2L * stateBytes;
+        }
+
+        void transferEnded() {
+            endsAt = loop.nanoTime() + AFTER_TRANSFER_NANOS;
+        }
+
+        private void check() {
+            if (appliedBytes.getAsLong() > limitBytes || loop.nanoTime() > endsAt) {
+                release.run();
+            } else {
+                loop.schedule(this::check, CHECK_MILLIS);
+            }
+        }
+    }
+}

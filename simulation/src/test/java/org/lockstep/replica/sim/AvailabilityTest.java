@@ -1,0 +1,102 @@
+package org.lockstep.replica.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.replica.sim.FaultSearch.Mode;
+
+/** Whole servers stay available while faults last. {@code -Dreplica.livenessSeeds=N} sets the number of runs. */
+@Tag("slow")
+class AvailabilityTest {
+    private static final long SEEDS = Long.getLong("replica.livenessSeeds", 30);
+    private static final String CORE = "ensemble/src/main/java/org/lockstep/ensemble/core";
+    private static final String NO_WRITES = "no write completes for";
+
+    /** A safeguard, the text that removes it, the violation that must follow, and where the search starts. */
+    enum Removed {
+        ADAPTIVE_DEADLINES(
+                Mode.LASTING_FAULTS,
+                CORE + "/context/Rules",
+                "waitsForNeededServers() {\n        return true;",
+                "waitsForNeededServers() { return false;",
+                NO_WRITES,
+                1),
+        SLOW_SPARE_JOINS(
+                Mode.LASTING_FAULTS,
+                CORE + "/context/Rules",
+                "slowSpareAsksToJoin() {\n        return true;",
+                "slowSpareAsksToJoin() { return false;",
+                NO_WRITES,
+                1),
+        HUNG_DISK_IS_REPLACED(
+                Mode.LASTING_FAULTS,
+                CORE + "/election/LagWatch",
+                "private boolean hasHungDisk(int rank) {",
+                "private boolean hasHungDisk(int rank) { if (true) { return false; }",
+                NO_WRITES,
+                1),
+        BLANK_DISK_HAS_NO_VOTE(
+                Mode.LASTING_FAULTS,
+                CORE + "/context/Peers",
+                "now) && electorate.counts(peer.member) ? 1 : 0",
+                "now) && electorate.counts(peer.serverId) ? 1 : 0",
+                "serves without a majority",
+                1),
+        PINGS_NEED_A_LEASE(
+                Mode.LASTING_FAULTS,
+                "replica/src/main/java/org/lockstep/replica/FreshReads",
+                "isCertainlyMember() {",
+                "isCertainlyMember() { if (true) { return true; }",
+                "expires \\d+ ms after an answer",
+                1),
+        CUT_COUNTS_THE_STANDBY(
+                Mode.STANDBY_POWER_LOSS,
+                CORE + "/context/Rules",
+                "countsCopies() {\n        return true;",
+                "countsCopies() { return false;",
+                "which the standby had applied",
+                1),
+        WRITERS_ARE_SLOWED(
+                Mode.RETURNING_VOTER,
+                "replica/src/main/java/org/lockstep/replica/RequestIntake",
+                "parts.pacing.tryPass()",
+                "true",
+                "the voter is not back",
+                1);
+
+        private final FaultSearch search;
+        private final String violation;
+        private final long firstSeed;
+
+        Removed(Mode mode, String file, String original, String faulty, String violation, long firstSeed) {
+            Path path = Path.of("..", file);
+            this.search = new FaultSearch(mode, path.getParent(), path.getFileName().toString(), original, faulty);
+            this.violation = violation;
+            this.firstSeed = firstSeed;
+        }
+    }
+
+    @Test
+    void writesCompleteWhileFaultsLast() {
+        LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
+            LastingFaults faults = new LastingFaults(seed, null);
+            assertDoesNotThrow(faults::run, "seed " + seed + ": " + faults);
+        });
+    }
+
+    @Test
+    void aVoterReturnsUnderMoreWritesThanItCanFollow() {
+        assertDoesNotThrow(() -> ReturningVoter.run(1));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theSimulatorFindsTheLossOf(Removed safeguard) throws Exception {
+        safeguard.search.assertDetected(safeguard.violation, safeguard.firstSeed);
+    }
+}
