@@ -12,8 +12,10 @@ import org.lockstep.bench.SlowFsync;
 @NullMarked
 public final class GapTrial {
     private static final int WARMUP_MILLIS = 1000;
-    /** A new Lockstep ensemble tolerates pauses for six seconds, which would hide a needless view change. */
-    private static final int MATURE_MILLIS = 6500;
+    /** How long an ensemble runs before the fault. */
+    private static final int AGE_MILLIS = 4000;
+    /** Lockstep derives its lag timeout from the last eight seconds, so its start must be longer ago than that. */
+    private static final int MATURE_AGE_MILLIS = 10_000;
 
     private static final int SHORT_PAUSE_MILLIS = 300;
     private static final int DEMOTING_PAUSE_MILLIS = 500;
@@ -77,7 +79,7 @@ public final class GapTrial {
         for (SlowFsync disk : disks) {
             disk.setMillis(trial.delayMillis());
         }
-        awaitMaturity(writers);
+        settle(writers);
         for (int server = 0; server < Trio.SIZE; server++) {
             requireDelayed(server);
         }
@@ -96,7 +98,7 @@ public final class GapTrial {
             slowSpareDisk();
         }
         trio.demoteSpare(DEMOTING_PAUSE_MILLIS);
-        awaitMaturity(writers);
+        settle(writers);
         check(trio.isSpareOnStandby(), "the slow server has not stayed on standby");
         return measure(writers, () -> trio.terminate(trio.victim()));
     }
@@ -113,7 +115,7 @@ public final class GapTrial {
     /** The spare is pinned to standby, because a healthy one would return by itself. */
     private Result hangDisk(Writers writers) throws IOException {
         Trio.require("the pinned server goes on standby", trio::isSpareOnStandby);
-        awaitMaturity(writers);
+        settle(writers);
         check(trio.isSpareOnStandby(), "the pinned server has not stayed on standby");
         return measure(writers, () -> {
             disks.get(trio.victim()).setMillis(Integer.MAX_VALUE);
@@ -130,10 +132,11 @@ public final class GapTrial {
         Trio.require("an fsync of server " + (server + 1) + " is delayed", disks.get(server)::hasDelayed);
     }
 
-    /** Also ends the gaps that the setup has caused. */
-    private void awaitMaturity(Writers writers) throws IOException {
+    /** Lets the ensemble get old enough, and forgets the gaps that the setup has caused. */
+    private void settle(Writers writers) throws IOException {
         int ageMillis = (int) ((System.nanoTime() - startNanos) / 1_000_000);
-        Sleep.millis(Math.max(0, MATURE_MILLIS - SETTLE_MILLIS - ageMillis));
+        boolean hingesOnLagTimeout = trio.isLockstep() && (trial == Trial.SLOW_DISKS || trial == Trial.HUNG_DISK);
+        Sleep.millis(Math.max(0, (hingesOnLagTimeout ? MATURE_AGE_MILLIS : AGE_MILLIS) - SETTLE_MILLIS - ageMillis));
         writers.awaitFirstWrite();
         writers.takeLongestGapMillis();
         Sleep.millis(SETTLE_MILLIS);
