@@ -9,8 +9,8 @@ readonly MODELS
 readonly MEGABYTES=${MODEL_MEGABYTES:-4000}
 # These passes of -O2 double the compile time of a verifier and do not make it faster.
 readonly FAST="-O2 -fno-tree-pre -fno-gcse -fno-tree-vrp -fno-code-hoisting -fno-schedule-insns2 -fno-thread-jumps -fno-tree-vectorize"
-# Partial-order reduction and state compression cost time, and save next to nothing in these models.
-readonly VERIFIER=(-DSAFETY -DNOFAIR -DNOREDUCE -DNOCOMP -DMEMLIM="$MEGABYTES")
+# Partial-order reduction and state compression slow a full search down, and save next to nothing in these models.
+readonly FULL_SEARCH=(-DNOREDUCE -DNOCOMP)
 
 # What is searched to the end. VIEWS, MEMBERS and so on are explained in the models; -DMODEL names one other than lockstep.pml.
 readonly SOUND=(
@@ -64,10 +64,10 @@ readonly BUGS=(
     "CUT_BELOW_EVERY_MARK         standby dropped"
     "STAGED_CUT_NO_SOURCE         standby stuck -DSTART=2"
     "FOLLOWS_PAST_CUT             standby passed -DBALLOTS=1"
-    "STAGES_BEHIND_STATE          standby passed -DBALLOTS=1"
-    "SOURCE_FORGETS_CUT           standby passed -DSTART=1"
-    "JOINS_WITHOUT_PROMISE        standby passed -DSTART=1 -DCRASHES=0"
-    "OLD_OFFER_TAKEN              standby passed -DSTART=1 -DCRASHES=0"
+    "COPIES_PAST_CUT              standby passed -DCRASHES=0 -DSTART=1"
+    "OTHERS_ACCEPT_FIRST          standby passed -DBALLOTS=1"
+    "SOURCE_STATE_UNCHECKED       standby passed -DBALLOTS=1"
+    "SOURCE_BASE_UNCHECKED        standby passed -DCRASHES=0 -DSTART=1"
 )
 
 # What the sound model must be able to reach: else its soundness says nothing.
@@ -131,7 +131,7 @@ search() {
     mkdir -p "$work/$name"
     cd "$work/$name" || exit 1
     spin -a "${last[@]}" "$MODELS/${model#*=}.pml" >spin 2>&1 || fail "$name: spin does not take the model: $(head -n 3 spin)"
-    gcc "${optimise[@]}" -w "${VERIFIER[@]}" -o pan pan.c || fail "$name: the verifier does not compile"
+    gcc "${optimise[@]}" -w -DSAFETY -DNOFAIR -DMEMLIM="$MEGABYTES" -o pan pan.c || fail "$name: the verifier does not compile"
     ./pan -m10000 -w23 >out 2>&1
     cd "$OLDPWD" || exit 1
 }
@@ -141,7 +141,7 @@ must_be_sound() {
     flags_of "$name"
     local level=$FAST
     [[ ${flags[0]} == -DMODEL=membership ]] && level=-O0 # so small that optimizing takes longer than searching
-    search "$name" "$level" "${flags[@]}"
+    search "$name" "$level ${FULL_SEARCH[*]}" "${flags[@]}"
     grep -q 'errors: 0' "$out" || fail "$name: $(grep -m1 'pan:1:' "$out" || tail -n 5 "$out")"
     ! grep -qE 'Search not completed|max search depth too small|out of memory' "$out" || fail "$name: not searched to the end"
     found=$(awk '/states, stored/ { print $1 }' "$out")

@@ -5,6 +5,9 @@
  * Nothing becomes stable after the power loss, so the log is fixed, and a position in it is a number from 1 to END. A proposed view
  * is its cut and its members. One that the surviving member proposes keeps everything, so its cut is END. As in lockstep.pml, a
  * message may be received at any later time, or never. The restart's grace may thus end at any moment.
+ *
+ * lockstep.pml covers the rest of Paxos. Here a cut counts as decidable from its first acceptance on, since a later ballot may
+ * revive it. Further acceptances, and those of a view that keeps everything, would only remove behaviours, and are left out.
  */
 
 #ifndef END        /* the last stable position */
@@ -24,7 +27,8 @@
 #define GATHER 0
 #define STAGE 1
 #define ACCEPT 2
-#define OVER 3
+#define DECIDABLE 3
+#define OVER 4
 
 #define BIT(n) (1 << (n))
 #define IN(n, mask) (((mask) >> (n)) & 1)
@@ -39,17 +43,16 @@ byte applied[3];
 byte saved[3];                 /* its checkpoint is here or later */
 byte staged[3];                /* the ballots whose base it holds, as a bit mask */
 byte promised[3];
-byte accepted[3];              /* the ballot that it accepted last */
+bool hasAcceptedCut[3];
 
 /* Per ballot, from 1. */
 byte phase[BALLOTS + 1];
 byte promises[BALLOTS + 1];    /* whose promises have arrived */
-byte highest[BALLOTS + 1];     /* the highest ballot that one of them had accepted */
+bool findsAccepted[BALLOTS + 1];
 byte lowestMark[BALLOTS + 1];  /* the lowest reported position that is known to reach a member's mark */
 byte cut[BALLOTS + 1];
 byte source[BALLOTS + 1];
 byte members[BALLOTS + 1];     /* who is ready */
-byte value[BALLOTS + 1];       /* the ballot that chose the proposed view */
 
 bool live = true;              /* whether ABSENT is still in the old view */
 byte crashes;
@@ -57,13 +60,14 @@ byte crashes;
 /* Only the assertions read these. */
 byte barrier;                  /* the last completed barrier */
 byte held[BALLOTS + 1];        /* the most that a server had when it promised */
-byte donors;                   /* whose state a member took in exchange for its log */
+byte donors;                   /* whose state a server took in exchange for its log or base */
 
 byte s, b, position;           /* the choices of one step */
-hidden byte i, j, lowestStaged, furthestStaged, has, reported, latest, dropped, stuck, passed, goal;
+hidden byte i, j, lowestStaged, furthestStaged, has, reported, dropped, stuck, passed, goal;
 
 #define IS_LIVE(s) ((s) == ABSENT && live)
-#define CAN_BEGIN(s, v) (IN(s, members[v]) && applied[s] <= cut[v] && (IN(v, staged[s]) || mark[s] >= cut[v]))
+#define HOLDS_BASE(s, v) (IN(v, staged[s]) || mark[s] >= cut[v])
+#define CAN_BEGIN(s, v) (IN(s, members[v]) && applied[s] <= cut[v] && HOLDS_BASE(s, v))
 
 /* Moves the position on to any other, up to the limit. */
 inline upTo(limit) {
@@ -98,7 +102,7 @@ inline inspect(server) {
 inline leave(next) {
     phase[b] = next;
     members[b] = (next == OVER -> 0 : members[b]);
-    source[b] = 0;
+    source[b] = (next == ACCEPT -> source[b] : 0);
     promises[b] = 0;
     held[b] = 0
 }
@@ -120,7 +124,7 @@ inline hearPromise() {
     if
     :: phase[b] == GATHER ->
         promises[b] = promises[b] | BIT(s);
-        highest[b] = MAX(highest[b], accepted[s]);
+        findsAccepted[b] = findsAccepted[b] || hasAcceptedCut[s];
         LOWER(lowestMark[b], mark[s]);
         LOWER(lowestMark[b], formerMark[s]);
         LOWER(lowestMark[b], lowestStaged);
@@ -141,51 +145,41 @@ inline hearPromise() {
 /* Every member had fsynced each completed barrier, so a cut that reaches any member's mark keeps them all. */
 inline choose() {
     if
-    :: highest[b] != 0 ->
-        value[b] = value[highest[b]];
+    :: findsAccepted[b] ->
         cut[b] = 0;
-        leave(ACCEPT)
+        leave(OVER)
 #ifdef BUG_CUT_BELOW_EVERY_MARK
-    :: highest[b] == 0 ->
+    :: !findsAccepted[b] ->
 #else
-    :: highest[b] == 0 && lowestMark[b] != 0 && lowestMark[b] <= cut[b] ->
+    :: !findsAccepted[b] && lowestMark[b] != 0 && lowestMark[b] <= cut[b] ->
 #endif
         dropped = cut[b] < barrier;
         assert(dropped == 0);
-        phase[b] = STAGE
+        phase[b] = STAGE;
+        promises[b] = 0
     :: else ->
-        /* The restart may wait only for a server whose state has replaced a member's log, or for a newer promise. */
+        /* The restart may wait only for a server whose state has replaced a log or base, or for a newer promise. */
         stuck = (donors & promises[b]) == donors;
         for (j : 0 .. 2) {
             inspect(j);
-            stuck = stuck && !(IN(j, promises[b]) && reported > cut[b])
+            stuck = stuck && !(IN(j, promises[b]) && (reported > cut[b] || lowestStaged != 0 && lowestStaged <= cut[b]))
         }
         assert(stuck == 0);
         cut[b] = 0;
         leave(OVER)
     fi;
-    highest[b] = 0;
+    findsAccepted[b] = false;
     lowestMark[b] = 0
 }
 
-#ifdef BUG_JOINS_WITHOUT_PROMISE
 #define IS_OFFERED (phase[b] == STAGE && !IN(s, members[b]))
-#else
-#define IS_OFFERED (phase[b] == STAGE && !IN(s, members[b]) && IN(s, promises[b]))
-#endif
 
-#ifdef BUG_STAGES_BEHIND_STATE
-#define MAY_STAGE true
-#else
-#define MAY_STAGE (applied[s] <= cut[b])
-#endif
-
-/* The source stages first, from what it has itself. */
+/* The source is ready first. It stages nothing if its own log is the base. */
 inline stage() {
     inspect(s);
     if
-    :: MAY_STAGE && (s == source[b] -> has >= cut[b] : IN(source[b], members[b])) ->
-        staged[s] = staged[s] | BIT(b);
+    :: (s == source[b] -> has >= cut[b] : IN(source[b], members[b])) ->
+        staged[s] = (s == source[b] && mark[s] >= cut[b] -> staged[s] : staged[s] | BIT(b));
         members[b] = members[b] | BIT(s)
     :: else
     fi
@@ -196,16 +190,15 @@ inline propose() {
     dropped = cut[b] < held[b];
     assert(dropped == 0);
 #ifdef GOAL_CUT_FROM_COPY
-    goal = source[b] == STANDBY && cut[b] < END && donors != 0;
+    goal = source[b] == STANDBY && donors != 0;
     assert(goal == 0);
 #endif
-    value[b] = b;
     leave(ACCEPT)
 }
 
 /* A copied state replaces the log and, at worst, everything that is staged. */
 inline copyState(donor) {
-    donors = (mark[s] != 0 -> donors | BIT(donor) : donors);
+    donors = (mark[s] != 0 || staged[s] != 0 -> donors | BIT(donor) : donors);
     formerMark[s] = (mark[s] != 0 && promised[s] != 0 -> mark[s] : formerMark[s]);
     mark[s] = 0;
     staged[s] = 0;
@@ -213,36 +206,48 @@ inline copyState(donor) {
     saved[s] = position
 }
 
-#ifdef BUG_OLD_OFFER_TAKEN
+/* The source accepts first, and only if it could still begin the view. */
+#if defined(BUG_OTHERS_ACCEPT_FIRST)
+#define MAY_ACCEPT (s != source[b] || CAN_BEGIN(s, b))
+#elif defined(BUG_SOURCE_STATE_UNCHECKED)
+#define MAY_ACCEPT (s == source[b] && HOLDS_BASE(s, b))
+#elif defined(BUG_SOURCE_BASE_UNCHECKED)
+#define MAY_ACCEPT (s == source[b] && applied[s] <= cut[b])
+#else
+#define MAY_ACCEPT (s == source[b] && CAN_BEGIN(s, b))
+#endif
+
+inline accept() {
+    promise();
+    hasAcceptedCut[s] = true;
+    leave(DECIDABLE)
+}
+
+/* An offer of any ballot may make a joiner copy the source's state. */
+#ifdef BUG_COPIES_PAST_CUT
 #define MAY_COPY_TO_JOIN true
 #else
-#define MAY_COPY_TO_JOIN (promised[s] <= b)
+#define MAY_COPY_TO_JOIN (!hasAcceptedCut[s])
 #endif
 
 #ifdef BUG_FOLLOWS_PAST_CUT
 #define MAY_FOLLOW (live && applied[s] < END)
 #else
-#define MAY_FOLLOW (live && applied[s] < END && staged[s] == 0)
+#define MAY_FOLLOW (live && applied[s] < END && staged[s] == 0 && !hasAcceptedCut[s])
 #endif
 
 /* The state goes back to a checkpoint, and a member replays its fsynced log. */
 inline restart() {
     crashes++;
     live = live && s != ABSENT;
-#ifdef BUG_SOURCE_FORGETS_CUT
-    for (i : 1 .. BALLOTS) {
-        staged[s] = (mark[s] >= cut[i] -> staged[s] & (255 - BIT(i)) : staged[s])
-    }
-#endif
     applied[s] = position;
     saved[s] = (mark[s] == 0 -> position : saved[s])
 }
 
-/* A later ballot revives the latest view that any majority has accepted. Some member must be able to begin it. */
+/* If every member's state has passed the cut or lacks its base, nobody can begin the view. */
 inline checkDecidable() {
-    for (i : 0 .. 2) {
-        latest = value[MAX(accepted[i], accepted[(i + 1) % 3])];
-        passed = latest != 0 && !(CAN_BEGIN(0, latest) || CAN_BEGIN(1, latest) || CAN_BEGIN(2, latest));
+    for (i : 1 .. BALLOTS) {
+        passed = phase[i] == DECIDABLE && !(CAN_BEGIN(0, i) || CAN_BEGIN(1, i) || CAN_BEGIN(2, i));
         assert(passed == 0)
     }
 }
@@ -294,8 +299,8 @@ init {
                 position = saved[source[b]];
                 upTo(applied[source[b]]);
                 d_step { copyState(source[b]) }
-            :: d_step { s == 0 && phase[b] == STAGE && IS_MAJORITY(members[b]); propose() }
-            :: d_step { phase[b] == ACCEPT && promised[s] <= b; promise(); accepted[s] = b }
+            :: d_step { s == 0 && phase[b] == STAGE && cut[b] < END && IS_MAJORITY(members[b]); propose() }
+            :: d_step { phase[b] == ACCEPT && promised[s] <= b && MAY_ACCEPT; accept() }
             :: else
             fi
         fi;
