@@ -19,8 +19,8 @@ import org.lockstep.wire.Perms;
 
 /**
  * A large tree that keeps changing, as under a database's replicated tables. Its znodes have 100 bytes and hashed names
- * below 2,000 parents. The load is 50 % gets, 10 % sets, 20 % creates and 20 % deletes of the oldest znodes, in a closed
- * loop with 240 writes in flight.
+ * below 2,000 parents. The load is 50 % gets, 10 % sets, 20 % creates and 20 % deletes of the oldest znodes, in a
+ * closed loop with 240 writes in flight.
  */
 @NullMarked
 public final class Churn {
