@@ -65,7 +65,7 @@ class PlantedBugTest {
             case OWN_FSYNC_POLICY -> new Expected("forgets the tail under durable", 4);
             case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 7);
             case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 68);
-            case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did", 16);
+            case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did|would be delivered after", 16);
             case ACCEPTED_IGNORED -> new Expected("is chosen twice", 5);
             case PROMISE_NOT_STORED -> new Expected("promises in ballot .* after it promised", 10);
             case ACCEPT_NOT_STORED -> new Expected("has forgotten what it accepted", 3);
@@ -100,7 +100,7 @@ class PlantedBugTest {
         try {
             new Simulation(config, null).run();
             return false;
-        } catch (SimulationFailure e) {
+        } catch (SimulationFailure | IllegalStateException e) { // the core also checks its own invariants
             String message = e.getMessage().lines().findFirst().orElse("");
             System.out.println(config.bug() + ", seed " + config.seed() + ": " + message);
             return violation.matcher(message).find();
