@@ -14,8 +14,8 @@ import org.lockstep.fsync.FsyncPolicy;
  * complete throughout. Some runs then lose the majority, and no server may claim to serve.
  */
 final class LastingFaults {
-    private static final int FSYNCS_PER_GAP = 30;
-    private static final int ROUND_TRIPS_PER_GAP = 20;
+    private static final int FSYNCS_PER_GAP = 16;
+    private static final int ROUND_TRIPS_PER_GAP = 10;
     private static final int FAILURE_TIMEOUTS_PER_GAP = 3;
 
     private enum Fault {
