@@ -103,7 +103,8 @@ class LivenessTest {
 
         outage.node(member).input(outage.node(member).process(), core -> assertTrue(core.leave()));
 
-        outage.requireWrites(5 * 1100 * MILLI, 10 * SECOND);
+        outage.requireWrites(6 * 1100 * MILLI + 300 * MILLI, 10 * SECOND);
+        assertTrue(outage.node(3).disk().recover().acceptor().viewId() <= viewId, "the standby has voted");
         assertEquals(List.of(3 - member, 3), outage.members());
         assertEquals(viewId + 1, outage.simulation.checker().lastDecided().viewId());
     }

@@ -7,9 +7,12 @@ import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -34,50 +37,76 @@ class StandbyRecoveryTest {
         assertTrue(failure.getMessage().contains("the standby had applied"), failure::getMessage);
     }
 
-    @Test
-    void aMemberThatReturnsWhileTheCutIsStagedKeepsItsWrites() {
-        assertKeepsOrder(PlantedBug.NONE, MILLI);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatReturnsWhileTheCutIsStagedKeepsItsWrites(boolean restarts) {
+        returnWhileStaging(PlantedBug.NONE, restarts);
     }
 
     @Test
     void theSimulatorFindsACutThatIgnoresTheReturnedMember() {
-        assertThrows(SimulationFailure.class, () -> assertKeepsOrder(PlantedBug.CUT_IGNORES_RETURN, MILLI));
+        SimulationFailure failure =
+                assertThrows(SimulationFailure.class, () -> returnWhileStaging(PlantedBug.CUT_IGNORES_RETURN, true));
+
+        assertTrue(failure.getMessage().contains("the absent member had applied"), failure::getMessage);
+    }
+
+    private static void returnWhileStaging(PlantedBug bug, boolean restarts) {
+        Outage outage = losePowerWhileThirdIsFrozen(bug);
+        SimNode absent = outage.node(3);
+        History applied = absent.applied();
+        outage.runUntil(() -> outage.node(1).isStaging() || outage.node(2).isStaging());
+
+        if (restarts) {
+            absent.kill(false);
+            absent.start();
+        } else {
+            absent.thaw();
+        }
+
+        outage.requireWrites(20 * SECOND, SECOND);
+        if (!applied.isPrefixOf(outage.simulation.checker().order())) {
+            throw new SimulationFailure("the restart lost what the absent member had applied");
+        }
     }
 
     @Test
-    void aSourceThatHasFollowedTheReturnedMemberRefusesTheCut() {
-        assertKeepsOrder(PlantedBug.NONE, 3 * SECOND);
+    void theSourceOfACutDoesNotFollowAMemberThatReturnsTooLate() {
+        returnWhileAccepting(PlantedBug.NONE);
     }
 
     @Test
     void theSimulatorFindsASourceThatPassesItsCut() {
         SimulationFailure failure =
-                assertThrows(SimulationFailure.class, () -> assertKeepsOrder(PlantedBug.SOURCE_PASSES_CUT, 3 * SECOND));
+                assertThrows(SimulationFailure.class, () -> returnWhileAccepting(PlantedBug.SOURCE_PASSES_CUT));
 
         assertTrue(failure.getMessage().contains("has passed its cut"), failure::getMessage);
     }
 
-    /** Two members lose power. The third is frozen until they stage a cut, and then needs that long for an fsync. */
-    private static void assertKeepsOrder(PlantedBug bug, long fsyncNanos) {
+    /** The member can feed the others long before it can promise. */
+    private static void returnWhileAccepting(PlantedBug bug) {
+        Outage outage = losePowerWhileThirdIsFrozen(bug);
+        outage.runUntil(
+                () -> IntStream.of(1, 2).anyMatch(id -> outage.node(id).disk().stagedCut().count > 0));
+
+        outage.node(3).setFsyncNanos(2 * SECOND);
+        outage.node(3).thaw();
+
+        outage.requireWrites(20 * SECOND, SECOND);
+    }
+
+    /** Two members lose a write that the third has applied, and restart on slow disks. */
+    private static Outage losePowerWhileThirdIsFrozen(PlantedBug bug) {
         Outage outage = new Outage(1, 3, FsyncPolicy.NO_SYNC, bug);
         History before = outage.node(3).applied();
         outage.runUntil(() -> outage.node(3).applied().count > before.count);
-        History applied = outage.node(3).applied();
-        outage.node(3).setFsyncNanos(fsyncNanos);
         outage.node(3).freeze();
         for (int serverId = 1; serverId <= 2; serverId++) {
             outage.node(serverId).kill(true);
-            outage.node(serverId).setFsyncNanos(200 * MILLI);
+            outage.node(serverId).setFsyncNanos(600 * MILLI);
             outage.node(serverId).start();
         }
-        outage.runUntil(() -> outage.node(1).isStaging() || outage.node(2).isStaging());
-
-        outage.node(3).thaw();
-
-        outage.requireWrites(40 * SECOND, SECOND);
-        if (!applied.isPrefixOf(outage.simulation.checker().order())) {
-            throw new SimulationFailure("the restart lost what the frozen member had applied");
-        }
+        return outage;
     }
 
     @Test

@@ -48,10 +48,10 @@ class AcceptorTest {
     }
 
     @Test
-    void aStandbyThatRestartedBelowTheStagedCutMayLackABarrier() {
+    void aStandbyThatRestartedBelowTheStagedCutStillOffersIt() {
         disk.staged(cutView(3));
 
-        assertNull(cutWithStandbyAt(Order.of(7, 0)));
+        assertEquals(new Rules.Cut(STANDBY, FIRST_CUT, true), cutWithStandbyAt(Order.of(7, 0)));
     }
 
     @Test
