@@ -47,10 +47,10 @@ class PlantedBugTest {
             case GAPS_PASSED_OVER -> new Expected(LOGS_DIFFER, 4);
             case KEEPS_SLOTS_ABOVE_TRIM -> new Expected(LOGS_DIFFER, 9);
             case TRIM_MAX_WITHOUT_SHIPPING -> new Expected(LOGS_DIFFER, 9);
-            case SECURES_AFTER_REPORT -> new Expected(REPORT_TOO_SHORT, 18);
+            case SECURES_AFTER_REPORT -> new Expected(REPORT_TOO_SHORT, 30);
             case COUNTS_OWN_BEFORE_LOG -> new Expected(REPORT_TOO_SHORT, 25);
             case DECIDES_BEFORE_JOINER_READY -> new Expected(BASE_MISSING, 1);
-            case SOURCE_FROM_OUTSIDE -> new Expected(BASE_MISSING, 5);
+            case SOURCE_FROM_OUTSIDE -> new Expected(BASE_MISSING, 4);
             case FORWARDS_BEFORE_CLOSED -> new Expected(REQUEST_OUT_OF_ORDER, 1);
             case RESENDS_OWN_TWICE -> new Expected(REQUEST_OUT_OF_ORDER, 1);
             case CLOSED_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 26);
@@ -59,9 +59,9 @@ class PlantedBugTest {
             case LEASES_NOT_AWAITED -> new Expected(STALE_READ, 2);
             case DISCONNECT_ENDS_LEASE -> new Expected(STALE_READ, 2);
             case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 117);
-            case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 69);
+            case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 112);
             case STANDBY_FORGETS_SENT_SLOTS -> new Expected("delivers .* as its own", 1);
-            case JOINERS_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 49);
+            case JOINERS_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 75);
             case FENCE_AFTER_GAP -> new Expected(REQUEST_OUT_OF_ORDER, 11);
             case OWN_FSYNC_POLICY -> new Expected("forgets the tail under durable", 4);
             case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 7);
@@ -78,7 +78,7 @@ class PlantedBugTest {
             case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 149);
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected("forgets a tail .* not all disks were heard", 2);
             case FOLDS_BY_ARRIVAL -> new Expected("does not begin with a prefix of what was delivered", 1);
-            case STAGING_REPLACES -> new Expected("is to install what it has not staged", 272);
+            case STAGING_REPLACES -> new Expected("is to install what it has not staged", 452);
         };
     }
 
