@@ -49,6 +49,7 @@ final class Client {
     private long nodesMade;
     private boolean welcome;
     private boolean silent;
+    private boolean onlyPings;
     /** It has asked for the end of its session, and says no more on this connection. */
     private boolean closing;
 
@@ -81,10 +82,6 @@ final class Client {
         return answered;
     }
 
-    boolean isSilent() {
-        return silent;
-    }
-
     boolean isOn(WireLine which) {
         return connection == which;
     }
@@ -94,6 +91,16 @@ final class Client {
         silent = true;
         connection = null;
         checker.silent(sessionId);
+    }
+
+    /** It holds a session and sends no request, as the holder of a lock does. */
+    void onlyPing() {
+        onlyPings = true;
+    }
+
+    /** Whether it sends requests. */
+    boolean isActive() {
+        return !silent && !onlyPings;
     }
 
     void start() {
@@ -190,7 +197,7 @@ final class Client {
     // ---- requests
 
     private void ask() {
-        if (silent || connection == null) {
+        if (!isActive() || connection == null) {
             return;
         }
         WireLine on = connection;

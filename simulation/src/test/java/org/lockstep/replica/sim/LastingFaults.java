@@ -60,6 +60,9 @@ final class LastingFaults {
     }
 
     private double script() {
+        for (int i = 0; i < voters; i++) {
+            simulation.addClient().onlyPing();
+        }
         world.runUntil(world.now() + 7 * SECOND); // the lag timeout starts long
         WriteProbe probe = new WriteProbe(simulation);
         long gapNanos = gapNanos();

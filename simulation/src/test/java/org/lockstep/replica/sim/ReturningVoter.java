@@ -12,7 +12,7 @@ import org.lockstep.fsync.FsyncPolicy;
  */
 final class ReturningVoter {
     private static final byte[] VALUE = new byte[50_000];
-    private static final long PAUSE_NANOS = 12 * MILLI;
+    private static final long PAUSE_NANOS = 10 * MILLI;
     private static final long ROUND_TRIP_NANOS = 250 * MILLI;
 
     private final Simulation simulation;

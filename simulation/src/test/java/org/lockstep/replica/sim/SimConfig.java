@@ -138,7 +138,8 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
     }
 
     ReplicaOptions replicaOptions() {
-        return new ReplicaOptions(policy, 2000, 700, 6000, logKeptBytes, 1000, zxidsPerView, 1 << 20, 1_000_000, false,
+        long checkpointBytes = seed >= Timeouts.FIRST_DRAWN_SEED ? 4 << 20 : 6000;
+        return new ReplicaOptions(policy, 2000, 700, checkpointBytes, logKeptBytes, 1000, zxidsPerView, 1 << 20, 1_000_000, false,
                 hasBacklogs() ? 1 << 14 : 1 << 28);
     }
 

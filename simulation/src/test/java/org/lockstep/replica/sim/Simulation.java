@@ -193,10 +193,11 @@ final class Simulation {
         return copies;
     }
 
-    private void addClient() {
+    Client addClient() {
         Client client = new Client(this, clients.size() + 1, 2000 + 500 * world.random().nextInt(4));
         clients.add(client);
         client.start();
+        return client;
     }
 
     /** A client dies; another one comes. */
@@ -280,7 +281,7 @@ final class Simulation {
 
     private boolean allAnswered(long[] before) {
         for (int i = 0; i < before.length; i++) {
-            if (!clients.get(i).isSilent() && clients.get(i).answered() == before[i]) {
+            if (clients.get(i).isActive() && clients.get(i).answered() == before[i]) {
                 return false;
             }
         }
