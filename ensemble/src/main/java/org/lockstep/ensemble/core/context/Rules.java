@@ -195,8 +195,8 @@ public class Rules {
 
     /**
      * A state that has passed a cut cannot begin the view, and a member that returns can feed every state past it. So the source
-     * accepts a cut before anybody else, and only while its state is within it. Whoever has accepted a cut keeps its state until the
-     * view is decided. Every cut that can be decided thus has a member that can begin it.
+     * accepts a cut before anybody else, and only while it holds the base and its state is within it. Whoever has accepted a cut keeps
+     * its state until the view is decided. Every cut that can be decided thus has a member that can begin it.
      */
     public boolean sourceGuardsCut() {
         return true;

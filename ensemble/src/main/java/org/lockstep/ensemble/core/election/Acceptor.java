@@ -226,11 +226,17 @@ public final class Acceptor {
         }
     }
 
+    /** Whether this server, in whatever incarnation, is the source of a new cut that it could not begin. */
+    private boolean failsAsSource(ViewRecord cut) {
+        return cut.source().serverId() == context.self.serverId() && !disk.hasAcceptedCut(cut.viewId())
+                && (!cut.mayFollow(followed.get()) || disk.baseFor(cut) == null);
+    }
+
     private void accept(int from, Message.Accept accept) {
         if (!accept.ballot().equals(record.acceptedBallot())) {
             boolean guards = accept.value().origin() == ViewRecord.Origin.RESTART_CUT && context.rules.sourceGuardsCut();
-            if (guards && context.self.equals(accept.value().source()) && !accept.value().mayFollow(followed.get())) {
-                answer(from); // the promise shows how far the state has come
+            if (guards && failsAsSource(accept.value())) {
+                answer(from); // the promise shows the coordinator why
                 return;
             }
             if (mayVote() && context.rules.awaitsLeases(context.leases, record.previous(), accept.value())) {

@@ -212,8 +212,12 @@ final class Coordinator {
                 isNewCut = false;
                 begin(Phase.GATHER);
             }
-        } else if (phase == Phase.ACCEPT && losesWrites && (vote.isLive() || vote.from().equals(value.source()))) {
-            phase = Phase.OVER;
+        } else if (phase == Phase.ACCEPT && isNewCut) {
+            boolean isSource = vote.from().serverId() == value.source().serverId();
+            boolean sourceRestarted = isSource && !vote.from().equals(value.source());
+            if (sourceRestarted || losesWrites && (isSource || vote.isLive())) {
+                phase = Phase.OVER;
+            }
         }
     }
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
@@ -59,6 +61,31 @@ class AcceptorTest {
         disk.staged(cutView(2));
 
         assertNull(cutWithStandbyAt(FIRST_CUT));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, true, true", "8, true, false", "7, false, false"})
+    void aRestartedSourceAcceptsOnlyACutThatItCanBegin(long appliedIndex, boolean holdsBase, boolean accepts) {
+        MemberId earlier = new MemberId(1, STANDBY.diskId(), 0);
+        Trim trim = Trim.upTo(FIRST_CUT, 2);
+        ViewRecord cut =
+                new ViewRecord(3, ENSEMBLE, List.of(earlier, MEMBER), VOTERS, Origin.RESTART_CUT, earlier, trim);
+        if (holdsBase) {
+            disk.staged(cut);
+        }
+        Acceptor acceptor = new Acceptor(context, disk, null, LAST, () -> new Position(2, appliedIndex, 1));
+        Ballot ballot = new Ballot(1, 2, 1);
+        acceptor.onPrepare(2, new Message.Prepare(3, ballot, LAST), null);
+        for (int i = 0; i < 10; i++) { // until no lease is left
+            context.now += context.options.failureTimeoutNanos();
+            acceptor.tick();
+        }
+        context.out.clear();
+
+        acceptor.onAccept(2, new Message.Accept(3, ballot, cut), null);
+
+        Message answer = ((Effect.Send) context.out.get(context.out.size() - 1)).message();
+        assertEquals(accepts ? Message.Accepted.class : Message.Promise.class, answer.getClass());
     }
 
     private Rules.Cut cutWithStandbyAt(long applied) {
