@@ -109,7 +109,7 @@ final class OwnBatches {
         if (building == null) {
             building = new SlotInFlight();
             building.openedNanos = clock.nanoTime();
-            batch.begin(time.stamp());
+            batch.begin(0);
             if (namesOrigin || mayStandBy && (sessionId == 0 || opcode == OpCode.EXPIRE_SESSION)) {
                 byte[] name = ByteBuffer.allocate(2 * Long.BYTES).putLong(origin).putLong(++batches).array();
                 put(reply -> {}, OpCode.MARKER, 0, 0, 0, ids, name, 0, name.length);
@@ -174,6 +174,7 @@ final class OwnBatches {
     private void close() {
         metrics.batchSize.update(batch.count());
         metrics.batchBytes.update(batch.length());
+        batch.setTime(time.stamp()); // only now, as a batch can stay open for a whole view change
         building.payload = batch.toByteArray();
     }
 

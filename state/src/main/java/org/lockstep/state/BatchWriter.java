@@ -43,6 +43,11 @@ public final class BatchWriter {
         finished = null;
     }
 
+    /** Replaces the time that {@link #begin} was given. To be called before {@link #toByteArray}. */
+    public void setTime(long timeMillis) {
+        ByteBuffer.wrap(finished == null ? out.array() : finished).putLong(0, timeMillis);
+    }
+
     /**
      * Adds a command. {@code ids} is a jute vector of identities, compared by reference with the command before, so a
      * connection's unchanged array costs nothing when repeated.
