@@ -158,13 +158,15 @@ final class AvailabilityRunner {
         try (CloudVolumes volumes = new CloudVolumes(turn.directory())) {
             onEnsemble(
                     turn,
-                    server -> server.set("dataDir", volumes.dataDir(server.serverId() - 1).toString()),
+                    server -> server.set(
+                            "dataDir", volumes.dataDir(server.serverId() - 1).toString()),
                     (subject, trio) -> churn(turn, subject, volumes));
         }
     }
 
     private void churn(Turn turn, Subject subject, CloudVolumes volumes) throws IOException {
-        Churn churn = new Churn(subject.ensemble().addresses(), options.scenarios().scaled(CHURN_ZNODES));
+        Churn churn =
+                new Churn(subject.ensemble().addresses(), options.scenarios().scaled(CHURN_ZNODES));
         subject.awaitHealthy();
         subject.log(turn.trial().word(), "the tree is loaded");
         long view = subject.view();

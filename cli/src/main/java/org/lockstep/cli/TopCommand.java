@@ -24,7 +24,11 @@ import picocli.CommandLine.Option;
         description =
                 "Gets the metrics of the whole ensemble from one admin server: the one in the configuration, or the first of those given that responds. Press q to quit.",
         exitCodeOnInvalidInput = Target.INVALID,
-        exitCodeList = {"0:The admin server responded. To check the servers, use status.", "1:The admin server did not respond.", "3:Invalid arguments or configuration."},
+        exitCodeList = {
+            "0:The admin server responded. To check the servers, use status.",
+            "1:The admin server did not respond.",
+            "3:Invalid arguments or configuration."
+        },
         footer = "For https, set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE.")
 final class TopCommand extends Tool {
     /** {@code bin/lockstep} sets it to true if standard input and standard output are both a terminal. */

@@ -217,18 +217,16 @@ final class ServerMembership {
             return;
         }
         if (obstacle.damage()) {
-            throw StartRefusedException.damaged(
-                    storage.logFile() + " is damaged: " + obstacle.text()
-                            + "; nothing was changed: restore the data directory from a backup, or run"
-                            + " zkServer.sh recover to keep what is intact and accept the loss of the rest");
+            throw StartRefusedException.damaged(storage.logFile() + " is damaged: " + obstacle.text()
+                    + "; nothing was changed: restore the data directory from a backup, or run"
+                    + " zkServer.sh recover to keep what is intact and accept the loss of the rest");
         }
-        throw StartRefusedException.foreign(
-                "dataDir " + config.dataDir()
-                        + " cannot be used by a standalone server: " + obstacle.text()
-                        + "; list the server.N lines that it was used with, or use an"
-                        + " empty directory. To serve this data"
-                        + " without the other servers, stop them for good and run"
-                        + " zkServer.sh recover (docs/recovery.md)");
+        throw StartRefusedException.foreign("dataDir " + config.dataDir()
+                + " cannot be used by a standalone server: " + obstacle.text()
+                + "; list the server.N lines that it was used with, or use an"
+                + " empty directory. To serve this data"
+                + " without the other servers, stop them for good and run"
+                + " zkServer.sh recover (docs/recovery.md)");
     }
 
     /**

@@ -36,13 +36,18 @@ final class AppliedRole {
     void apply(Effect.RoleChanged change) {
         set(change.role(), change.cause());
         if (change.leavesView()) {
-            LOG.info("This server is standby from view {} on, and keeps its clients: {}", change.decided().viewId(), cause);
+            LOG.info(
+                    "This server is standby from view {} on, and keeps its clients: {}",
+                    change.decided().viewId(),
+                    cause);
         } else if (role instanceof Role.Waiting waiting && waiting.reason() == WaitReason.FIRST_VIEW) {
             LOG.info("This server is waiting for the first view: {}", cause);
         } else if (!(role instanceof Role.Installing || change.previous() instanceof Role.Installing)) {
             log(change.previous().servesClients() && !role.servesClients()); // a new view has its own line
         }
-        if (role.servesClients() && !change.previous().servesClients() && !change.previous().isInView()) {
+        if (role.servesClients()
+                && !change.previous().servesClients()
+                && !change.previous().isInView()) {
             logServing(change.decided());
         }
     }
@@ -73,7 +78,8 @@ final class AppliedRole {
     }
 
     private void log(boolean stoppedServing) {
-        String text = new RoleReport(role.label(), cause, role.nextStep(), role.servesClients()).sentences("This server");
+        String text =
+                new RoleReport(role.label(), cause, role.nextStep(), role.servesClients()).sentences("This server");
         if (stoppedServing) {
             LOG.warn(text);
         } else {

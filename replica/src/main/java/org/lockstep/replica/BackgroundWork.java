@@ -6,8 +6,9 @@ import org.lockstep.replica.catchup.CatchUpReports;
 import org.lockstep.replica.digest.DigestCheck;
 
 /**
- * Starts checkpoints, digest comparisons, catch-up reports and postponed fsyncs, and resumes what waited for them. On the main event
- * loop. Timers run until that loop ends, which is after the threads that they need, so each checks for a shutdown.
+ * Starts checkpoints, digest comparisons, catch-up reports and postponed fsyncs, and resumes what waited for them.
+ * On the main event loop. Timers run until that loop ends, which is after the threads that they need, so each checks
+ * for a shutdown.
  */
 @NullMarked
 final class BackgroundWork {
@@ -29,7 +30,10 @@ final class BackgroundWork {
         ViewRecord decided = parts.core().decided();
         if (isRunning() && decided != null) {
             parts.catchUpReports.tick(
-                    parts.role.get().servesClients(), parts.core().isVoterFarBehind(), decided.members(), parts.core().self().serverId());
+                    parts.role.get().servesClients(),
+                    parts.core().isVoterFarBehind(),
+                    decided.members(),
+                    parts.core().self().serverId());
         }
     }
 

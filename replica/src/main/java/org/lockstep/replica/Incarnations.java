@@ -53,7 +53,11 @@ final class Incarnations {
         Position applied = parts.applier.applied();
         EnsembleMember core = parts.resources.begin(found.withApplied(applied));
         FollowedCopy followed = new FollowedCopy(
-                parts.log, parts.medium::durableState, applied, parts.background::checkpoint, parts.outstandingBytesMax);
+                parts.log,
+                parts.medium::durableState,
+                applied,
+                parts.background::checkpoint,
+                parts.outstandingBytesMax);
         Incarnation created = new Incarnation(parts, core, followed, skewLog);
         current = created;
         parts.role.reset();
@@ -68,9 +72,16 @@ final class Incarnations {
     }
 
     private void begin(Incarnation created, @Nullable Transport connections) {
-        TransferHolds holds = new TransferHolds(parts.loop, parts.medium::hold, parts.pacing::appliedBytes, parts.options.logKeptBytes());
+        TransferHolds holds = new TransferHolds(
+                parts.loop, parts.medium::hold, parts.pacing::appliedBytes, parts.options.logKeptBytes());
         StateTransfers states = new StateTransfers(
-                parts.loop, parts.resources, holds, parts.catchUpReports::tookIn, parts.lostWrites, this::stateReceived, stream -> {
+                parts.loop,
+                parts.resources,
+                holds,
+                parts.catchUpReports::tookIn,
+                parts.lostWrites,
+                this::stateReceived,
+                stream -> {
                     created.core().stateNotFetched(stream);
                     created.scheduleTurn();
                 });

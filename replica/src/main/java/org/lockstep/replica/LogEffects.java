@@ -48,7 +48,8 @@ final class LogEffects implements LogSide.Listener {
             for (int i = 0; i < others.size(); i++) {
                 if (others.get(i) instanceof Effect.Flush flush) {
                     parts.medium.flushAsked(
-                            Position.of(flush.viewId(), flush.upTo()), parts.incarnation().stableBytes());
+                            Position.of(flush.viewId(), flush.upTo()),
+                            parts.incarnation().stableBytes());
                 }
             }
             parts.log.add(others);

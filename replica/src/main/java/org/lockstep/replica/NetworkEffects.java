@@ -79,7 +79,8 @@ final class NetworkEffects implements Effect.Network.Executor {
         if (send.serverId() == core.self().serverId()) {
             core.message(core.self(), send.message());
         } else {
-            requireNonNull(transport).send(send.serverId(), requireNonNull(transfers).outgoing(send.message()));
+            requireNonNull(transport)
+                    .send(send.serverId(), requireNonNull(transfers).outgoing(send.message()));
             unflushed = true;
         }
     }

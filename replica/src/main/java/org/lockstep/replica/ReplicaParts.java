@@ -87,7 +87,9 @@ final class ReplicaParts {
         metrics = new ReplicaMetrics(registry);
         departure = new Departure(loop, () -> !incarnation().isOver() && core().isChangingView());
         barriers = new Barriers(
-                state.barrierPaths(), loop::nanoTime, millis -> loop.schedule(background::startPostponedBarrier, millis));
+                state.barrierPaths(),
+                loop::nanoTime,
+                millis -> loop.schedule(background::startPostponedBarrier, millis));
         settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()));
         digests = new DigestCheck(state, new DigestHost(this));
         registry.gauge("clock.skew.ms", () -> clock::skewMillis);
@@ -96,9 +98,16 @@ final class ReplicaParts {
         registry.gauge("state.disputed", () -> () -> digests.isUnsettled() ? 1L : 0L);
         own = new OwnBatches(loop, clock, metrics);
         applier = new Applier(
-                state, applied, lostWrites, this::keepLostWrites, digests::onSlotApplied, own::applied, resources.deadlyRequests());
+                state,
+                applied,
+                lostWrites,
+                this::keepLostWrites,
+                digests::onSlotApplied,
+                own::applied,
+                resources.deadlyRequests());
         flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
-        log = new LogSide(loop, memberLog, resources::openLog, options.policy().isLazy(), logEffects, flushWatch, fatal);
+        log = new LogSide(
+                loop, memberLog, resources::openLog, options.policy().isLazy(), logEffects, flushWatch, fatal);
         freshReads = new FreshReads(
                 loop::nanoTime,
                 options.localReads(),
@@ -118,10 +127,23 @@ final class ReplicaParts {
                 background::roomMade,
                 fatal);
         copies = new OrderCopies(
-                loop, clock, log, medium, state, applier::applied, view::record, () -> role.get().readsBehindMarker());
+                loop,
+                clock,
+                log,
+                medium,
+                state,
+                applier::applied,
+                view::record,
+                () -> role.get().readsBehindMarker());
         copies.resume(memberLog);
         held = new HeldRequest(
-                loop, resources.deadlyRequests(), log, applier, medium, resources::otherServerIds, background::requestReleased);
+                loop,
+                resources.deadlyRequests(),
+                log,
+                applier,
+                medium,
+                resources::otherServerIds,
+                background::requestReleased);
         replay = new Replay(
                 loop,
                 log,
@@ -136,7 +158,8 @@ final class ReplicaParts {
         pacing = new CatchUpPacing(loop, () -> incarnation().scheduleTurn());
         catchUpReports = new CatchUpReports(notes, loop::nanoTime);
         notes.setCatchUpListener(pacing::onReport);
-        log.holdBackWhile(() -> medium.isBehind() || replay.isUnderWay() || incarnation().isBehind());
+        log.holdBackWhile(
+                () -> medium.isBehind() || replay.isUnderWay() || incarnation().isBehind());
     }
 
     private void keepLostWrites() {

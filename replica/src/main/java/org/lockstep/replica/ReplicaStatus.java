@@ -33,7 +33,8 @@ public final class ReplicaStatus {
             return new RoleReport(role.label(), "", "", true);
         }
         // The core's cause is more recent. But there may be no core yet, or it may have moved on to another role.
-        boolean coreKnows = !role.equals(Role.STARTING) && role.equals(parts.core().role());
+        boolean coreKnows =
+                !role.equals(Role.STARTING) && role.equals(parts.core().role());
         String cause = coreKnows ? parts.core().cause() : parts.role.cause();
         return new RoleReport(role.label(), cause, role.nextStep(), role.servesClients());
     }

@@ -49,7 +49,15 @@ final class RequestIntake implements RequestOrder {
 
     @Override
     public void submit(
-            Pending pending, int opcode, long sessionId, int attach, int cxid, byte[] ids, byte[] body, int offset, int length) {
+            Pending pending,
+            int opcode,
+            long sessionId,
+            int attach,
+            int cxid,
+            byte[] ids,
+            byte[] body,
+            int offset,
+            int length) {
         try {
             parts.medium.submitted(opcode == OpCode.MULTI ? length : 0, parts.own.outstandingBytes());
             parts.own.add(pending, opcode, sessionId, attach, cxid, ids, body, offset, length);
@@ -158,7 +166,10 @@ final class RequestIntake implements RequestOrder {
             return; // earlier batches may have to be sent again first, or their clients are about to be dropped
         }
         OwnBatches own = parts.own;
-        while (own.hasNext() && core.mayTakeMore() && !parts.view.zxidsAreUsedUp(own.inFlightCount(), core) && parts.pacing.tryPass()) {
+        while (own.hasNext()
+                && core.mayTakeMore()
+                && !parts.view.zxidsAreUsedUp(own.inFlightCount(), core)
+                && parts.pacing.tryPass()) {
             core.submit(own.takeNext());
         }
     }

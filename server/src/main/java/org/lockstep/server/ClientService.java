@@ -59,7 +59,8 @@ final class ClientService {
                 frontend,
                 host.metrics(),
                 () -> host.ports().plainPort());
-        viewMetrics = new ViewMetrics(host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
+        viewMetrics = new ViewMetrics(
+                host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());
         frontend.setDiskLow(room::isLow);
         frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
@@ -118,7 +119,8 @@ final class ClientService {
             host.setPorts(closer.add(ClientPorts.open(config, main.loop(), frontend, failed)));
         } else {
             host.setPorts(closer.add(ClientPorts.openUntilTakeover(config, main.loop(), frontend, failed)));
-            closer.add(new TakeoverPorts(host::config, main.loop(), frontend, failed, this::isTakenOver, host::setPorts));
+            closer.add(
+                    new TakeoverPorts(host::config, main.loop(), frontend, failed, this::isTakenOver, host::setPorts));
         }
     }
 

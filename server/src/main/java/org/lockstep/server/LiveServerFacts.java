@@ -115,8 +115,11 @@ final class LiveServerFacts implements ServerFacts {
         standbys.compute(myId, (id, reported) -> serving instanceof Role.Standby standby ? standby.reason() : null);
         EnsembleStatus.Role mode = role.isInView() ? EnsembleStatus.Role.MEMBER
                 : serving instanceof Role.Standby ? EnsembleStatus.Role.STANDBY : EnsembleStatus.Role.OBSERVER;
-        return new EnsembleStatus(myId, mode, view.viewId(), members, standing.suspected(),
-                standing.learners().stream().filter(id -> !standbys.containsKey(id)).toList(), standing.observers(), standing.feederId(),
+        // If the view would need a standby that is behind, that one also counts as catching up, so no tool approves a restart.
+        boolean lacksSpare = !standing.hasSpare() && members.size() <= config.get().ensemble().minView();
+        List<Integer> learners = standing.learners().stream()
+                .filter(id -> !standbys.containsKey(id) || lacksSpare && standbys.get(id) != StandbyReason.STOPPING).toList();
+        return new EnsembleStatus(myId, mode, view.viewId(), members, standing.suspected(), learners, standing.observers(), standing.feederId(),
                 view.voters().stream().filter(voter -> !voter.hasDisk()).map(Voter::serverId).toList(),
                 standing.observers().stream().filter(id -> config.get().ensemble().server(id) == null).toList(), standbys);
     }

@@ -59,7 +59,8 @@ public final class Main {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server, stopped), "lockstep-shutdown"));
             running.complete(server);
             Banner.print(config, server);
-            ServiceManager.ready("serves ZooKeeper clients on " + server.clientAddress());
+            ServiceManager.ready((config.ensemble().standalone() ? "serves" : "listens for") + " ZooKeeper clients on "
+                    + server.clientAddress());
             stopped.await();
             return ExitCode.OK;
         } catch (ConfigException e) {

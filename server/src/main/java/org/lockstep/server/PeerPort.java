@@ -78,8 +78,7 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
     /**
      * A reconfig may have given this server an address that it does not have. The others still accept its connections.
      */
-    private Transport open(
-            Use use, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
+    private Transport open(Use use, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
         EnsembleServer own = use.servers().self();
         EnsembleServer fallback = configured.self();
         try {
@@ -98,11 +97,7 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
 
     /** Retries, because in a container the server's own name may resolve only a while after the start. */
     private Transport openAt(
-            EnsembleServer own,
-            Use use,
-            MemberId self,
-            @Nullable UUID ensembleId,
-            TransportListener listener) {
+            EnsembleServer own, Use use, MemberId self, @Nullable UUID ensembleId, TransportListener listener) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return transports.open(self, ensembleId, tcpOptions(own, use), random, listener);

@@ -154,7 +154,8 @@ final class ServerPlatform implements Platform {
         // In a task of its own, because whoever finds the damage may be in the middle of anything.
         state.store().onDamage(cause -> main.loop().execute(() -> replica.fail("the state cannot be read", cause)));
         clients = main.call(() -> new ClientService(host, main, backend, storage(), credentials));
-        settings = new SettingsWatch(host::config, replica, host.startNanos(), storage().directory()::markFeatureLevel);
+        settings = new SettingsWatch(
+                host::config, replica, host.startNanos(), storage().directory()::markFeatureLevel);
         return clients().viewListener();
     }
 

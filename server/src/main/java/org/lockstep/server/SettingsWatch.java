@@ -53,7 +53,8 @@ final class SettingsWatch {
         this.startNanos = startNanos;
         this.levelReached = levelReached;
         configure();
-        replica.configuration().announce(MAX_UNSYNCED_KEY, Integer.toString(config.get().maxUnsyncedMillis()));
+        replica.configuration()
+                .announce(MAX_UNSYNCED_KEY, Integer.toString(config.get().maxUnsyncedMillis()));
     }
 
     private void configure() {
@@ -79,7 +80,11 @@ final class SettingsWatch {
     static SettingsStatus status(ServerConfig config, Replica replica) {
         List<Integer> serverIds =
                 config.ensemble().servers().stream().map(server -> server.id()).toList();
-        return SettingsStatus.of(replica.configuration().inForce(), serverIds, replica.configuration()::announced, maxUnsyncedMillis(config, replica));
+        return SettingsStatus.of(
+                replica.configuration().inForce(),
+                serverIds,
+                replica.configuration()::announced,
+                maxUnsyncedMillis(config, replica));
     }
 
     private static int maxUnsyncedMillis(ServerConfig config, Replica replica) {

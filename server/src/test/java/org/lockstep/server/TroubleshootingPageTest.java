@@ -21,7 +21,17 @@ import org.junit.jupiter.api.Test;
 class TroubleshootingPageTest {
     private static final Path ROOT = Path.of("..");
     private static final List<String> MODULES = List.of(
-            "server", "node", "config", "tls", "admin", "frontend", "replica", "log", "ensemble", "rdma", "wire-compat");
+            "server",
+            "node",
+            "config",
+            "tls",
+            "admin",
+            "frontend",
+            "replica",
+            "log",
+            "ensemble",
+            "rdma",
+            "wire-compat");
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");

@@ -20,7 +20,8 @@ class ViewMetricsTest {
     private final MetricRegistry registry = new MetricRegistry();
     private long nowMillis;
     private Role role = Role.STARTING;
-    private final ViewMetrics views = new ViewMetrics(registry, false, () -> TimeUnit.MILLISECONDS.toNanos(nowMillis), () -> role);
+    private final ViewMetrics views =
+            new ViewMetrics(registry, false, () -> TimeUnit.MILLISECONDS.toNanos(nowMillis), () -> role);
 
     private void beginView(long atMillis, MemberId... members) {
         nowMillis = atMillis;

@@ -14,7 +14,7 @@ import org.lockstep.ensemble.core.StandbyReason;
  * @param viewId the view that it lives in or follows; 0 for {@link Role#READ_ONLY}
  * @param members the members of that view in rank order
  * @param suspected those of them that are held for failed and will be left out of the next view
- * @param learners voters outside the view that are heard of, other than standbys: they catch up before the next view can have them
+ * @param learners voters outside the view that are heard of and catch up; a standby only if it is behind, and there is no other spare
  * @param observers observers that follow and are up to date
  * @param followsId for an observer or a standby the server that it gets everything from; else -1
  * @param withoutVote listed as voters, but not counted until they have caught up
@@ -65,6 +65,11 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
     /** The voters that serve clients and will go on doing so: the members, and the standbys that are not shutting down. */
     public int servingVoters() {
         return members.size() + (int) standbys.values().stream().filter(reason -> reason != StandbyReason.STOPPING).count();
+    }
+
+    /** The learners that are not standbys. */
+    public int learnersNotServing() {
+        return (int) learners.stream().filter(id -> !standbys.containsKey(id)).count();
     }
 
     /**

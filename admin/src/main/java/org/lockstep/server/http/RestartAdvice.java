@@ -92,7 +92,7 @@ public record RestartAdvice(Answer answer, String why) {
             return new RestartAdvice(Answer.NO, named(suspected) + " suspected to have failed. Wait for the next view.");
         }
         if (!catchingUp.isEmpty()) {
-            return new RestartAdvice(Answer.NO, named(catchingUp) + " catching up. Wait until the view includes all servers.");
+            return new RestartAdvice(Answer.NO, named(catchingUp) + " catching up. Wait until that has finished.");
         }
         int needed = votersNeeded(voters, minView);
         int others = serving - 1;

@@ -180,7 +180,11 @@ public final class Churn {
             }
             switch (opcode) {
                 case OpCode.CREATE ->
-                    batch.writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone").writeInt(0);
+                    batch.writeInt(1)
+                            .writeInt(Perms.ALL)
+                            .writeString("world")
+                            .writeString("anyone")
+                            .writeInt(0);
                 case OpCode.GET_DATA -> batch.writeBoolean(false);
                 default -> batch.writeInt(-1);
             }

@@ -94,7 +94,12 @@ public final class CloudVolumes implements Closeable {
         IOException failure = null;
         while (!mounts.isEmpty()) {
             try {
-                Command.run("sh", "-c", "! findmnt \"$1\" || umount -l \"$1\"", "sh", mounts.pop().toString());
+                Command.run(
+                        "sh",
+                        "-c",
+                        "! findmnt \"$1\" || umount -l \"$1\"",
+                        "sh",
+                        mounts.pop().toString());
             } catch (IOException e) {
                 failure = e;
             }

@@ -39,7 +39,8 @@ record MissingVoters(ConfigOutline config, List<EnsembleServer> servers) {
     /** What the server itself says in its {@code reply} to srvr, and which addresses this machine cannot reach. */
     String explain(List<String> reply) {
         return RoleText.parse(String.join("\n", reply))
-                .map(role -> role.sentences("The server is running, but it") + (servers.isEmpty() ? "" : "\n" + unreachable()))
+                .map(role -> role.sentences("The server is running, but it")
+                        + (servers.isEmpty() ? "" : "\n" + unreachable()))
                 .orElseGet(this::explain);
     }
 

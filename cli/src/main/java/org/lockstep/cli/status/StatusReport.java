@@ -115,7 +115,8 @@ public final class StatusReport {
         for (ServerStatus server : servers) {
             server.role()
                     .filter(role -> !role.ready())
-                    .ifPresent(role -> lines.add(role.sentences("Server " + Objects.toString(server.id(), server.address()))));
+                    .ifPresent(role ->
+                            lines.add(role.sentences("Server " + Objects.toString(server.id(), server.address()))));
             if (!server.field("Clock").isEmpty()) {
                 String name = Objects.toString(server.id(), server.address());
                 lines.add("The clock of server " + name + " is " + server.field("Clock") + ": check NTP there.");
@@ -201,7 +202,8 @@ public final class StatusReport {
         if (!server.field("Clock").isEmpty()) {
             always += ", " + member("clock", server.field("Clock"));
         }
-        for (Map.Entry<String, String> field : server.role().map(RoleText::fields).orElse(Map.of()).entrySet()) {
+        for (Map.Entry<String, String> field :
+                server.role().map(RoleText::fields).orElse(Map.of()).entrySet()) {
             always += ", " + member(field.getKey(), field.getValue());
         }
         return standby == null ? always : always + ", " + member("standby", standby);

@@ -144,7 +144,9 @@ public sealed interface Role {
 
         @Override
         public String nextStep() {
-            return reason.isVoluntary() ? "" : "It rejoins once it keeps up. If this lasts, check its disk and network.";
+            return reason.isVoluntary()
+                    ? ""
+                    : "It rejoins once it keeps up. If this lasts, check its disk and network.";
         }
 
         @Override

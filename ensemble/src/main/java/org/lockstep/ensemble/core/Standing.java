@@ -14,9 +14,10 @@ import java.util.TreeMap;
  * @param observers observers and guests that recently reported to a live member that they are serving
  * @param feederId whom a process outside any view follows; -1 for nobody
  * @param standbys the voters that serve clients from outside the view, and why
+ * @param hasSpare whether a live member knows of a voter that could take its place at once
  */
 public record Standing(List<Integer> suspected, List<Integer> learners, List<Integer> observers, int feederId,
-        Map<Integer, StandbyReason> standbys) {
+        Map<Integer, StandbyReason> standbys, boolean hasSpare) {
     public Standing {
         suspected = List.copyOf(suspected);
         learners = List.copyOf(learners);

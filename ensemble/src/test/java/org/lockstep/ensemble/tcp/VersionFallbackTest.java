@@ -81,6 +81,9 @@ class VersionFallbackTest {
     private static Hello readHello(Socket socket) throws IOException, MalformedMessageException {
         byte[] prefix = socket.getInputStream().readNBytes(Hello.PREFIX_BYTES);
         byte[] rest = socket.getInputStream().readNBytes(ByteBuffer.wrap(prefix).getShort(Hello.PREFIX_BYTES - 2));
-        return Hello.decode(ByteBuffer.allocate(prefix.length + rest.length).put(prefix).put(rest).array());
+        return Hello.decode(ByteBuffer.allocate(prefix.length + rest.length)
+                .put(prefix)
+                .put(rest)
+                .array());
     }
 }

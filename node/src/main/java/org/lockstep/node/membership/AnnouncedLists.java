@@ -47,7 +47,8 @@ final class AnnouncedLists {
         if (serverId == myId) {
             return Optional.of(own);
         }
-        ServerSettings settings = replica.status().hears(serverId) ? replica.configuration().announced(serverId) : null;
+        ServerSettings settings =
+                replica.status().hears(serverId) ? replica.configuration().announced(serverId) : null;
         String text = settings == null ? null : settings.details().get(KEY);
         if (text == null) {
             return Optional.empty();

@@ -193,7 +193,8 @@ public final class MembershipKeeper {
     /** A view needs a majority of the new voters, and one of them that votes already, to hand over the data. */
     private boolean hearsVoters(List<Integer> before, List<Integer> voters) {
         return voters.stream().filter(replica.status()::hears).count() > voters.size() / 2
-                && voters.stream().anyMatch(id -> before.contains(id) && replica.status().hears(id));
+                && voters.stream()
+                        .anyMatch(id -> before.contains(id) && replica.status().hears(id));
     }
 
     private void compareLists(Membership now, ViewRecord decided, int rank) {
@@ -253,7 +254,9 @@ public final class MembershipKeeper {
             return "a majority of its voters must be running, and "
                     + next.stream().filter(id -> !replica.status().hears(id)).toList() + " cannot be reached";
         }
-        if (awaitsOthers() && own.server(formerId).isPresent() && !replica.status().hears(formerId)) {
+        if (awaitsOthers()
+                && own.server(formerId).isPresent()
+                && !replica.status().hears(formerId)) {
             return "this data comes from server " + formerId + ", which must first be started with an empty dataDir";
         }
         return null;
@@ -266,20 +269,21 @@ public final class MembershipKeeper {
     private void submit(MembershipChange change) {
         byte[] body = change.encode();
         requestInFlight = true;
-        replica.requests().submit(
-                reply -> {
-                    requestInFlight = false;
-                    if (reply.err == ErrorCode.OK) {
-                        check();
-                    }
-                },
-                OpCode.CHANGE_MEMBERSHIP,
-                0,
-                0,
-                0,
-                Identities.NONE.encoded(),
-                body,
-                0,
-                body.length);
+        replica.requests()
+                .submit(
+                        reply -> {
+                            requestInFlight = false;
+                            if (reply.err == ErrorCode.OK) {
+                                check();
+                            }
+                        },
+                        OpCode.CHANGE_MEMBERSHIP,
+                        0,
+                        0,
+                        0,
+                        Identities.NONE.encoded(),
+                        body,
+                        0,
+                        body.length);
     }
 }

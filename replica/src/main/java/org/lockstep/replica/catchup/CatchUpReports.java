@@ -7,7 +7,8 @@ import org.lockstep.ensemble.core.MemberId;
 
 /**
  * Tells the members how fast this voter takes in the state and the log while it is behind ({@link CatchUpPacing}). A
- * standby that falls behind says nothing: it left the view so that writes would not wait for it. On the main event loop.
+ * standby that falls behind says nothing: it left the view so that writes would not wait for it. On the main event
+ * loop.
  */
 @NullMarked
 public final class CatchUpReports {

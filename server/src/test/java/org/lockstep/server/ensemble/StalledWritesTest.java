@@ -26,7 +26,8 @@ class StalledWritesTest {
                 String srvr = "(?s).*not currently serving requests\nRole: " + role.getValue() + "\nCause: " + CAUSE
                         + "\nNext step: Start any missing voter.*";
                 ensemble.await(srvr, () -> ensemble.word(role.getKey(), "srvr").matches(srvr));
-                ensemble.await("isro", () -> ensemble.word(role.getKey(), "isro").equals("null"));
+                ensemble.await(
+                        "isro", () -> ensemble.word(role.getKey(), "isro").equals("null"));
             }
 
             ensemble.start(3);

@@ -75,7 +75,8 @@ class AvailabilityTest {
 
         Removed(Mode mode, String file, String original, String faulty, String violation, long firstSeed) {
             Path path = Path.of("..", file);
-            this.search = new FaultSearch(mode, path.getParent(), path.getFileName().toString(), original, faulty);
+            this.search =
+                    new FaultSearch(mode, path.getParent(), path.getFileName().toString(), original, faulty);
             this.violation = violation;
             this.firstSeed = firstSeed;
         }

@@ -104,7 +104,8 @@ class LossTableTest {
                 .findFirst()
                 .orElse(null);
         assertNotNull(failure, "this row has no scenario");
-        boolean mustShowALoss = cell.policy() == FsyncPolicy.NO_SYNC && !cell.loss().startsWith("Nothing");
+        boolean mustShowALoss =
+                cell.policy() == FsyncPolicy.NO_SYNC && !cell.loss().startsWith("Nothing");
         int lost = 0;
         for (int number = 1; number <= SEEDS || mustShowALoss && lost == 0; number++) {
             assertTrue(number <= SEEDS + 20, "the scenario never loses a write, so it shows nothing");

@@ -39,8 +39,8 @@ final class MembershipOperator {
     /** Long enough for a rollback and a second attempt. */
     private static final long CHANGE_NANOS_MAX = 35 * World.SECOND;
 
-    private static final Set<Integer> RECONFIG_RESULTS = Set.of(
-            ErrorCode.OK, ErrorCode.BAD_VERSION, ErrorCode.RECONFIG_IN_PROGRESS, ErrorCode.NEW_CONFIG_NO_QUORUM);
+    private static final Set<Integer> RECONFIG_RESULTS =
+            Set.of(ErrorCode.OK, ErrorCode.BAD_VERSION, ErrorCode.RECONFIG_IN_PROGRESS, ErrorCode.NEW_CONFIG_NO_QUORUM);
 
     private final Simulation simulation;
     private final World world;
@@ -242,7 +242,9 @@ final class MembershipOperator {
         return machines()
                 .flatMap(machine -> Stream.of(
                         machine.disk().installed,
-                        machine.replica() == null ? null : machine.replica().status().decided()))
+                        machine.replica() == null
+                                ? null
+                                : machine.replica().status().decided()))
                 .filter(Objects::nonNull)
                 .max(Comparator.comparingLong(ViewRecord::viewId))
                 .orElse(null);

@@ -39,7 +39,10 @@ final class ReturningVoter {
         simulation.network().setDistance(3, ROUND_TRIP_NANOS / 2);
         returning.start();
         double rate = rateWhile(() -> require(
-                world.runTo(() -> returning.frontend() != null && returning.frontend().isServing(), 30 * SECOND),
+                world.runTo(
+                        () -> returning.frontend() != null
+                                && returning.frontend().isServing(),
+                        30 * SECOND),
                 "the voter is not back within 30 s%n%s",
                 simulation));
 

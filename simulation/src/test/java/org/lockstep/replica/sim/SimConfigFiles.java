@@ -70,8 +70,23 @@ final class SimConfigFiles implements MembershipFiles {
                 .findFirst()
                 .orElseThrow();
         return new EnsembleConfig(
-                serverId, servers, false, version, false, 0, 0, 0, 0, 0, 0, voters / 2 + 1, expected, null, own,
-                BOOTSTRAP_WAIT_MILLIS, null);
+                serverId,
+                servers,
+                false,
+                version,
+                false,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                voters / 2 + 1,
+                expected,
+                null,
+                own,
+                BOOTSTRAP_WAIT_MILLIS,
+                null);
     }
 
     @Override

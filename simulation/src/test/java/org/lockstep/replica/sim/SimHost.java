@@ -25,7 +25,11 @@ final class SimHost implements Host {
         this.world = simulation.world();
         this.machine = machine;
         options = new NodeOptions(
-                machine.configFiles().read(), Path.of("data"), 0, simulation.config().changesMembership(), false);
+                machine.configFiles().read(),
+                Path.of("data"),
+                0,
+                simulation.config().changesMembership(),
+                false);
         node = new Node(this);
     }
 

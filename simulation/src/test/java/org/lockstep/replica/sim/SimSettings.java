@@ -94,7 +94,8 @@ final class SimSettings {
     private static void probe(Machine machine) {
         if (machine.frontend() != null && machine.frontend().isServing()) {
             machine.replica()
-                    .requests().submit(
+                    .requests()
+                    .submit(
                             reply -> {},
                             OpCode.RECONFIG,
                             0,

@@ -25,12 +25,11 @@ record Timeouts(long heartbeatNanos, long failureNanos, long slowNanos, long pat
         }
         long failureNanos = logUniform(random, 400 * MILLI, 10_000 * MILLI);
         long heartbeatNanos = logUniform(random, 25 * MILLI, failureNanos / 8);
-        LagOptions lag =
-                switch (random.nextInt(4)) {
-                    case 0 -> LagOptions.OFF;
-                    case 1 -> new LagOptions(logUniform(random, 50 * MILLI, failureNanos), false);
-                    default -> LagOptions.AUTO;
-                };
+        LagOptions lag = switch (random.nextInt(4)) {
+            case 0 -> LagOptions.OFF;
+            case 1 -> new LagOptions(logUniform(random, 50 * MILLI, failureNanos), false);
+            default -> LagOptions.AUTO;
+        };
         long slowNanos = logUniform(random, 1000 * MILLI, 30_000 * MILLI);
         return new Timeouts(heartbeatNanos, failureNanos, slowNanos, failureNanos / 2, lag);
     }

@@ -38,8 +38,8 @@ public final class LagMeter {
     private static final int TIMEOUT_PER_USUAL_DELAY = 4;
 
     /**
-     * Hiccups are delays that are rarer than usual ones but keep coming, such as garbage collections: the fourth longest
-     * among the longest delays of each of the last ten periods.
+     * Hiccups are delays that are rarer than usual ones but keep coming, such as garbage collections: the fourth
+     * longest among the longest delays of each of the last ten periods.
      */
     private static final int HICCUP_PERIODS = 10;
 

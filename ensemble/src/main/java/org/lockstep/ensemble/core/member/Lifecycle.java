@@ -155,15 +155,16 @@ final class Lifecycle {
 
     Standing standing() {
         if (active == null) {
-            return outside == null ? new Standing(List.of(), List.of(), List.of(), Peers.NOBODY, Map.of())
-                    : new Standing(List.of(), List.of(), List.of(), outside.feederId(), context.lagReports.standbys(true));
+            return outside == null ? new Standing(List.of(), List.of(), List.of(), Peers.NOBODY, Map.of(), false)
+                    : new Standing(List.of(), List.of(), List.of(), outside.feederId(), context.lagReports.standbys(true), false);
         }
         List<MemberId> members = active.record().members();
         return new Standing(
                 IntStream.range(0, members.size()).filter(duties.suspicion()::isSuspected)
                         .map(rank -> members.get(rank).serverId()).boxed().sorted().toList(),
                 context.peers.learners(context.now).stream().map(MemberId::serverId).toList(),
-                context.peers.servingObservers(context.now), Peers.NOBODY, context.lagReports.standbys(false));
+                context.peers.servingObservers(context.now), Peers.NOBODY, context.lagReports.standbys(false),
+                !context.peers.spares(context.now).isEmpty());
     }
 
     /** Whether the decided view is being installed: until it is, nothing of an election counts. */

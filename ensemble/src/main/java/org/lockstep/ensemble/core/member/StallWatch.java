@@ -86,7 +86,8 @@ final class StallWatch {
         ActiveView active = view;
         // Disks that are always slow are no outage.
         long limit = HALF_TIMEOUTS * context.options.failureTimeoutNanos() / 2 + context.diskPace.viewChangeNanos();
-        if (context.now - progressAt <= limit || active != null && active.sequencer().delivered() != delivered) {
+        if (context.now - progressAt <= limit
+                || active != null && active.sequencer().delivered() != delivered) {
             return null;
         }
         if (installing) {
@@ -97,7 +98,8 @@ final class StallWatch {
 
     private String explain(ActiveView active) {
         long viewId = active.record().viewId();
-        List<Integer> silent = members(active, rank -> context.now - beatAt[rank] > context.options.failureTimeoutNanos());
+        List<Integer> silent =
+                members(active, rank -> context.now - beatAt[rank] > context.options.failureTimeoutNanos());
         if (!silent.isEmpty()) {
             return "view " + viewId + " gets no response from " + servers(silent) + ", and no other view has formed";
         }
@@ -106,13 +108,19 @@ final class StallWatch {
         }
         long next = active.sequencer().firstPendingOrder();
         List<Integer> behind = members(
-                active, rank -> next != Order.NONE && active.table().flushed(rank, Order.rank(next)) < Order.index(next));
+                active,
+                rank -> next != Order.NONE && active.table().flushed(rank, Order.rank(next)) < Order.index(next));
         return behind.isEmpty()
                 ? "view " + viewId + " makes no progress"
                 : "the next write has not reached the disk of " + servers(behind);
     }
 
     private List<Integer> members(ActiveView active, IntPredicate ranks) {
-        return IntStream.range(0, beats.length).filter(ranks).map(active::serverId).sorted().boxed().toList();
+        return IntStream.range(0, beats.length)
+                .filter(ranks)
+                .map(active::serverId)
+                .sorted()
+                .boxed()
+                .toList();
     }
 }

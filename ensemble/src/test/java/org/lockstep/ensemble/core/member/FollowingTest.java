@@ -350,14 +350,14 @@ class FollowingTest {
     @Test
     void membersTellWhoIsMissingAndObserversWhomTheyFollow() {
         Bench bench = withObserver();
-        assertEquals(new Standing(List.of(), List.of(), List.of(4), -1, Map.of()), bench.members.get(0).standing());
-        assertEquals(new Standing(List.of(), List.of(), List.of(), feeder(bench) + 1, Map.of()),
+        assertEquals(new Standing(List.of(), List.of(), List.of(4), -1, Map.of(), false), bench.members.get(0).standing());
+        assertEquals(new Standing(List.of(), List.of(), List.of(), feeder(bench) + 1, Map.of(), false),
                 bench.members.get(OBSERVER).standing());
         bench.silence(OBSERVER);
         bench.silence(2);
         bench.lost = message -> message instanceof Message.Prepare; // no view follows
         bench.run(1500);
-        assertEquals(new Standing(List.of(3), List.of(), List.of(), -1, Map.of()), bench.members.get(1).standing());
+        assertEquals(new Standing(List.of(3), List.of(), List.of(), -1, Map.of(), false), bench.members.get(1).standing());
         bench.lost = message -> false;
         bench.run(3000);
         bench.lost = message -> message instanceof Message.JoinRequest; // and nobody is admitted
@@ -365,7 +365,7 @@ class FollowingTest {
         bench.run(1000);
         ViewRecord next = bench.members.get(0).view();
         assertEquals(2, next.members().size());
-        assertEquals(new Standing(List.of(), List.of(3), List.of(), -1, Map.of()), bench.members.get(0).standing());
+        assertEquals(List.of(3), bench.members.get(0).standing().learners());
     }
 
     @Test

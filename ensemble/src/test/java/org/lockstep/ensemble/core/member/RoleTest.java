@@ -40,7 +40,9 @@ class RoleTest {
         bench.silence(1);
         bench.silence(2);
         bench.run(THREE_FAILURE_TIMEOUTS_MILLIS);
-        assertEquals("writes need 2 of the voters [1, 2, 3], but servers [2, 3] cannot be reached", server(0).cause());
+        assertEquals(
+                "writes need 2 of the voters [1, 2, 3], but servers [2, 3] cannot be reached",
+                server(0).cause());
 
         bench.replace(2);
         bench.run(THREE_FAILURE_TIMEOUTS_MILLIS);
@@ -61,7 +63,9 @@ class RoleTest {
 
         for (int index = 0; index < 2; index++) {
             assertEquals(Role.MEMBER, server(index).role());
-            assertEquals("view 1 gets no response from server 3, and no other view has formed", server(index).stall());
+            assertEquals(
+                    "view 1 gets no response from server 3, and no other view has formed",
+                    server(index).stall());
         }
 
         bench.lost = message -> false;
@@ -77,7 +81,8 @@ class RoleTest {
         bench.submit(0, 1);
         bench.run(THREE_FAILURE_TIMEOUTS_MILLIS);
 
-        assertEquals("the next write has not reached the disk of server 2", server(0).stall());
+        assertEquals(
+                "the next write has not reached the disk of server 2", server(0).stall());
     }
 
     @Test
@@ -89,7 +94,8 @@ class RoleTest {
         }
 
         List<String> causes = bench.effects.stream()
-                .filter(effect -> effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Installing)
+                .filter(effect ->
+                        effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Installing)
                 .map(effect -> ((Effect.RoleChanged) effect).cause())
                 .toList();
         assertEquals(List.of("server 3 stopped responding", "server 3 stopped responding"), causes);
