@@ -1,7 +1,6 @@
 package org.lockstep.replica;
 
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.catchup.CatchUpReports;
 import org.lockstep.replica.digest.DigestCheck;
 
@@ -27,13 +26,9 @@ final class BackgroundWork {
 
     private void paceCatchUp() {
         parts.pacing.tick();
-        ViewRecord decided = parts.core().decided();
-        if (isRunning() && decided != null) {
+        if (isRunning()) {
             parts.catchUpReports.tick(
-                    parts.role.get().servesClients(),
-                    parts.core().isVoterFarBehind(),
-                    decided.members(),
-                    parts.core().self().serverId());
+                    parts.role.get().servesClients(), parts.core().isVoterFarBehind(), parts.resources::otherServerIds);
         }
     }
 

@@ -8,10 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Slows a member's writes while a returning voter is behind, so that it catches up whatever the load.
+ * Slows a server's writes while a returning voter is behind, so that it catches up whatever the load.
  *
- * <p>The log may grow half as fast as that voter takes it in ({@link CatchUpReports}). Every member charges all applied
- * slots to its budget, so the members need not divide the rate. Writers keep 40% of their earlier rate at first, and
+ * <p>The log may grow half as fast as that voter takes it in ({@link CatchUpReports}). Every server charges all applied
+ * slots to its budget, so the servers need not divide the rate. Writers keep 40% of their earlier rate at first, and
  * that floor halves every 30 seconds. On the main event loop.
  */
 @NullMarked

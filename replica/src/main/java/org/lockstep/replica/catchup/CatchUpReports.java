@@ -1,12 +1,13 @@
 package org.lockstep.replica.catchup;
 
-import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.MemberId;
 
 /**
- * Tells the members how fast this voter takes in the state and the log while it is behind ({@link CatchUpPacing}). A
+ * Tells the other servers how fast this voter takes in the state and the log while it is behind
+ * ({@link CatchUpPacing}). Observers and standbys must know too, because members do not slow what they forward. A
  * standby that falls behind says nothing: it left the view so that writes would not wait for it. On the main event
  * loop.
  */
@@ -41,7 +42,7 @@ public final class CatchUpReports {
     }
 
     /** @param isBehind whether this voter follows a member, and is not close to the end of its log */
-    public void tick(boolean serves, boolean isBehind, List<MemberId> members, int ownId) {
+    public void tick(boolean serves, boolean isBehind, Supplier<Set<Integer>> otherServerIds) {
         long now = nanoTime.getAsLong();
         long bytesPerSecond = (long) (bytes * 1e9 / Math.max(1, now - tickedAt));
         bytes = 0;
@@ -50,10 +51,8 @@ public final class CatchUpReports {
         intervalsBehind = isBehind && !hasServed ? intervalsBehind + 1 : 0;
         // Slower writes would not help a server that is stuck.
         if (intervalsBehind > QUIET_INTERVALS && bytesPerSecond > 0) {
-            for (MemberId member : members) {
-                if (member.serverId() != ownId) {
-                    notes.sendCatchUpRate(member.serverId(), bytesPerSecond);
-                }
+            for (int serverId : otherServerIds.get()) {
+                notes.sendCatchUpRate(serverId, bytesPerSecond);
             }
         }
     }

@@ -95,6 +95,11 @@ class AvailabilityTest {
         assertDoesNotThrow(() -> ReturningVoter.run(1));
     }
 
+    @Test
+    void aVoterReturnsWhenThoseWritesComeThroughAnObserver() {
+        assertDoesNotThrow(() -> ReturningVoter.run(1, true));
+    }
+
     @ParameterizedTest
     @EnumSource
     void theSimulatorFindsTheLossOf(Removed safeguard) throws Exception {

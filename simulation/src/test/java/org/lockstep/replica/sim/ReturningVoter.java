@@ -17,15 +17,23 @@ final class ReturningVoter {
 
     private final Simulation simulation;
     private final World world;
+    private final int writerId;
     private long written;
 
-    private ReturningVoter(long number) {
-        simulation = new Simulation(SimConfig.scripted(number, 3, FsyncPolicy.DURABLE, 0, SECOND), null);
+    private ReturningVoter(long number, boolean atObserver) {
+        int observers = atObserver ? 1 : 0;
+        simulation = new Simulation(SimConfig.scripted(number, 3, observers, FsyncPolicy.DURABLE, 0, SECOND), null);
+        writerId = atObserver ? 4 : 1;
         world = simulation.world();
     }
 
     static void run(long number) {
-        ReturningVoter run = new ReturningVoter(number);
+        run(number, false);
+    }
+
+    /** @param atObserver whether the writes come through an observer instead of a member */
+    static void run(long number, boolean atObserver) {
+        ReturningVoter run = new ReturningVoter(number, atObserver);
         run.simulation.runScript(run::script);
     }
 
@@ -59,13 +67,13 @@ final class ReturningVoter {
 
     /** Each write follows the last one's reply. */
     private void write() {
-        Machine machine = simulation.machine(1);
+        Machine machine = simulation.machine(writerId);
         machine.process()
                 .execute(() -> require(
                         WriteProbe.submit(machine, VALUE, () -> {
                             written++;
                             world.after(PAUSE_NANOS, this::write);
                         }),
-                        "server 1 has stopped serving"));
+                        "the writer's server has stopped serving"));
     }
 }

@@ -80,8 +80,12 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
 
     /** A run without random faults, for a script to inflict its own. {@code number} picks the timeouts and the schedule. */
     static SimConfig scripted(long number, int voters, FsyncPolicy policy, int clients, long thinkNanos) {
+        return scripted(number, voters, 0, policy, clients, thinkNanos);
+    }
+
+    static SimConfig scripted(long number, int voters, int observers, FsyncPolicy policy, int clients, long thinkNanos) {
         long seed = Timeouts.FIRST_DRAWN_SEED + 60 * number + 12; // none of the variants that go by the seed's remainders
-        return new SimConfig(seed, voters, 0, policy, List.of(), World.SECOND, 0, 0, 2 * MILLI, MILLI / 2, thinkNanos, clients, 2,
+        return new SimConfig(seed, voters, observers, policy, List.of(), World.SECOND, 0, 0, 2 * MILLI, MILLI / 2, thinkNanos, clients, 2,
                 1 << 20, ReplicaOptions.ZXIDS_PER_VIEW, 1, 16, voters, Lasting.NOTHING, 0);
     }
 
