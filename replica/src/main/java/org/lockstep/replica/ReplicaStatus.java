@@ -27,7 +27,7 @@ public final class ReplicaStatus {
         Role role = role();
         String stall = parts.stall.cause();
         if (stall != null) {
-            return new RoleReport(role.label(), WriteStall.describe(stall), WriteStall.NEXT_STEP, false);
+            return new RoleReport(role.label(), WriteStall.describe(stall), parts.stall.nextStep(), false);
         }
         if (role.servesClients() && role.isInView() || role instanceof Role.Observer) {
             return new RoleReport(role.label(), "", "", true);

@@ -3,6 +3,7 @@ package org.lockstep.replica;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,8 +14,6 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class WriteStall {
-    static final String NEXT_STEP = "Start any missing voter, and check the disks and network of the members.";
-
     private static final Logger LOG = LoggerFactory.getLogger(WriteStall.class);
     private static final String KEY = "stall";
 
@@ -27,6 +26,13 @@ final class WriteStall {
 
     static String describe(String cause) {
         return "no write can commit, because " + cause;
+    }
+
+    String nextStep() {
+        ViewRecord view = parts.view.record();
+        return view != null && view.voters().size() == 1
+                ? "Check its disk."
+                : "Start any missing voter, and check the disks and network of the members.";
     }
 
     /** Announces and logs a stall that this server has noticed itself. To be called after each tick of the core. */
