@@ -4,9 +4,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a voter knows about the last view besides its {@link Report}. It matters only to a restart that must cut the
- * log. Both values are positions ({@link Order}) in that view. Everything applied is stable, so this need not be
- * frozen.
+ * What a voter knows about the last view besides its {@link Report}. It matters only to a restart. Both values are
+ * positions ({@link Order}) in that view. Everything applied is stable, so this need not be frozen.
  *
  * @param applied how far this process has applied the view from outside it, or has staged it for a cut; else {@link
  *     Order#NONE}

@@ -142,6 +142,15 @@ public class Rules {
         return Trim.max(sources(last, reports).stream().map(source -> source.report().last()).toList());
     }
 
+    /**
+     * Whether this voter has applied a slot beyond {@code end}. That proves a disk outdated, although the disks claim to cover all.
+     * A voter with a former mark proves nothing, because it may report a staged cut, which can lie at an empty slot.
+     */
+    public boolean hasAppliedBeyond(Candidate voter, Trim end) {
+        Progress progress = voter.progress();
+        return progress.applied() != Order.NONE && progress.formerMark().isEmpty() && !end.covers(progress.applied());
+    }
+
     /** The disk that carries the view {@code last} over, as it lacks least before {@code end}; the rest is sent to it. */
     public Candidate nearestSource(ViewRecord last, List<Candidate> reports, Trim end) {
         return sources(last, reports).stream().min(Comparator.comparing(source -> source.report().last().distanceTo(end)))

@@ -173,7 +173,7 @@ public final class Acceptor {
     }
 
     private Progress progress() {
-        if (!mayBeCut()) {
+        if (record.previous() == null) {
             return Progress.NONE;
         }
         return new Progress(disk.copiedUpTo(record.viewId(), followed.get()), formerMark(record.previous()));

@@ -36,6 +36,7 @@ public final class ViewChoice {
     private final ActiveView active;
     private final Suspicion suspicion;
     private final long restartSince;
+    private boolean hasWarned;
 
     /**
      * @param active the live view when a live member coordinates, else null
@@ -268,12 +269,31 @@ public final class ViewChoice {
         boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
         if (context.rules.coverAll(previous, candidates)) {
             boolean sure = context.rules.oneMayBeShort(previous, candidates) || graceIsOver || allReported(votes);
-            return sure ? restartWhole(candidates, around) : null;
+            return sure && !dropsAppliedWrites(candidates, allReported(votes)) ? restartWhole(candidates, around) : null;
         }
         boolean mayForget = context.rules.mayForgetTail(allReported(votes) && !awaitsPromise, graceIsOver);
         Rules.Cut cut = mayForget ? context.rules.furthestCut(previous, candidates) : null;
         return cut == null ? null : restartFrom(cut.source(), ViewRecord.Origin.RESTART_CUT,
                 Trim.upTo(cut.order(), previous.members().size()), !cut.fromCopy(), around);
+    }
+
+    /**
+     * Whether a voter has applied writes that the disks lack; warns once if so. A missing member may have them. Once all members have
+     * reported, only a voter outside the view holds up the restart, because the members can go on without it if it is stopped.
+     */
+    private boolean dropsAppliedWrites(List<Rules.Candidate> candidates, boolean allReported) {
+        Trim end = context.rules.furthest(previous, candidates);
+        MemberId ahead = candidates.stream().filter(candidate -> context.rules.hasAppliedBeyond(candidate, end))
+                .map(Rules.Candidate::member).filter(voter -> !allReported || previous.memberOf(voter) == null).findFirst().orElse(null);
+        if (ahead != null && !hasWarned) {
+            hasWarned = true;
+            String remedy = allReported ? "To keep them, recover from that server (docs/recovery.md). To give them up, stop it"
+                    : "Start all of servers " + previous.members().stream().map(MemberId::serverId).sorted().toList()
+                            + " with their data, or else recover from server " + ahead.serverId() + " (docs/recovery.md)";
+            context.out.warn("does not restart the ensemble: server " + ahead.serverId() + " has applied writes that are missing from"
+                    + " the members' logs, so a disk is outdated or has lost data. " + remedy);
+        }
+        return ahead != null;
     }
 
     private Proposal restartWhole(List<Rules.Candidate> candidates, List<MemberId> around) {
