@@ -269,12 +269,19 @@ public final class ViewChoice {
         boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
         if (context.rules.coverAll(previous, candidates)) {
             boolean sure = context.rules.oneMayBeShort(previous, candidates) || graceIsOver || allReported(votes);
-            return sure && !dropsAppliedWrites(candidates, allReported(votes)) ? restartWhole(candidates, around) : null;
+            boolean waits = !sure || awaitsOwnProgress(votes) || dropsAppliedWrites(candidates, allReported(votes));
+            return waits ? null : restartWhole(candidates, around);
         }
         boolean mayForget = context.rules.mayForgetTail(allReported(votes) && !awaitsPromise, graceIsOver);
         Rules.Cut cut = mayForget ? context.rules.furthestCut(previous, candidates) : null;
         return cut == null ? null : restartFrom(cut.source(), ViewRecord.Origin.RESTART_CUT,
                 Trim.upTo(cut.order(), previous.members().size()), !cut.fromCopy(), around);
+    }
+
+    /** Whether this process is a voter outside the view, and has not yet promised and so said what it has applied. */
+    private boolean awaitsOwnProgress(List<Vote> votes) {
+        return previous.memberOf(context.self) == null && context.rules.mayVote(previous, context.self)
+                && votes.stream().noneMatch(vote -> vote.from().equals(context.self));
     }
 
     /**
