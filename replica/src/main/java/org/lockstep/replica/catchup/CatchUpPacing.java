@@ -20,7 +20,7 @@ public final class CatchUpPacing {
     private static final long SECOND = 1_000_000_000;
     private static final double INITIAL_FLOOR = 0.4;
     private static final double FLOOR_HALF_LIFE_NANOS = 30.0 * SECOND;
-    /** A voter that is slower than this is broken, and must not stop the ensemble. */
+    /** A voter that is slower than this is broken, and must not hold up the ensemble. */
     private static final long MIN_BYTES_PER_SECOND = 1 << 20;
     /** Outlasts the silence of a voter that reinitializes with a copied state. */
     private static final long REPORT_LIFETIME_NANOS = 3 * SECOND;
@@ -71,6 +71,9 @@ public final class CatchUpPacing {
 
     /** A voter is behind, and takes in the state or the log at this rate. */
     public void onReport(int serverId, long reportedBytesPerSecond) {
+        if (reportedBytesPerSecond < MIN_BYTES_PER_SECOND) {
+            return;
+        }
         long now = loop.nanoTime();
         if (reports.isEmpty()) {
             startedAt = now;
@@ -106,7 +109,7 @@ public final class CatchUpPacing {
                 .min()
                 .orElseThrow();
         double floor = usualBytesPerSecond * INITIAL_FLOOR * Math.pow(2, (startedAt - now) / FLOOR_HALF_LIFE_NANOS);
-        bytesPerSecond = Math.max(Math.max(slowest / 2.0, floor), MIN_BYTES_PER_SECOND);
+        bytesPerSecond = Math.max(slowest / 2.0, floor);
     }
 
     /** Whether the next batch may be submitted now. If not, a retry is scheduled. */

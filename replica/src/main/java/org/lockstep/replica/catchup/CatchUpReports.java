@@ -49,8 +49,7 @@ public final class CatchUpReports {
         tickedAt = now;
         hasServed |= serves;
         intervalsBehind = isBehind && !hasServed ? intervalsBehind + 1 : 0;
-        // Slower writes would not help a server that is stuck.
-        if (intervalsBehind > QUIET_INTERVALS && bytesPerSecond > 0) {
+        if (intervalsBehind > QUIET_INTERVALS) {
             for (int serverId : otherServerIds.get()) {
                 notes.sendCatchUpRate(serverId, bytesPerSecond);
             }
