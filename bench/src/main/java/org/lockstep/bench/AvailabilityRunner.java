@@ -148,7 +148,8 @@ final class AvailabilityRunner {
             double percent = 100 * result.rateMeanwhile() / result.rateBefore();
             add(turn, "write rate meanwhile", "% of before", Target.valueAtLeast(MIN_RATE_PERCENT), percent);
             add(turn, "largest data directory", "MiB", Target.none(), result.largestMebibytes());
-            board.never(turn.label("the server did not return"), "runs").count(turn.isBaseline(), result.isBack() ? 0 : 1);
+            board.never(turn.label("the server did not return"), "runs")
+                    .count(turn.isBaseline(), result.isBack() ? 0 : 1);
         });
     }
 
