@@ -291,7 +291,8 @@ public final class ViewChoice {
     private boolean dropsAppliedWrites(List<Rules.Candidate> candidates, boolean allReported) {
         Trim end = context.rules.furthest(previous, candidates);
         MemberId ahead = candidates.stream().filter(candidate -> context.rules.hasAppliedBeyond(candidate, end))
-                .map(Rules.Candidate::member).filter(voter -> !allReported || previous.memberOf(voter) == null).findFirst().orElse(null);
+                .filter(candidate -> !allReported || previous.memberOf(candidate.member()) == null)
+                .max(Comparator.comparingLong(candidate -> candidate.progress().applied())).map(Rules.Candidate::member).orElse(null);
         if (ahead != null && !hasWarned) {
             hasWarned = true;
             String remedy = allReported ? "To keep them, recover from that server (docs/recovery.md). To give them up, stop it"
