@@ -61,6 +61,15 @@ class RestartAdviceTest {
         assertEquals(Answer.NO, withStandby(Role.STANDBY, List.of(1), StandbyReason.STALLED).answer());
     }
 
+    @Test
+    void aStandbyThatIsCatchingUpIsNoSpare() {
+        EnsembleStatus status = new EnsembleStatus(1, Role.MEMBER, 7, List.of(1, 2), List.of(), List.of(3), List.of(), -1,
+                List.of(), List.of(), Map.of(3, StandbyReason.PINNED));
+
+        assertEquals(Answer.NO, RestartAdvice.of(status, 3, 2).answer());
+        assertEquals(0, status.learnersNotServing());
+    }
+
     private static RestartAdvice withStandby(Role role, List<Integer> members, StandbyReason reason) {
         return RestartAdvice.of(new EnsembleStatus(role == Role.MEMBER ? 1 : 3, role, 7, members, List.of(), List.of(), List.of(), -1,
                 List.of(), List.of(), Map.of(3, reason)), 3, 2);
