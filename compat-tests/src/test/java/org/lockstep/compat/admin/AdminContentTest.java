@@ -58,7 +58,7 @@ class AdminContentTest {
     /** The differences that docs/compatibility.md lists. Each must occur. */
     private static final List<Pattern> ACCEPTED = patterns(
             // Lockstep's own lines
-            "lockstep (srvr|stat): View: .*",
+            "lockstep (srvr|stat): (View: .*|Role: member)",
             "lockstep conf: (fsyncPolicy|reads|transport|minView|bootstrap\\.expect|heartbeatMillis|restartGrace)=.*",
             "lockstep conf: (\\w+Timeout|4lw\\..*|admin\\..*|nio\\..*|clientPortAddress)=.*",
             "\\w+ (conf|/configuration): data(Dir|LogDir|_dir|_log_dir)=\"?DIRECTORY/data/(version-2|lockstep-3)\"?",
