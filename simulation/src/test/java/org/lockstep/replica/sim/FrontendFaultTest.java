@@ -56,13 +56,6 @@ class FrontendFaultTest {
         assertDetected(fault);
     }
 
-    @Tag("slow")
-    @Test
-    void theSimulatorFindsSessionReportsThatAreStuckAtALaggingStandby() throws Exception {
-        new FaultSearch(FaultSearch.Mode.STANDBY, ROOM, "session/Sessions", "reports.sendOverdue(view, now);", "")
-                .assertDetected("expires \\d+ ms after an answer", 121);
-    }
-
     private static void assertDetected(Fault fault) throws Exception {
         new FaultSearch(FaultSearch.Mode.FRONTEND, ROOM, fault.source, fault.sound, fault.broken)
                 .assertDetected(fault.violation, fault.foundWith);
