@@ -24,10 +24,10 @@ class FrontendFaultTest {
         STAYS_CONNECTED_AFTER_A_CLOSE("Replies", "CLOSE_SESSION) {\n            connection.closeAfterOutput();",
                 "CLOSE_SESSION) {", "stays connected after its close", 2),
         READ_OVERTAKES_A_WRITE("Pipeline", "Request first = requireNonNull(queue.first());",
-                "Request first = queue.first();\n while (first.isSubmitted()) first = first.next();", "hears answer \\d+ before answer", 4),
+                "Request first = queue.first();\n while (first.isSubmitted()) first = first.next();", "hears answer \\d+ before answer", 7),
         WRITE_OVERTAKES_A_WAITING_READ("WriteStage", "if (readsMayLag(connection)) {", "if (false) {", "internal error", 14),
         READ_BEHIND_ANY_OWN_WRITE("ReadStage", "connection.writeArrival == connection.channel.arrivalCount()",
-                "connection.writeArrival >= 0", "is read as of .*, when .* was known", 25);
+                "connection.writeArrival >= 0", "is read as of .*, when .* was known", 28);
 
         private final String source;
         private final String sound;

@@ -14,7 +14,8 @@ enum PlantedFault {
             + "                commandApplied();",
             "if (command.opcode == OpCode.SET_DATA && !state.isHalfApplied()) {\n commandApplied();\n applyCommand(Turn.ENDLESS);\n }"
             + " else if (applyCommand(turn)) {\n commandApplied();\n } else {\n return false;\n }", "a reply cannot be read", 1),
-    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();", "whole = true;", "has another state at", 304),
+    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();",
+            "whole = true;\n part = part.slots().size() > 1 ? part.first(part.slots().size() - 1) : part;", "has another state at", 3),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true",
             "a barrier at .* is over, and server \\d+ has not flushed", 1),
     TIE_TAKEN_FOR_A_MAJORITY("digest/Tally", "votes > 1 && 2 * votes > members", "2 * votes >= members",
@@ -29,10 +30,10 @@ enum PlantedFault {
     OWN_SETTINGS_DECIDE_RESULTS("StateViews", "settings == null ? null : optionsOf(settings)", "null", "has another state at", 1),
     BATCH_WITH_THE_OWN_WALL_CLOCK("OwnBatches", "time.stamp()", "clock.timeMillis()", "has an mtime that is .* off", 4),
     MEDIAN_OF_THE_REACHABLE_VOTERS("clock/EnsembleClock", "voters - walls.size()", "walls.isEmpty() ? 1 : 0",
-            "has an mtime that is .* off", 27),
+            "has an mtime that is .* off", 46),
     FAILED_FLUSH_TAKEN_FOR_DONE(true, "order/TailFile", "channel.force(false);",
             "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }", "keeps an I/O error to itself", 3),
-    PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 9);
+    PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 19);
 
     static final Path REPLICA = Path.of("../replica/src/main/java/org/lockstep/replica");
     static final Path LOG = Path.of("../log/src/main/java/org/lockstep/log");
