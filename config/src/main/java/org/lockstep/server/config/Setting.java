@@ -111,7 +111,7 @@ public enum Setting {
     LARGE_REQUEST_MAX_BYTES(CLIENTS, "largeRequestMaxBytes", bytes(1, 1L << 40), "100m", RESTART,
         "Maximum total size of unanswered large requests"),
     READS(CLIENTS, "reads", either("local", "linearizable"), "linearizable", RESTART,
-        "[Read consistency](compatibility.md#read-consistency) at this server. `local` reads never wait, but may be stale"),
+        "[Read consistency](compatibility.md#read-consistency) at this server. `local` reads wait for no write, and may be stale"),
 
     SECURE_CLIENT_PORT(TLS, "secureClientPort", number(0, 65_535).in(FILE), "–", RESTART,
         "Port for [TLS clients](security.md#tls-for-clients). Makes `clientPort` optional"),
