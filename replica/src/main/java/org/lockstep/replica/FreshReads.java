@@ -119,6 +119,8 @@ public final class FreshReads {
     private boolean shared;
     /** In its view: no row goes out, so nothing is ever told. */
     private boolean alone;
+    /** Whether another server has asked for slots. It may answer a write before this one has applied it. */
+    private boolean followed;
     private boolean outside;
     private long markersSent;
     private long markersBack;
@@ -240,14 +242,20 @@ public final class FreshReads {
         writes.applied(position);
     }
 
-    /** A view begins here. Where there is no other voter, nobody else answers anything. */
+    /** Another server, such as an observer, asks to follow this one. */
+    void followRequested() {
+        followed = true;
+        shared |= alone && !local;
+    }
+
+    /** A view begins here. Where there is no other voter and no follower, nobody else answers anything. */
     void viewBegan(ViewRecord view) {
         writes.viewBegan(view.viewId());
         alone = view.members().size() == 1;
         if (alone) {
             writes.toldAll();
         }
-        shared = !local && view.voters().size() > 1;
+        shared = !local && (view.voters().size() > 1 || followed);
     }
 
     /**

@@ -171,6 +171,9 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     private void hear(MemberId from, Message message) {
         try {
+            if (message instanceof Message.Follow) {
+                parts.freshReads.followRequested();
+            }
             if (!clocks.onMessage(from.serverId(), message)) {
                 core.message(from, message, loop.nanoTime());
             }

@@ -41,6 +41,18 @@ class FreshReadsTest {
         assertNull(payload.get(), "the heap fills with all that was ever written");
     }
 
+    @Test
+    void theReadsOfASoleVoterWaitOnlyOnceAnotherServerFollowsIt() {
+        reads.viewBegan(ALONE);
+        tell(0, OpCode.DELETE, new JuteWriter().writeString("/a").writeInt(-1));
+        assertEquals(FreshReads.NOTHING, awaitedFor("/a"));
+
+        reads.followRequested();
+        assertEquals(Order.of(0, 0), awaitedFor("/a"));
+        reads.viewBegan(ALONE);
+        assertEquals(Order.of(0, 0), awaitedFor("/a"));
+    }
+
     private void beginViewOfTwo() {
         UUID other = new UUID(4, 2);
         reads.viewBegan(new ViewRecord(1, new UUID(4, 4), List.of(new MemberId(1, DISK, 1), new MemberId(2, other, 1)),
