@@ -84,39 +84,28 @@ public record SharedSettings(
 
     /** A copy with another feature level, in which the settings that this level lacks are off. */
     public SharedSettings withFeatureLevel(int level) {
-        SharedSettings copy = new SharedSettings(
-                level,
-                fsyncPolicy,
-                barrierPaths,
-                skipAcl,
-                enforceQuota,
-                extendedTypes,
-                digestAuth,
-                reconfigEnabled,
-                journalBytes,
-                keeperExtensions);
+        SharedSettings copy = copy(level, fsyncPolicy, journalBytes, keeperExtensions);
         return level >= LEVEL_TABLES ? copy : copy.withoutLevel3Settings();
+    }
+
+    /** A copy with other values for the settings that feature level 3 adds. */
+    public SharedSettings withLevel3Settings(int newJournalBytes, boolean newKeeperExtensions) {
+        return copy(featureLevel, fsyncPolicy, newJournalBytes, newKeeperExtensions);
     }
 
     /** A copy that a release without feature level 3 can decode. */
     public SharedSettings withoutLevel3Settings() {
-        return new SharedSettings(
-                featureLevel,
-                fsyncPolicy,
-                barrierPaths,
-                skipAcl,
-                enforceQuota,
-                extendedTypes,
-                digestAuth,
-                reconfigEnabled,
-                0,
-                false);
+        return withLevel3Settings(0, false);
     }
 
     /** A copy with another fsync policy. */
     public SharedSettings withFsyncPolicy(FsyncPolicy policy) {
+        return copy(featureLevel, policy, journalBytes, keeperExtensions);
+    }
+
+    private SharedSettings copy(int level, FsyncPolicy policy, int journal, boolean keeper) {
         return new SharedSettings(
-                featureLevel,
+                level,
                 policy,
                 barrierPaths,
                 skipAcl,
@@ -124,8 +113,8 @@ public record SharedSettings(
                 extendedTypes,
                 digestAuth,
                 reconfigEnabled,
-                journalBytes,
-                keeperExtensions);
+                journal,
+                keeper);
     }
 
     /** For each setting, the value that loses less or permits less. */

@@ -293,7 +293,7 @@ final class Checker {
         require(err == ErrorCode.OK || err == ErrorCode.NO_NODE, "%s cannot be deleted: %d", path, err);
     }
 
-    private static boolean exists(StateMachine state, String path) {
+    static boolean exists(StateMachine state, String path) {
         byte[] body = new JuteWriter().writeString(path).writeBoolean(false).toByteArray();
         try {
             return state.read(OpCode.EXISTS, 0, Identities.NONE, new JuteReader(body), null, new JuteWriter()) == ErrorCode.OK;

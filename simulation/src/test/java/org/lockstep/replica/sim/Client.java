@@ -52,6 +52,8 @@ final class Client {
     private boolean onlyPings;
     /** It has asked for the end of its session, and says no more on this connection. */
     private boolean closing;
+    /** It has found Keeper's feature flags with the first request of this connection. */
+    private boolean usesKeeperForm;
 
     Client(Simulation simulation, int number, int timeoutMillis) {
         this.simulation = simulation;
@@ -103,6 +105,30 @@ final class Client {
         return !silent && !onlyPings;
     }
 
+    boolean isConnected() {
+        return connection != null && welcome && canSend();
+    }
+
+    boolean isReady() {
+        return isActive() && isConnected();
+    }
+
+    boolean isAtObserver() {
+        return simulation.machine(server).isObserver();
+    }
+
+    boolean usesKeeperForm() {
+        return usesKeeperForm;
+    }
+
+    boolean watches(String path) {
+        return watched.containsKey(path);
+    }
+
+    void watchSet(String path, long zxid) {
+        watched.put(path, zxid);
+    }
+
     void start() {
         connectSoon();
         look();
@@ -139,7 +165,7 @@ final class Client {
             connection = null;
             left.close();
             connectSoon();
-        } else if (connection != null && welcome && canSend()) {
+        } else if (isConnected()) {
             connection.ping();
         }
         world.after(timeoutMillis * World.MILLI / 4, this::look);
@@ -166,11 +192,15 @@ final class Client {
         }
         sessionId = id;
         welcome = true;
-        if (!watched.isEmpty()) {
-            on.watchAgain(watched.keySet());
-        }
         asksOnConnection = 0;
         answersOnConnection = 0;
+        usesKeeperForm = false;
+        if (simulation.config().hasKeeperRequests() && number % 2 == 1) {
+            watched.clear(); // ClickHouse never sets its watches again
+            sendBeside(SubtreeRequests.readFeatureFlags(), (err, zxid, body) -> usesKeeperForm = err == ErrorCode.OK);
+        } else if (!watched.isEmpty()) {
+            on.watchAgain(watched.keySet());
+        }
         for (int i = 0; i < simulation.config().pipeline(); i++) {
             ask();
         }
@@ -216,6 +246,11 @@ final class Client {
             send(OpCode.RECONFIG, reconfig, simulation.operator().reconfigAnswer());
             return;
         }
+        if (simulation.config().hasKeeperRequests() && canSend() && world.oneIn(2)) {
+            simulation.subtrees().sendAny(this);
+            ask();
+            return;
+        }
         if (simulation.config().hasFarewells() && world.oneIn(3)) {
             if (world.oneIn(8)) {
                 closeSession();
@@ -250,6 +285,18 @@ final class Client {
     }
 
     private void send(int opcode, JuteWriter body, Answer answer) {
+        sendOnce(opcode, body, (err, zxid, reply) -> {
+            answer.came(err, zxid, reply);
+            ask();
+        });
+    }
+
+    /** Sends a request beside those that follow each other's answers. */
+    void sendBeside(SubtreeRequests.Request request, Answer answer) {
+        sendOnce(request.opcode(), request.body(), answer);
+    }
+
+    private void sendOnce(int opcode, JuteWriter body, Answer answer) {
         if (!canSend()) {
             return; // it will be told
         }
@@ -264,12 +311,14 @@ final class Client {
             SimulationFailure.require(!wasOver, "client %d is served in session 0x%x, which had expired", number, sessionId);
             SimulationFailure.require(turn == ++answersOnConnection, "client %d hears answer %d before answer %d", number, turn,
                     answersOnConnection);
+            if (err == ErrorCode.UNIMPLEMENTED && simulation.settings().changesKeeperExtensions()) {
+                return; // this reply has no zxid, and the server closes the connection
+            }
             SimulationFailure.require(zxid >= zxidSeen,
                     "client %d goes back in time: from 0x%x to 0x%x at server %d", number, zxidSeen, zxid, server);
             zxidSeen = zxid;
             farewells.requireTold(this, watched.keySet(), zxid);
             answer.came(err, zxid, reply);
-            ask();
         });
     }
 

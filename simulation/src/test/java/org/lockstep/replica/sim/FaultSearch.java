@@ -31,7 +31,11 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
         LASTING_FAULTS(300),
         STANDBY_POWER_LOSS(20),
         SAFE_RESTARTS(10),
-        RETURNING_VOTER(3);
+        RETURNING_VOTER(3),
+        KEEPER(100, SimConfig.FIRST_KEEPER_SEED),
+        SOLE_VOTER(10),
+        REMOVALS_IN_REPLAY(3),
+        REMOVALS_IN_FEED(3);
 
         private final long seeds;
         private final long seedOffset;
@@ -86,6 +90,9 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
                 case STANDBY_POWER_LOSS -> PowerLossBesideStandby.run(seed);
                 case SAFE_RESTARTS -> SafeRestarts.run(seed);
                 case RETURNING_VOTER -> ReturningVoter.run(seed);
+                case SOLE_VOTER -> SoleVoter.run(seed);
+                case REMOVALS_IN_REPLAY -> RemovalBacklog.run(seed, RemovalBacklog.Route.REPLAY);
+                case REMOVALS_IN_FEED -> RemovalBacklog.run(seed, RemovalBacklog.Route.FEED);
                 default -> {
                     boolean realLog = mode == Mode.REAL_LOG || mode == Mode.SEGMENTS;
                     new Simulation(SimConfig.of(seed, RUN_NANOS), null, realLog).run();

@@ -31,6 +31,8 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
     static final long FIRST_STANDBY_SEED = 100_000_000;
     /** From this seed on, for ten million more, an operator also changes the membership. The observers are spare machines then. */
     static final long FIRST_MEMBERSHIP_SEED = 130_000_000;
+    /** From this seed on, for ten million more, clients also send ClickHouse Keeper's requests. */
+    static final long FIRST_KEEPER_SEED = 140_000_000;
 
     private static final long MILLI = World.MILLI;
 
@@ -85,6 +87,10 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
 
     static SimConfig scripted(long number, int voters, int observers, FsyncPolicy policy, int clients, long thinkNanos) {
         long seed = Timeouts.FIRST_DRAWN_SEED + 60 * number + 12; // none of the variants that go by the seed's remainders
+        return scriptedWithSeed(seed, voters, observers, policy, clients, thinkNanos);
+    }
+
+    static SimConfig scriptedWithSeed(long seed, int voters, int observers, FsyncPolicy policy, int clients, long thinkNanos) {
         return new SimConfig(seed, voters, observers, policy, List.of(), World.SECOND, 0, 0, 2 * MILLI, MILLI / 2, thinkNanos, clients, 2,
                 1 << 20, ReplicaOptions.ZXIDS_PER_VIEW, 1, 16, voters, Lasting.NOTHING, 0);
     }
@@ -101,13 +107,17 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
         return changesMembership(seed);
     }
 
+    boolean hasKeeperRequests() {
+        return seed >= FIRST_KEEPER_SEED && seed < FIRST_KEEPER_SEED + 10_000_000;
+    }
+
     boolean hasStandby() {
         return seed >= FIRST_STANDBY_SEED;
     }
 
     /** Whether clients send multis, and requests take several turns. */
     boolean hasLongRequests() {
-        return seed % 3 == 0;
+        return hasKeeperRequests() ? seed % 3 != 1 : seed % 3 == 0;
     }
 
     /** Whether clients close their sessions and watch each other's ephemerals. */

@@ -41,33 +41,55 @@ final class SimSettings {
         random = new SplittableRandom(~config.seed());
         wanted = new SharedSettings[config.servers() + 1];
         highestLevel = highestLevel(config);
-        int level = config.seed() % 4 == 3 ? SharedSettings.LEVEL_MIN : highestLevel;
+        boolean startsLow = config.hasKeeperRequests() ? isUpgraded() : config.seed() % 4 == 3;
+        int level = startsLow ? SharedSettings.LEVEL_MIN : highestLevel;
         boolean reconfig = config.changesMembership(); // which any client may ask for, because ACLs are skipped
-        Arrays.fill(
-                wanted, new SharedSettings(level, config.policy(), List.of(), reconfig, true, true, true, reconfig));
+        SharedSettings first =
+                new SharedSettings(level, config.policy(), List.of(), reconfig, true, true, true, reconfig);
+        Arrays.fill(wanted, withKeeperExtensions(first, config.hasKeeperRequests()));
+    }
+
+    private static SharedSettings withKeeperExtensions(SharedSettings settings, boolean on) {
+        return settings.withLevel3Settings(
+                settings.journalBytes(), on && settings.featureLevel() >= SharedSettings.LEVEL_TABLES);
+    }
+
+    private boolean isUpgraded() {
+        return config.seed() % 8 == 3;
+    }
+
+    private boolean changesOften() {
+        return config.seed() % 4 == 1 && !config.changesMembership();
+    }
+
+    /** Whether ClickHouse Keeper's extensions may be off for a part of the run. */
+    boolean changesKeeperExtensions() {
+        return isUpgraded() || changesOften();
     }
 
     static int highestLevel(SimConfig config) {
-        return config.seed() / 8 % 2 == 0 ? SharedSettings.LEVEL_MAX : SharedSettings.LEVEL_REPLICATED;
+        return config.hasKeeperRequests() || config.seed() / 8 % 2 == 0
+                ? SharedSettings.LEVEL_MAX
+                : SharedSettings.LEVEL_REPLICATED;
     }
 
     void start() {
         if (config.faults().isEmpty()) {
             return;
         }
-        if (config.seed() % 4 == 1 && !config.changesMembership()) {
+        if (changesOften()) {
             changeLater();
             probeLater();
-        } else if (config.seed() % 8 == 3) {
-            simulation
-                    .world()
-                    .after(random.nextLong(config.calmNanos()), () -> roll(wanted[1].withFeatureLevel(highestLevel)));
+        } else if (isUpgraded()) {
+            SharedSettings next =
+                    withKeeperExtensions(wanted[1].withFeatureLevel(highestLevel), config.hasKeeperRequests());
+            simulation.world().after(random.nextLong(config.calmNanos()), () -> roll(next));
         }
     }
 
     private void changeLater() {
         later(3 * World.SECOND, () -> {
-            SharedSettings next = new SharedSettings(
+            SharedSettings drawn = new SharedSettings(
                     highestLevel,
                     FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)],
                     List.of(),
@@ -76,6 +98,7 @@ final class SimSettings {
                     random.nextBoolean(),
                     random.nextBoolean(),
                     random.nextBoolean());
+            SharedSettings next = withKeeperExtensions(drawn, config.hasKeeperRequests() && random.nextInt(3) > 0);
             if (random.nextInt(3) == 0) {
                 set(1 + random.nextInt(config.servers()), next);
             } else {

@@ -27,6 +27,7 @@ final class Simulation {
     private final Nemesis nemesis;
     private final SimSettings settings;
     private final MembershipOperator operator;
+    private final SubtreeLoad subtrees;
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
     private long demotions;
@@ -53,6 +54,7 @@ final class Simulation {
         this.nemesis = new Nemesis(this);
         this.settings = new SimSettings(this, config);
         this.operator = new MembershipOperator(this);
+        this.subtrees = new SubtreeLoad(this);
         this.machines = new Machine[config.servers() + 1];
         for (int id = 1; id < machines.length; id++) {
             machines[id] = new Machine(this, config, id);
@@ -101,6 +103,14 @@ final class Simulation {
 
     MembershipOperator operator() {
         return operator;
+    }
+
+    SubtreeLoad subtrees() {
+        return subtrees;
+    }
+
+    List<Client> clients() {
+        return clients;
     }
 
     int servers() {
@@ -182,6 +192,7 @@ final class Simulation {
         clients.forEach(Client::fallSilent);
         require(world.runTo(this::isQuiet, MEND_NANOS), "sessions do not end, or the states differ%n%s", this);
         counted().forEach(machine -> checker.finalState(machine.serverId(), machine.state()));
+        counted().forEach(machine -> subtrees.checkFinalState(machine.state()));
         histories.requireLinearizable(checker::isLost);
     }
 

@@ -1,0 +1,107 @@
+package org.lockstep.replica.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.replica.sim.FaultSearch.Mode;
+
+/** ClickHouse Keeper's requests under all kinds of faults. {@code -Dreplica.keeperSeeds=N} sets the number of runs. */
+@Tag("slow")
+class KeeperSimulationTest {
+    private static final long SEEDS = Long.getLong("replica.keeperSeeds", 24);
+
+    /** The text of a source file, what replaces it, the violation that must follow, and a seed to try first. */
+    enum Fault {
+        READS_BELOW_A_REMOVAL_DO_NOT_WAIT(
+                Mode.KEEPER,
+                "replica",
+                "FreshReads",
+                "return writes.touchesSubtrees();",
+                "return false;",
+                "is still there",
+                1),
+        MULTI_READ_WAITS_ONLY_FOR_ITS_FIRST_PART(
+                Mode.KEEPER,
+                "state",
+                "requests/Reads",
+                "while (part.decodePart(in)) {",
+                "if (part.decodePart(in)) {",
+                "sees a part of",
+                3),
+        SOLE_VOTER_IGNORES_ITS_OBSERVER(
+                Mode.SOLE_VOTER,
+                "replica",
+                "Incarnation",
+                "parts.freshReads.followRequested();",
+                "",
+                "is still there|is read as of|is not there",
+                1),
+        REPLAY_IGNORES_REMOVALS(
+                Mode.REMOVALS_IN_REPLAY,
+                "replica",
+                "Replay",
+                "mayRemove ? removals",
+                "false ? removals",
+                "removals pile up",
+                1),
+        FOLLOWER_IGNORES_REMOVALS(
+                Mode.REMOVALS_IN_FEED, "replica", "Medium", " || removalsMayFillHeap()", "", "removals pile up", 1);
+
+        private final FaultSearch search;
+        private final String violation;
+        private final long firstSeed;
+
+        Fault(
+                Mode mode,
+                String module,
+                String source,
+                String original,
+                String faulty,
+                String violation,
+                long firstSeed) {
+            Path directory = Path.of("..", module, "src/main/java/org/lockstep", module);
+            this.search = new FaultSearch(mode, directory, source, original, faulty);
+            this.violation = violation;
+            this.firstSeed = firstSeed;
+        }
+    }
+
+    @Test
+    void subtreesAreCreatedAndRemovedAtomically() {
+        long removals = LongStream.rangeClosed(1, SEEDS)
+                .parallel()
+                .map(number -> removalsOf(SimConfig.FIRST_KEEPER_SEED + number))
+                .sum();
+
+        assertTrue(removals > 10 * SEEDS, "only " + removals + " subtrees were removed");
+    }
+
+    private static long removalsOf(long seed) {
+        Simulation simulation = new Simulation(SimConfig.of(seed, 30 * World.SECOND), null);
+        assertDoesNotThrow(simulation::run, "seed " + seed);
+        return simulation.subtrees().removals();
+    }
+
+    @Test
+    void aSoleVoterShowsWhatItsObserverHasAnswered() {
+        SoleVoter.run(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theSimulatorFinds(Fault fault) throws Exception {
+        fault.search.assertDetected(fault.violation, fault.firstSeed);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aServerThatCatchesUpWritesCheckpointsBetweenRemovals(RemovalBacklog.Route route) {
+        RemovalBacklog.run(1, route);
+    }
+}
