@@ -39,6 +39,13 @@ final class ModelTree {
                 set(WorkloadClient.counterPath(write.client()), write.data(), write.zxid());
             }
             case DELETE -> delete(write.path(), write.zxid());
+            case SUBTREE -> Write.subtreePaths(write.path()).forEach(path -> create(path, write.data(), write.zxid(), 0));
+            case REMOVE -> {
+                List<String> paths = Write.subtreePaths(write.path());
+                for (int i = paths.size() - 1; i >= 0; i--) {
+                    delete(paths.get(i), write.zxid());
+                }
+            }
             default -> throw new IllegalArgumentException(write.toString());
         }
     }

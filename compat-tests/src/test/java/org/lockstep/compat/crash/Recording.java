@@ -52,8 +52,9 @@ record Recording(FsyncPolicy policy, Path dataDir, Path trace, Path history) {
         ServerOptions options = new ServerOptions(directory).jvmFlag("-Dlockstep.bootId=" + BOOT_ID)
                 .environment(shim.apply(new NativeShim.Options(dataDir).trace(recording.trace())).environment());
         config(policy).forEach(options::set);
+        options.set("keeperExtensions", "true");
         shortLived(options);
-        Workload workload = new Workload(CLIENTS, seed, new WorkloadClient.Options(4, pauseMicros(policy), true));
+        Workload workload = new Workload(CLIENTS, seed, new WorkloadClient.Options(4, pauseMicros(policy), true, 0, true));
         try (LockstepProcess server = new LockstepProcess(options)) {
             server.start();
             workload.start(server.port());

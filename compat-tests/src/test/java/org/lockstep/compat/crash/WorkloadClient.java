@@ -41,6 +41,7 @@ final class WorkloadClient {
     private final Deque<Write> inFlight = new ArrayDeque<>();
     private final List<Write> done = new ArrayList<>();
     private final Deque<String> deletable = new ArrayDeque<>();
+    private final Deque<String> removable = new ArrayDeque<>();
     private RawClient connection;
     private long session;
     private byte[] password = new byte[16];
@@ -53,8 +54,13 @@ final class WorkloadClient {
      * @param pauseMicrosMax upper bound of the random pause before each request
      * @param syncs whether {@code sync} is among the requests
      * @param dataBytes how much data the created nodes have at least
+     * @param subtrees whether subtrees are created and removed, which needs {@code keeperExtensions}
      */
-    record Options(int depth, int pauseMicrosMax, boolean syncs, int dataBytes) {
+    record Options(int depth, int pauseMicrosMax, boolean syncs, int dataBytes, boolean subtrees) {
+        Options(int depth, int pauseMicrosMax, boolean syncs, int dataBytes) {
+            this(depth, pauseMicrosMax, syncs, dataBytes, false);
+        }
+
         Options(int depth, int pauseMicrosMax, boolean syncs) {
             this(depth, pauseMicrosMax, syncs, 0);
         }
@@ -152,7 +158,9 @@ final class WorkloadClient {
     private void sendRandom() throws IOException {
         int dice = random.nextInt(100);
         String name = home(number) + "/n" + created++;
-        if (dice < 45) {
+        if (dice < 15 && options.subtrees()) {
+            createOrRemoveSubtree(name);
+        } else if (dice < 45) {
             create(name);
         } else if (dice < 65) {
             counter++;
@@ -176,6 +184,18 @@ final class WorkloadClient {
         }
     }
 
+    private void createOrRemoveSubtree(String name) throws IOException {
+        if (!removable.isEmpty() && random.nextBoolean()) {
+            String top = removable.poll();
+            send(Write.Kind.REMOVE, top, "", OpCode.REMOVE_RECURSIVE, new JuteWriter().writeString(top).writeInt(1000));
+            return;
+        }
+        JuteWriter all = new JuteWriter();
+        append(all, OpCode.CREATE_IF_NOT_EXISTS, createBody(home(number), name, PERSISTENT));
+        Write.subtreePaths(name).forEach(path -> append(all, OpCode.CREATE_IF_NOT_EXISTS, createBody(path, name, PERSISTENT)));
+        send(Write.Kind.SUBTREE, name, name, OpCode.MULTI, all.writeInt(-1).writeBoolean(true).writeInt(-1));
+    }
+
     private void create(String path) throws IOException {
         String data = path.length() >= options.dataBytes() ? path : path + "+".repeat(options.dataBytes() - path.length());
         send(Write.Kind.CREATE, path, data, OpCode.CREATE, createBody(path, data, PERSISTENT));
@@ -196,6 +216,8 @@ final class WorkloadClient {
             done.add(write);
             if (write.kind() == Write.Kind.CREATE && write.path().startsWith(home(number) + "/")) {
                 deletable.add(write.path());
+            } else if (write.kind() == Write.Kind.SUBTREE) {
+                removable.add(write.path());
             }
         }
     }
@@ -206,7 +228,7 @@ final class WorkloadClient {
             String name = write.path();
             if (error == 0 && write.kind() == Write.Kind.SEQUENTIAL) {
                 name = reply.body().readString();
-            } else if (error == 0 && write.kind() == Write.Kind.MULTI) {
+            } else if (error == 0 && (write.kind() == Write.Kind.MULTI || write.kind() == Write.Kind.SUBTREE)) {
                 error = firstOfMulti(reply.body());
             }
             if (error != 0) {

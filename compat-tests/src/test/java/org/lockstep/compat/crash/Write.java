@@ -27,7 +27,18 @@ record Write(int client, Kind kind, String path, String data, long session, long
     static final long NO_REPLY = Long.MAX_VALUE;
 
     /** The requests of the workload. A multi creates {@code path + "a"} and {@code path + "b"} and sets the client's counter. */
-    enum Kind { CONNECT, CREATE, SET, SEQUENTIAL, EPHEMERAL, MULTI, DELETE, SYNC }
+    enum Kind {
+        CONNECT, CREATE, SET, SEQUENTIAL, EPHEMERAL, MULTI, DELETE, SYNC,
+        /** A multi of Keeper's createIfNotExists: the client's home, which exists, and the {@link #subtreePaths}. */
+        SUBTREE,
+        /** Keeper's removeRecursive of such a subtree. */
+        REMOVE
+    }
+
+    /** Parents come before their children. */
+    static List<String> subtreePaths(String top) {
+        return List.of(top, top + "/a", top + "/a/b", top + "/c");
+    }
 
     boolean isAcked() {
         return ackNanos != NO_REPLY && error == 0;
@@ -49,10 +60,10 @@ record Write(int client, Kind kind, String path, String data, long session, long
      */
     Write resolvedBy(Map<String, NodeView> tree) {
         return switch (kind) {
-            case CREATE, EPHEMERAL -> tree.containsKey(path) ? tookEffect(tree.get(path).czxid(), path) : this;
+            case CREATE, EPHEMERAL, SUBTREE -> tree.containsKey(path) ? tookEffect(tree.get(path).czxid(), path) : this;
             case MULTI -> tree.containsKey(path + "a") ? tookEffect(tree.get(path + "a").czxid(), path) : this;
             case SET -> tree.get(path).data().equals(data) ? tookEffect(tree.get(path).mzxid(), path) : this;
-            case DELETE -> tree.containsKey(path) ? this : tookEffect(tree.get(WorkloadClient.home(client)).pzxid(), path);
+            case DELETE, REMOVE -> tree.containsKey(path) ? this : tookEffect(tree.get(WorkloadClient.home(client)).pzxid(), path);
             case SEQUENTIAL -> tree.entrySet().stream()
                     .filter(node -> node.getKey().startsWith(path) && node.getValue().data().equals(data)).findFirst()
                     .map(node -> tookEffect(node.getValue().czxid(), node.getKey())).orElse(this);
