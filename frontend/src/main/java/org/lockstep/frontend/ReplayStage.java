@@ -229,8 +229,13 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
     private void reportGap(Job job) {
         if (job.replay.hasGap() && !job.gapReported) {
             job.gapReported = true;
-            if (!gaps.expireIfConfigured(job.request.connection, relativeZxid(job.request))) {
-                gaps.report(job.request.connection, relativeZxid(job.request));
+            Connection connection = job.request.connection;
+            if (gaps.expireIfConfigured(connection, relativeZxid(job.request))) {
+                return;
+            }
+            gaps.report(connection, relativeZxid(job.request));
+            if (job.request.silent) { // it was kept across a restart, and only a disconnect makes its caches reload
+                connection.close(Refusal.NOT_SERVING, "it has missed watch events during the restart");
             }
         }
     }

@@ -1,8 +1,10 @@
 package org.lockstep.frontend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -157,6 +159,25 @@ class ReplayStageTest {
         FrontendRig.await(() -> counter("replayed.events") > 0);
         assertEquals(1, gauge("journal.replays.running"));
         assertEquals(1, counter("gaps"));
+    }
+
+    @Test
+    void aKeptConnectionIsClosedIfTheJournalOvertakesItsReplay() throws Exception {
+        long zxid = writeBacklog();
+        setRestoringWatches(true);
+        setWatches(zxid, List.of(), List.of("/a"));
+        FrontendRig.await(() -> counter("replayed.events") > 0);
+        setRestoringWatches(false);
+
+        setJournalBytes(4000);
+        writer.create("/a/later", 0);
+        listener.ask(OpCode.SYNC, new JuteWriter().writeString("/a"));
+        assertThrows(IOException.class, this::zxidsUpToReply);
+        assertEquals(1, counter("gaps"));
+    }
+
+    private void setRestoringWatches(boolean value) {
+        rig.run(() -> server.frontend.sessions().connectionOf(listener.sessionId).restoringWatches = value);
     }
 
     @Test
