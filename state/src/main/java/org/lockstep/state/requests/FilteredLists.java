@@ -17,10 +17,14 @@ import org.lockstep.state.cache.Listing;
 import org.lockstep.state.cache.Overlay;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.Perms;
+import org.lockstep.wire.RecordTooLargeException;
 
 /** Lists only the ephemeral children of a znode, or only the others. That needs READ on every child. */
 @NullMarked
 final class FilteredLists {
+    /** Children that do not fit the cache are read one by one, while every other request waits. */
+    static final int MAX_UNCACHED_CHILDREN = 2000;
+
     private final Overlay overlay;
     private final AccessControl access;
     private long examinedChildren;
@@ -54,6 +58,10 @@ final class FilteredLists {
 
     /** For children that do not fit the cache. */
     private @Nullable Set<String> readEachChild(Entry parent, Identities identities) {
+        if (parent.node().childCount > MAX_UNCACHED_CHILDREN) {
+            throw new RecordTooLargeException("a filtered list of " + parent.node().childCount
+                    + " children does not fit the cache; list all children instead, or raise cacheBytes");
+        }
         Set<String> ephemerals = new HashSet<>();
         boolean[] readable = {true};
         String prefix = parent.path.length() == 1 ? parent.path : parent.path + '/';

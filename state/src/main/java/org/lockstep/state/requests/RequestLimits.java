@@ -45,7 +45,7 @@ public final class RequestLimits {
     private long authBytesMax;
     private int quotas;
     private int removableZnodes;
-    private long changes;
+    private int operations;
     /** 0 until it is needed for this request. */
     private long maxChanges;
     private long ephemeralBytes;
@@ -112,7 +112,7 @@ public final class RequestLimits {
         authBytesMax = AUTH_BYTES_MIN + AUTH_BYTES_PER_BYTE * length;
         quotas = 0;
         removableZnodes = 0;
-        changes = 0;
+        operations = 0;
         maxChanges = 0;
         ephemeralBytes = 0;
         otherKeptBytes = 0;
@@ -158,10 +158,9 @@ public final class RequestLimits {
 
     /** Checks the operation in {@link #record}. */
     private int operation() throws MalformedRecordException {
-        int removable = (int) Math.min(record.limit(), RemovalBudget.MAX_ZNODES - removableZnodes);
-        removableZnodes += removable;
-        changes += Math.max(1, removable);
-        if (changes > ALWAYS_ALLOWED_OPERATIONS && changes > maxChanges()) {
+        removableZnodes += (int) Math.min(record.limit(), RemovalBudget.MAX_ZNODES - removableZnodes);
+        boolean isLarge = Math.max(++operations, removableZnodes) > ALWAYS_ALLOWED_OPERATIONS;
+        if (isLarge && operations + removableZnodes > maxChanges()) {
             return refuse(ErrorCode.SYSTEM_ERROR, "a server has too little free disk space for a "
                     + (removableZnodes > 0 ? "recursive removal with a limit of more than " + maxChanges() + " znodes"
                             : "multi of more than " + maxChanges() + " operations")

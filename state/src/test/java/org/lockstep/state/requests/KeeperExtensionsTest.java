@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.state.requests.KeeperRequests.apply;
+import static org.lockstep.state.requests.KeeperRequests.check;
 import static org.lockstep.state.requests.KeeperRequests.create;
 import static org.lockstep.state.requests.KeeperRequests.failureOf;
 import static org.lockstep.state.requests.KeeperRequests.list;
@@ -33,6 +35,7 @@ import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
+import org.lockstep.wire.RecordTooLargeException;
 
 /** What {@link KeeperModelTest} has no standard requests for: the setting, limits, formats and malformed records. */
 class KeeperExtensionsTest {
@@ -212,7 +215,9 @@ class KeeperExtensionsTest {
 
         limits.refuseGrowth(true, 0);
         assertEquals(ErrorCode.OK, admit(limits, remove("/a", 1000)));
+        assertEquals(ErrorCode.OK, admit(limits, multi(List.of(check("/a"), remove("/a", 1000)))));
         assertEquals(ErrorCode.SYSTEM_ERROR, admit(limits, remove("/a", 1001)));
+        assertEquals(ErrorCode.SYSTEM_ERROR, admit(limits, multi(List.of(remove("/a", 1000), remove("/b", 1)))));
         assertEquals(ErrorCode.OK, admit(limits, create(OpCode.CREATE_IF_NOT_EXISTS, "/a")));
         assertEquals(ErrorCode.SYSTEM_ERROR, admit(limits, create(OpCode.CREATE_IF_NOT_EXISTS, "/b")));
     }
@@ -280,6 +285,21 @@ class KeeperExtensionsTest {
         Rig.Answer answer = rig.read(OpCode.FILTERED_LIST, request, null);
         assertEquals(List.of("late"), Rig.decode(answer.body(), JuteReader::readStrings));
         assertEquals(finds, rig.base.finds);
+    }
+
+    @Test
+    void aFilteredListThatDoesNotFitTheCacheIsRefusedUnlessItIsShort() {
+        Rig small = KeeperRequests.newRig(4000);
+        small.made("/a", 0);
+        for (int i = 0; i < FilteredLists.MAX_UNCACHED_CHILDREN; i++) {
+            small.made("/a/n" + i, 0);
+        }
+        byte[] request = list("/a", ReadRequest.EPHEMERAL_ONLY).body();
+        assertEquals(
+                ErrorCode.OK, small.read(OpCode.FILTERED_LIST, request, null).err());
+
+        small.made("/a/last", 0);
+        assertThrows(RecordTooLargeException.class, () -> small.read(OpCode.FILTERED_LIST, request, null));
     }
 
     @Test
