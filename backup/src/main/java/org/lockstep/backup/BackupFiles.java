@@ -59,12 +59,4 @@ final class BackupFiles {
     private static String nameOf(Path file) {
         return String.valueOf(file.getFileName());
     }
-
-    static void deleteTree(Path root) throws IOException {
-        try (Stream<Path> paths = Files.walk(root)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
-    }
 }

@@ -9,6 +9,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.log.DataDirectory;
+import org.lockstep.log.DirectoryReplacement;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
@@ -60,7 +61,7 @@ public final class Restore {
         try {
             return createDirectory(replay(work), dataDir);
         } finally {
-            BackupFiles.deleteTree(work);
+            DirectoryReplacement.deleteTree(work);
         }
     }
 
@@ -85,7 +86,7 @@ public final class Restore {
                     e);
         } finally {
             if (work != null) {
-                BackupFiles.deleteTree(work);
+                DirectoryReplacement.deleteTree(work);
             }
         }
     }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.log.DirectoryReplacement;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.io.Progress;
 
@@ -127,7 +128,7 @@ public final class Verification {
         try {
             return PastState.verify(file, work);
         } finally {
-            BackupFiles.deleteTree(work);
+            DirectoryReplacement.deleteTree(work);
         }
     }
 

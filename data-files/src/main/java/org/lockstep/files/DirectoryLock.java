@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /** Keeps a directory for one process, and for one user within it. Released by {@link #close}, or when the process ends. */
 public final class DirectoryLock implements AutoCloseable {
+    public static final String FILE_NAME = "lockstep.lock";
+
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
     /** Held by this process: opening the lock file again and closing it would drop the process's lock. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
@@ -57,7 +59,7 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     private static FileChannel lock(String key, Path directory) {
-        Path file = directory.resolve("lockstep.lock");
+        Path file = directory.resolve(FILE_NAME);
         FileChannel channel = null;
         try {
             channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.files.DirectoryFormat;
+import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.DurableFiles;
 import org.lockstep.files.StorageOptions;
 
@@ -132,7 +133,8 @@ public final class DirectoryReplacement {
         if (!"root".equals(Files.getOwner(staging).getName())) {
             return;
         }
-        try (Stream<Path> files = Stream.concat(Files.walk(staging), Stream.of(root.resolve("lockstep.lock")))) {
+        try (Stream<Path> files =
+                Stream.concat(Files.walk(staging), Stream.of(root.resolve(DirectoryLock.FILE_NAME)))) {
             for (Path file : files.toList()) {
                 PosixFileAttributeView view =
                         Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DirectoryFormat;
+import org.lockstep.files.DirectoryLock;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.node.host.Closer;
 import org.lockstep.rdma.transport.RdmaOptions;
@@ -90,7 +91,7 @@ final class HandoverChecks {
     private static long lastHolder(Path dataDir) {
         try {
             return Long.parseLong(
-                    Files.readString(dataDir.resolve("lockstep.lock")).strip());
+                    Files.readString(dataDir.resolve(DirectoryLock.FILE_NAME)).strip());
         } catch (IOException | NumberFormatException none) {
             return 0;
         }

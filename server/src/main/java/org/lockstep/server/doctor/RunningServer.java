@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.files.DirectoryLock;
 
 /** The server process that uses a data directory, if there is one, and the ports it listens on. */
 @NullMarked
@@ -43,7 +44,7 @@ public final class RunningServer {
         Path lock;
         long pid;
         try {
-            lock = dataDir.resolve("lockstep.lock").toRealPath();
+            lock = dataDir.resolve(DirectoryLock.FILE_NAME).toRealPath();
             pid = Long.parseLong(Files.readString(lock).trim());
         } catch (IOException | NumberFormatException neverStarted) {
             return NONE;
