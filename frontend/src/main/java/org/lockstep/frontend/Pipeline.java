@@ -216,6 +216,10 @@ final class Pipeline {
 
     /** The replica has applied a write. The reads behind it are answered before it applies anything else. */
     void applied(Request write, Reply reply) {
+        if (write.previous() != null && write.connection.closesWhenReleased()) {
+            replies.appliedWithoutReply(write, reply); // the request before it has ended the connection
+            return;
+        }
         if (write.previous() != null && write.connection.isOpen()) {
             write.connection.channel.closeAfterError(
                     new IllegalStateException("a write has overtaken an earlier request"));

@@ -53,8 +53,7 @@ final class Replies {
     void applied(Request write, Reply reply) {
         Connection connection = write.connection;
         if (reply.err == ErrorCode.SESSION_MOVED) {
-            Audit.answered(write, reply.err, reply.body);
-            remove(write);
+            appliedWithoutReply(write, reply);
             connection.close(Refusal.SESSION_GONE, "its session has moved to another connection");
             return;
         }
@@ -69,6 +68,12 @@ final class Replies {
             connection.closeAfterOutput();
             stats.pipeline().closeSessionMillis.update((clock.nanos() - write.receivedNanos()) / 1_000_000);
         }
+    }
+
+    /** The replica has applied a write whose connection is being closed. */
+    void appliedWithoutReply(Request write, Reply reply) {
+        Audit.answered(write, reply.err, reply.body);
+        remove(write);
     }
 
     /** Under write-barrier, some replies and all that follows them must wait until the log is fsynced. */

@@ -81,6 +81,19 @@ class BarrierRepliesTest {
     }
 
     @Test
+    void aWriteBehindARequestThatEndsTheConnectionDoesNotCostTheHeldReplies() throws Exception {
+        client.ask(OpCode.SET_DATA, RawClient.setBody("/locks", "first"));
+        client.ask(OpCode.REMOVE_RECURSIVE, anyVersion("/data")); // unknown without keeperExtensions
+        client.ask(OpCode.CREATE, createBody("/data/behind", 0));
+        FrontendRig.await(() -> rig.on(server.state::lastZxid) == client.lastZxid + 2);
+
+        server.completeBarrier();
+        assertEquals(ErrorCode.OK, client.answer().err());
+        assertEquals(ErrorCode.UNIMPLEMENTED, client.answer().err());
+        assertTrue(client.isClosedWithoutAWord());
+    }
+
+    @Test
     void outputStaysInOrderAndEachBarrierReleasesItsPart() throws Exception {
         try (RawClient other = server.connect()) {
             client.ask(OpCode.SET_DATA, RawClient.setBody("/locks", "first"));

@@ -370,6 +370,11 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         whenReleased(channel::closeGracefully);
     }
 
+    /** Whether it is still open only because some of its output is held. */
+    public boolean closesWhenReleased() {
+        return closeWhenReleased != null;
+    }
+
     private void whenReleased(Runnable close) {
         if (outputHolds > 0) {
             closeWhenReleased = close;
