@@ -190,7 +190,7 @@ public final class Frontend implements Reception, ViewListener {
         readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
 
         authenticator = new Authenticator(this::options, stats);
-        admission = new Admission(state, options, clock, tasks, this::isDiskLow, order::isShortOfMemory, audit::refused);
+        admission = new Admission(order, options, clock, tasks, this::isDiskLow, audit::refused);
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
         ReplayGaps gaps = new ReplayGaps(() -> options().limits().expireOnEventGap(), this::endSession, metrics);
         ReplayStage replays = new ReplayStage(loop, state, tasks, clock, gaps, unreadBytesMax, metrics);

@@ -120,6 +120,7 @@ final class FrontendRig implements AutoCloseable {
         private boolean lagging;
         private boolean full;
         private boolean shortOfMemory;
+        volatile long removalShareBytes = 100 << 20;
         private int incarnation;
         private int cursor;
 
@@ -350,6 +351,11 @@ final class FrontendRig implements AutoCloseable {
                 shortOfMemory = value;
                 roomMade.run();
             });
+        }
+
+        @Override
+        public long removalShareBytes() {
+            return removalShareBytes;
         }
 
         @Override

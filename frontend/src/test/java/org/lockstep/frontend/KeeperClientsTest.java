@@ -116,6 +116,43 @@ class KeeperClientsTest {
     }
 
     @Test
+    void limitsThatExceedTheServersShareOfTheHeapAreLowered() throws Exception {
+        server.removalShareBytes = 0; // which still allows 1000 znodes
+        try (RawClient client = server.connect()) {
+            for (String top : List.of("/a", "/b", "/c")) {
+                client.create(top, 0);
+            }
+            addChildren(client, "/a", 1000);
+            addChildren(client, "/b", 499);
+            assertEquals(ErrorCode.NOT_EMPTY, client.call(OpCode.REMOVE_RECURSIVE, removal("/a", -1)));
+
+            assertEquals(OpCode.ERROR, removeTogether(client, removal("/b", -1), removal("/c", -1), removal("/d", -1)));
+            assertEquals(OpCode.REMOVE_RECURSIVE, removeTogether(client, removal("/b", -1), removal("/c", -1)));
+            assertEquals(ErrorCode.OK, client.call(OpCode.DELETE, removal("/a/0", -1)));
+            assertEquals(OpCode.ERROR, removeTogether(client, removal("/a", -1), removal("/d", 1)));
+            assertEquals(ErrorCode.OK, client.call(OpCode.REMOVE_RECURSIVE, removal("/a", -1)));
+        }
+    }
+
+    private static void addChildren(RawClient client, String parent, int count) throws Exception {
+        JuteWriter multi = new JuteWriter();
+        for (int i = 0; i < count; i++) {
+            addPart(multi, OpCode.CREATE, RawClient.createBody(parent + "/" + i, 0));
+        }
+        assertEquals(ErrorCode.OK, client.call(OpCode.MULTI, end(multi)));
+    }
+
+    /** Returns the type of the multi's first result. */
+    private static int removeTogether(RawClient client, JuteWriter... removals) throws Exception {
+        JuteWriter multi = new JuteWriter();
+        for (JuteWriter removal : removals) {
+            addPart(multi, OpCode.REMOVE_RECURSIVE, removal);
+        }
+        client.ask(OpCode.MULTI, end(multi));
+        return client.answer().body().readInt();
+    }
+
+    @Test
     void theAuditLogNamesTheNewWrites() throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);
         ListAppender<ILoggingEvent> entries = new ListAppender<>();

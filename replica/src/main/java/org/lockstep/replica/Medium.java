@@ -121,7 +121,7 @@ final class Medium {
         anyDiskIsLow = value;
     }
 
-    private long changedBytesMax() {
+    long changedBytesMax() {
         return MemoryShare.changesBeside(state.journal().bytes(), options.heapBytes());
     }
 

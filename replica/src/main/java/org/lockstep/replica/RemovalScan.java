@@ -19,11 +19,16 @@ final class RemovalScan {
     private final JuteReader body = new JuteReader();
     private final WriteRecord write = new WriteRecord();
 
-    /** How many of the first slots to apply before checking memory again; at least one, if there is any. */
-    int slotsPerStep(List<Slot> slots) {
+    /**
+     * How many of the first slots to apply before checking memory again; at least one, if there is any.
+     *
+     * @param stepBytes the step ends with the slot whose removals may take it to this much heap
+     */
+    int slotsPerStep(List<Slot> slots, long stepBytes) {
+        int maxZnodes = Math.max(1, RemovalBudget.largestLimit(stepBytes));
         long znodes = 0;
         int count = 0;
-        while (count < slots.size() && znodes < RemovalBudget.MAX_BATCHED_ZNODES) {
+        while (count < slots.size() && znodes < maxZnodes) {
             znodes += removableZnodes(slots.get(count++).payload());
         }
         return count;

@@ -134,7 +134,7 @@ final class Replay {
             return;
         }
         boolean mayRemove = state.options().keeperExtensions() || !part.views().isEmpty();
-        int step = mayRemove ? removals.slotsPerStep(part.slots()) : part.slots().size();
+        int step = mayRemove ? removals.slotsPerStep(part.slots(), medium.changedBytesMax() / 4) : part.slots().size();
         int free = 0;
         while (free < step && !held.holds(part.slots().get(free))) {
             free++;

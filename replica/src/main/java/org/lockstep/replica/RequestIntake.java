@@ -19,6 +19,9 @@ import org.lockstep.wire.OpCode;
  */
 @NullMarked
 final class RequestIntake implements RequestOrder {
+    /** The recursive removals of all servers together may take one in this many bytes of the heap. */
+    private static final int HEAP_PARTS_FOR_REMOVALS = 3;
+
     private final ReplicaParts parts;
     private final ArrayDeque<Runnable> awaitingWhole = new ArrayDeque<>();
     private Runnable beforeDelivery = () -> {};
@@ -109,6 +112,15 @@ final class RequestIntake implements RequestOrder {
         return own.outstandingBytes() >= parts.outstandingBytesMax
                 || parts.medium.isBehind()
                 || parts.medium.isOverDiskBudget(own.outstandingCount(), own.outstandingBytes());
+    }
+
+    /**
+     * All servers may submit their share at the same moment, and a member applies them without a checkpoint between.
+     */
+    @Override
+    public long removalShareBytes() {
+        int servers = parts.resources.otherServerIds().size() + 1;
+        return parts.options.heapBytes() / HEAP_PARTS_FOR_REMOVALS / servers;
     }
 
     @Override

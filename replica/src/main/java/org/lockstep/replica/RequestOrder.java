@@ -61,6 +61,11 @@ public interface RequestOrder {
         return false;
     }
 
+    /** How much of every server's heap the recursive removals that this server has in flight may take. */
+    default long removalShareBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * Calls {@code released} when everything ordered up to the request just applied has reached the medium, as far as a
      * {@code sync} promises that under the fsync policy; returns false when it promises nothing of the kind.

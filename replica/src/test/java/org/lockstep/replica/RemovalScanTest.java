@@ -20,7 +20,7 @@ class RemovalScanTest {
     }
 
     @Test
-    void aStepEndsWithTheSlotThatFillsOneRemovalBudget() {
+    void aStepEndsWithTheSlotThatMayFillIt() {
         Slot small =
                 slot(OpCode.REMOVE_RECURSIVE, new JuteWriter().writeString("/a").writeInt(1000));
         Slot malformed = slot(OpCode.REMOVE_RECURSIVE, new JuteWriter());
@@ -29,7 +29,8 @@ class RemovalScanTest {
         Slot large = slot(OpCode.MULTI, multi.writeInt(-1).writeBoolean(true).writeInt(-1));
 
         RemovalScan scan = new RemovalScan();
-        assertEquals(3, scan.slotsPerStep(List.of(small, malformed, small)));
-        assertEquals(2, scan.slotsPerStep(List.of(small, large, large)));
+        assertEquals(3, scan.slotsPerStep(List.of(small, malformed, small), 10 << 20));
+        assertEquals(2, scan.slotsPerStep(List.of(small, large, large), 10 << 20));
+        assertEquals(1, scan.slotsPerStep(List.of(small, small), 0));
     }
 }

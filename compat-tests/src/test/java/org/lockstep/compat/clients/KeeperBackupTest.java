@@ -57,7 +57,6 @@ class KeeperBackupTest {
         int adminPort = FreePorts.next();
         ServerOptions options = new ServerOptions(Files.createDirectory(directory.resolve("server")))
                 .port(port)
-                .heapMegabytes(64)
                 .set("keeperExtensions", "true")
                 .set("checkpointMillis", "3600000")
                 .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS))
@@ -105,9 +104,6 @@ class KeeperBackupTest {
             for (String path : List.of("/kept", "/kept", "/kept/child", "/gone", "/gone/child")) {
                 createIfNotExists(client, path);
             }
-            JuteWriter tooLargeForHeap =
-                    request(OpCode.REMOVE_RECURSIVE, "/kept").writeInt(Integer.MAX_VALUE);
-            assertEquals(ErrorCode.SYSTEM_ERROR, call(client, tooLargeForHeap));
             removeRecursive(client, "/gone");
             awaitBackup(backups, running);
         } finally {

@@ -2,10 +2,12 @@ package org.lockstep.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.compat.servers.FourLetterWord;
+import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.server.LockstepServer;
@@ -57,6 +60,20 @@ class KeeperSettingTest {
             Await.until("an ordinary path", () -> client.getData("/keeper") == null);
             server.reload(on);
             Await.until("the feature flags", () -> client.getData("/keeper/feature_flags") != null);
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void aHeapThatIsTooSmallForTheLargestRemovalKeepsThemOff(@TempDir Path home) throws Exception {
+        ServerOptions options = new ServerOptions(home).heapMegabytes(128).set("keeperExtensions", "true");
+        try (LockstepProcess server = new LockstepProcess(options)) {
+            server.start();
+            assertTrue(server.log().contains("keeperExtensions needs a heap of at least 200 MB"));
+            try (BenchClient client =
+                    new BenchClient(new InetSocketAddress(ServerProcess.HOST, server.port()), TIMEOUT_MILLIS)) {
+                assertNull(client.getData("/keeper/feature_flags"));
+            }
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.state.requests.RemovalBudget;
 import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.TextFiles;
 
@@ -405,6 +406,11 @@ final class ConfigReader {
             source.keep(Setting.EVENT_JOURNAL_BYTES, journalBytesMax);
             source.warnings().add("eventJournalBytes does not fit into the heap of " + (heap >> 20) + " MB; using "
                     + journalBytesMax + ". Lower it or raise the heap");
+        }
+        if (heap < RemovalBudget.MIN_HEAP_BYTES && (Boolean) source.value(Setting.KEEPER_EXTENSIONS)) {
+            source.keep(Setting.KEEPER_EXTENSIONS, false);
+            source.warnings().add("keeperExtensions needs a heap of at least " + (RemovalBudget.MIN_HEAP_BYTES >> 20)
+                    + " MB, but it is " + (heap >> 20) + " MB; using false. Raise the heap");
         }
     }
 

@@ -11,7 +11,7 @@ import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.connection.Stage.Outcome;
-import org.lockstep.state.machine.StateMachine;
+import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.requests.RequestLimits;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
@@ -36,24 +36,24 @@ public final class Admission {
 
     /** @param auditRefusal records a refused write in the audit log */
     public Admission(
-            StateMachine state,
+            RequestOrder order,
             FrontendOptions options,
             FrontendClock clock,
             BackgroundTasks tasks,
             BooleanSupplier isDiskLow,
-            BooleanSupplier isShortOfMemory,
             Consumer<Request> auditRefusal) {
         this.clock = clock;
         this.isDiskLow = isDiskLow;
         this.auditRefusal = auditRefusal;
-        this.limits = state.requestLimits(
-                options.limits().maxAclEntries(), options.limits().keptPaths());
+        this.limits = order.state()
+                .requestLimits(
+                        options.limits().maxAclEntries(), options.limits().keptPaths());
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);
-        this.backlog = new WriteBacklog(isShortOfMemory, isDiskLow, tasks);
+        this.backlog = new WriteBacklog(order::isShortOfMemory, isDiskLow, tasks);
         this.quotas = new QuotaCreations(tasks, clock);
-        this.removals = new RecursiveRemovals(isShortOfMemory, tasks);
+        this.removals = new RecursiveRemovals(order::removalShareBytes, order::isShortOfMemory, tasks);
     }
 
     /** The stages that a read passes, in order. */
@@ -95,13 +95,6 @@ public final class Admission {
             return refuse(request, error, kind, limits.reason());
         }
         request.removableZnodes = limits.removableZnodes();
-        if (RecursiveRemovals.mayExhaustHeap(request)) {
-            return refuse(
-                    request,
-                    ErrorCode.SYSTEM_ERROR,
-                    Refusal.REQUEST_LIMIT,
-                    "the heap is too small for a recursive removal with this limit; lower the limit, or raise -Xmx");
-        }
         if (!limits.makesQuota()) {
             return Outcome.NEXT;
         }

@@ -3,36 +3,42 @@ package org.lockstep.frontend.admission;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.state.requests.RemovalBudget;
+import org.lockstep.wire.door.ClientLog;
 
 /**
- * Limits how many znodes this server's recursive removals in flight may remove. A request of a few bytes can leave tens
- * of megabytes for the next checkpoint, so the limits that go by a request's size do not cover it.
+ * Limits the heap that this server's recursive removals in flight may take. A request of a few bytes can leave tens of
+ * megabytes for the next checkpoint, so the limits that go by a request's size do not cover it.
+ *
+ * <p>A limit that exceeds this server's share is lowered, not refused, because clients send huge limits for small
+ * subtrees.
  */
 @NullMarked
 final class RecursiveRemovals implements Stage {
-    /** Another removal is admitted below this total. Small ones run together, large ones one at a time. */
-    private static final int MAX_ZNODES_IN_FLIGHT = RemovalBudget.MAX_BATCHED_ZNODES;
+    private static final ClientLog LOG = ClientLog.of(RecursiveRemovals.class);
+    /** Another removal is admitted below this part of the share. Small ones run together, large ones one at a time. */
+    private static final int PARTS_OF_SHARE = 8;
+    /** The limit that ClickHouse sends by default is never lowered. */
+    private static final int MIN_LIMIT = 1000;
 
-    private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory() / 2;
-
+    private final LongSupplier shareBytes;
     private final WaitList waitList;
     private final Set<Request> inFlight = new HashSet<>();
-    private int znodesInFlight;
+    private long bytesInFlight;
+    private int loggedLimit;
 
-    RecursiveRemovals(BooleanSupplier isShortOfMemory, BackgroundTasks tasks) {
-        waitList =
-                new WaitList(() -> znodesInFlight < MAX_ZNODES_IN_FLIGHT && !isShortOfMemory.getAsBoolean(), tasks, 1);
-    }
-
-    /** Whether applying the request could exhaust this server's heap, and again after each restart. */
-    static boolean mayExhaustHeap(Request request) {
-        return RemovalBudget.maxHeapBytes(request.removableZnodes) > MAX_HEAP_BYTES;
+    RecursiveRemovals(LongSupplier shareBytes, BooleanSupplier isShortOfMemory, BackgroundTasks tasks) {
+        this.shareBytes = shareBytes;
+        waitList = new WaitList(
+                () -> bytesInFlight <= shareBytes.getAsLong() / PARTS_OF_SHARE && !isShortOfMemory.getAsBoolean(),
+                tasks,
+                1);
     }
 
     @Override
@@ -43,14 +49,30 @@ final class RecursiveRemovals implements Stage {
         if (!waitList.tryPass(request.connection)) {
             return Outcome.NOT_YET;
         }
+        int limit = Math.max(MIN_LIMIT, RemovalBudget.largestLimit(shareBytes.getAsLong()));
+        if (request.removableZnodes > limit) {
+            lower(request, limit);
+        }
         inFlight.add(request);
-        znodesInFlight += request.removableZnodes;
+        bytesInFlight += RemovalBudget.maxHeapBytes(request.removableZnodes);
         return Outcome.NEXT;
+    }
+
+    private void lower(Request request, int limit) {
+        RemovalLimits.lower(request.opcode(), request.buffer(), request.offset(), request.length(), limit);
+        request.removableZnodes = limit;
+        if (loggedLimit != limit) {
+            loggedLimit = limit;
+            LOG.warn(
+                    "A recursive removal of more than {} znodes fails with NOTEMPTY, because the heap must hold one from"
+                            + " every server of the ensemble; raise the heap of all servers to allow more",
+                    limit);
+        }
     }
 
     void release(Request request) {
         if (request.removableZnodes > 0 && inFlight.remove(request)) {
-            znodesInFlight -= request.removableZnodes;
+            bytesInFlight -= RemovalBudget.maxHeapBytes(request.removableZnodes);
             waitList.signal();
         }
     }
@@ -67,6 +89,6 @@ final class RecursiveRemovals implements Stage {
     /** All clients are dropped, and the removals in flight may never be applied. */
     void reset() {
         inFlight.clear();
-        znodesInFlight = 0;
+        bytesInFlight = 0;
     }
 }

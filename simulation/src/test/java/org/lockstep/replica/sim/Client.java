@@ -246,7 +246,7 @@ final class Client {
             send(OpCode.RECONFIG, reconfig, simulation.operator().reconfigAnswer());
             return;
         }
-        if (simulation.config().hasKeeperRequests() && canSend() && world.oneIn(2)) {
+        if (simulation.subtrees().isRunning() && canSend() && world.oneIn(2)) {
             simulation.subtrees().sendAny(this);
             ask();
             return;

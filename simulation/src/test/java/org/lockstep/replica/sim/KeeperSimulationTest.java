@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /** ClickHouse Keeper's requests under all kinds of faults. {@code -Dreplica.keeperSeeds=N} sets the number of runs. */
@@ -86,6 +88,17 @@ class KeeperSimulationTest {
         Simulation simulation = new Simulation(SimConfig.of(seed, 30 * World.SECOND), null);
         assertDoesNotThrow(simulation::run, "seed " + seed);
         return simulation.subtrees().removals();
+    }
+
+    @Test
+    void theRemovalsOfAllVotersAndObserversFitAThirdOfOneHeap() {
+        Simulation simulation = new Simulation(SimConfig.scripted(1, 3, 1, FsyncPolicy.DURABLE, 0, World.SECOND), null);
+        long total = simulation.runScript(() -> IntStream.rangeClosed(1, simulation.servers())
+                .mapToLong(id -> simulation.machine(id).replica().requests().removalShareBytes())
+                .sum());
+
+        long third = simulation.config().replicaOptions().heapBytes() / 3;
+        assertTrue(total <= third && total > third / 2, total + " bytes");
     }
 
     @Test

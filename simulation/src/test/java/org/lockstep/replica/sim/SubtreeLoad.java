@@ -43,6 +43,12 @@ final class SubtreeLoad {
         return subtrees.stream().filter(Subtree::isKnownGone).count();
     }
 
+    /** It ends with the faults, if there are any, because a server with a tiny heap could never catch up with it. */
+    boolean isRunning() {
+        SimConfig config = simulation.config();
+        return config.hasKeeperRequests() && (config.faults().isEmpty() || world.now() < config.calmNanos());
+    }
+
     void sendAny(Client client) {
         int count = subtrees.size();
         if (count == 0 || world.oneIn(4)) {

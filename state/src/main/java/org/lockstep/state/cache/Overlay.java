@@ -29,6 +29,9 @@ import org.lockstep.wire.Paths;
  */
 public final class Overlay {
     public static final int NODE_COST_BYTES = 320;
+    /** A checkpoint copies each path. That is counted for deleted nodes, whose paths need not have been in the log. */
+    public static final int PATH_COPIES = 2;
+    private static final int MAX_BYTES_PER_CHAR = 3;
     private static final int MIN_BULK_BYTES = 4 << 10;
     /** Data that shrinks by this much is no plain update, so that the base looks at what it frees. */
     private static final int MIN_FREED_BYTES = 512;
@@ -538,7 +541,17 @@ public final class Overlay {
 
     /** As {@link #costBytes}, if the node were loaded. */
     private static int fullCostBytes(String path, Node node) {
-        return NODE_COST_BYTES + path.length() + (node == null ? 0 : node.dataLength() + node.acl.costBytes());
+        return NODE_COST_BYTES + (node == null ? PATH_COPIES * pathBytes(path) : path.length() + node.dataLength() + node.acl.costBytes());
+    }
+
+    /** At least the size of the path, both as a string and in UTF-8. */
+    public static int pathBytes(String path) {
+        for (int i = 0; i < path.length(); i++) {
+            if (path.charAt(i) > Byte.MAX_VALUE) {
+                return MAX_BYTES_PER_CHAR * path.length();
+            }
+        }
+        return path.length();
     }
 
     private void uncharge(Entry entry) {

@@ -12,39 +12,46 @@ public final class RemovalBudget {
     /** Each removed znode stays on the heap, with its path, until the next checkpoint. */
     public static final int MAX_ZNODES = 125_000;
 
-    /** Removals are submitted or replayed together while their limits total less than this. */
-    public static final int MAX_BATCHED_ZNODES = MAX_ZNODES / 8;
+    /** A server with this much heap can apply the largest removal, whichever server has admitted it. */
+    public static final long MIN_HEAP_BYTES = 200L << 20;
 
-    static final int MAX_PATH_CHARACTERS = 20_000_000;
+    static final int MAX_PATH_BYTES = 20_000_000;
     /** Makes a request's limit a bound on its memory, which is all that is known before it is applied. */
-    private static final int PATH_CHARACTERS_PER_ZNODE = 1000;
+    private static final int PATH_BYTES_PER_ZNODE = 1000;
     /** The data is read for the content digest, while all other writes wait. */
     static final long MAX_DATA_BYTES = 1L << 30;
 
     private long znodes;
-    private long pathCharacters;
-    private long allowedPathCharacters;
+    private long pathBytes;
+    private long allowedPathBytes;
     private long dataBytes;
 
     RemovalBudget() {}
 
     /** The most that removals with this total limit add to the changes that wait for a checkpoint. */
     public static long maxHeapBytes(int limit) {
-        long pathCharacters = Math.min((long) limit * PATH_CHARACTERS_PER_ZNODE, MAX_PATH_CHARACTERS);
-        return (long) limit * Overlay.NODE_COST_BYTES + pathCharacters;
+        long pathBytes = Math.min((long) limit * PATH_BYTES_PER_ZNODE, MAX_PATH_BYTES);
+        return (long) limit * Overlay.NODE_COST_BYTES + Overlay.PATH_COPIES * pathBytes;
+    }
+
+    /** The largest limit whose {@link #maxHeapBytes} do not exceed {@code heapBytes}. */
+    public static int largestLimit(long heapBytes) {
+        long withLongPaths = heapBytes / (Overlay.NODE_COST_BYTES + Overlay.PATH_COPIES * PATH_BYTES_PER_ZNODE);
+        long withAllPaths = (heapBytes - (long) Overlay.PATH_COPIES * MAX_PATH_BYTES) / Overlay.NODE_COST_BYTES;
+        return (int) Math.min(Math.max(withLongPaths, withAllPaths), MAX_ZNODES);
     }
 
     void reset() {
         znodes = 0;
-        pathCharacters = 0;
-        allowedPathCharacters = 0;
+        pathBytes = 0;
+        allowedPathBytes = 0;
         dataBytes = 0;
     }
 
     /** A removal begins. Its own path is always allowed, because the size of the request accounts for it. */
     void allow(String top, long limit) {
-        long allowed = allowedPathCharacters + top.length() + limit * PATH_CHARACTERS_PER_ZNODE;
-        allowedPathCharacters = Math.min(allowed, MAX_PATH_CHARACTERS);
+        long allowed = allowedPathBytes + Overlay.pathBytes(top) + limit * PATH_BYTES_PER_ZNODE;
+        allowedPathBytes = Math.min(allowed, MAX_PATH_BYTES);
     }
 
     void addZnodes(int count) {
@@ -52,7 +59,7 @@ public final class RemovalBudget {
     }
 
     void addPath(String path) {
-        pathCharacters += path.length();
+        pathBytes += Overlay.pathBytes(path);
     }
 
     void addData(int bytes) {
@@ -60,6 +67,6 @@ public final class RemovalBudget {
     }
 
     boolean isExceeded() {
-        return znodes > MAX_ZNODES || pathCharacters > allowedPathCharacters || dataBytes > MAX_DATA_BYTES;
+        return znodes > MAX_ZNODES || pathBytes > allowedPathBytes || dataBytes > MAX_DATA_BYTES;
     }
 }

@@ -185,7 +185,7 @@ class KeeperExtensionsTest {
 
     @Test
     void theRemovalsOfAMultiShareOneBudget() {
-        String name = "/" + "n".repeat(RemovalBudget.MAX_PATH_CHARACTERS / 2);
+        String name = "/" + "n".repeat(RemovalBudget.MAX_PATH_BYTES / 2);
         createAll("/a", "/a" + name, "/b", "/b" + name);
 
         apply(rig, multi(List.of(remove("/a", -1), remove("/b", -1))));
@@ -204,6 +204,26 @@ class KeeperExtensionsTest {
         assertEquals(ErrorCode.NOT_EMPTY, apply(rig, remove("/a", 5)));
         assertEquals(ErrorCode.OK, apply(rig, remove("/a", 6)));
         assertEquals(ErrorCode.OK, apply(rig, remove(top, 1)));
+    }
+
+    @Test
+    void pathsThatAreNotAsciiCountThreeTimesAndTheirCopiesCountAsChanges() {
+        createAll("/a", "/a/" + "\u4e2d".repeat(1990));
+        rig.checkpoint();
+
+        assertEquals(ErrorCode.NOT_EMPTY, apply(rig, remove("/a", 5)));
+        assertEquals(ErrorCode.OK, apply(rig, remove("/a", 6)));
+        assertTrue(rig.machine.changedBytes() > (Character.BYTES + 3) * 1990);
+    }
+
+    @Test
+    void theLargestLimitIsTheLastThatFits() {
+        for (long heapBytes = 1 << 20; heapBytes < 80_000_000; heapBytes += 1 << 20) {
+            int limit = RemovalBudget.largestLimit(heapBytes);
+            assertTrue(RemovalBudget.maxHeapBytes(limit) <= heapBytes);
+            assertTrue(RemovalBudget.maxHeapBytes(limit + 1) > heapBytes);
+        }
+        assertEquals(RemovalBudget.MAX_ZNODES, RemovalBudget.largestLimit(80_000_000));
     }
 
     @Test
