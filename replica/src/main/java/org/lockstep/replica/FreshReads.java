@@ -121,6 +121,9 @@ public final class FreshReads {
     private boolean alone;
     /** Whether another server has asked for slots. It may answer a write before this one has applied it. */
     private boolean followed;
+    private boolean soleVoter;
+    /** The last slot that a follower can have before this server has applied it. */
+    private long lastFedAhead = Order.NONE;
     private boolean outside;
     private long markersSent;
     private long markersBack;
@@ -170,6 +173,7 @@ public final class FreshReads {
         if (!writes.isEmpty()) {
             paths.ofRead(opcode, record, offset, length, ofRead);
             awaitSessionEnds(opcode, record, offset, length);
+            awaited = soleVoter ? Math.min(awaited, lastFedAhead) : awaited;
         }
         return writes.isApplied(writes.viewId(), awaited) && (wasLeased || isLeased()) ? NOTHING : awaited;
     }
@@ -236,6 +240,7 @@ public final class FreshReads {
     /** Clients are served before all that is stable is applied here: whoever follows this server may have it already. */
     void servedBehind() {
         writes.toldAll();
+        lastFedAhead = writes.last();
     }
 
     void applied(Position position) {
@@ -245,7 +250,7 @@ public final class FreshReads {
     /** Another server, such as an observer, asks to follow this one. */
     void followRequested() {
         followed = true;
-        shared |= alone && !local;
+        shared |= soleVoter && !local;
     }
 
     /** A view begins here. Where there is no other voter and no follower, nobody else answers anything. */
@@ -255,7 +260,9 @@ public final class FreshReads {
         if (alone) {
             writes.toldAll();
         }
-        shared = !local && (view.voters().size() > 1 || followed);
+        soleVoter = view.voters().size() == 1;
+        lastFedAhead = Order.NONE;
+        shared = !local && (!soleVoter || followed);
     }
 
     /**

@@ -50,7 +50,16 @@ class FreshReadsTest {
         reads.followRequested();
         assertEquals(Order.of(0, 0), awaitedFor("/a"));
         reads.viewBegan(ALONE);
+        reads.servedBehind();
         assertEquals(Order.of(0, 0), awaitedFor("/a"));
+    }
+
+    @Test
+    void theReadsOfASoleVoterDoNotWaitForItsDisk() {
+        reads.viewBegan(ALONE);
+        reads.followRequested();
+        receive(0, OpCode.DELETE, new JuteWriter().writeString("/a").writeInt(-1));
+        assertEquals(FreshReads.NOTHING, awaitedFor("/a"));
     }
 
     private void beginViewOfTwo() {
@@ -118,11 +127,15 @@ class FreshReadsTest {
     }
 
     private void tell(long index, int opcode, JuteWriter body) {
+        receive(index, opcode, body);
+        reads.servedBehind();
+    }
+
+    private void receive(long index, int opcode, JuteWriter body) {
         BatchWriter batch = new BatchWriter();
         batch.begin(0);
         batch.add(opcode, 1, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
         reads.received(List.of(new Effect.Secure(new Slot(new Position(1, index, 0), batch.toByteArray()))));
-        reads.servedBehind();
     }
 
     private long awaitedFor(String path) {
