@@ -84,8 +84,11 @@ class BarrierRepliesTest {
     void aWriteBehindARequestThatEndsTheConnectionDoesNotCostTheHeldReplies() throws Exception {
         client.ask(OpCode.SET_DATA, RawClient.setBody("/locks", "first"));
         client.ask(OpCode.REMOVE_RECURSIVE, anyVersion("/data")); // unknown without keeperExtensions
-        client.ask(OpCode.CREATE, createBody("/data/behind", 0));
-        FrontendRig.await(() -> rig.on(server.state::lastZxid) == client.lastZxid + 2);
+        for (int i = 0; i < 2; i++) {
+            long zxid = client.lastZxid + 2 + i;
+            client.ask(OpCode.CREATE, createBody("/data/behind" + i, 0));
+            FrontendRig.await(() -> rig.on(server.state::lastZxid) == zxid);
+        }
 
         server.completeBarrier();
         assertEquals(ErrorCode.OK, client.answer().err());
