@@ -128,7 +128,7 @@ public final class BroadAnswers {
             long before = listing.costBytes();
             listing.follow(child);
             charge(listing.costBytes() - before);
-            if (listing.isOutworn()) {
+            if (listing.isOutworn() || listing.isWorthRetrying()) {
                 drop(listing);
             }
         }

@@ -7,6 +7,8 @@ import org.lockstep.wire.Paths;
 /** The names of the children of a node that has too many for {@link ChildNames}. */
 public final class Listing extends Survey {
     private static final int COST_BYTES = 600;
+    /** One that was too large is tried again when one in this many of the children that fitted has gone. */
+    private static final int RETRY_PARTS = 16;
 
     final boolean withKinds;
     private final Overlay overlay;
@@ -15,6 +17,7 @@ public final class Listing extends Survey {
     /** Null when it has given up. */
     private EncodedNames names = new EncodedNames();
     private ChildWalk walk;
+    private int removalsUntilRetry;
 
     /**
      * @param bytesMax beyond which it gives up
@@ -53,6 +56,7 @@ public final class Listing extends Survey {
 
     private void giveUpIfTooLarge() {
         if (costBytes() > bytesMax) {
+            removalsUntilRetry = 1 + count() / RETRY_PARTS;
             giveUp();
         }
     }
@@ -68,12 +72,18 @@ public final class Listing extends Survey {
     /** This child has come or gone. */
     void follow(Entry child) {
         unaskedChanges++;
+        removalsUntilRetry += child.node() == null ? -1 : 1;
         followKind(child.path, child.node());
         if (names != null && child.node() == null) {
             names.remove(Paths.nameOf(child.path));
         } else if (names != null) {
             add(Paths.nameOf(child.path));
         }
+    }
+
+    /** Whether it was too large, and may fit now. That matters only with kinds: the names alone can be streamed. */
+    boolean isWorthRetrying() {
+        return withKinds && names == null && removalsUntilRetry <= 0;
     }
 
     @Override

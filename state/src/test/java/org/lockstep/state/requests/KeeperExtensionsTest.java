@@ -323,6 +323,22 @@ class KeeperExtensionsTest {
     }
 
     @Test
+    void aRefusedFilteredListIsAnsweredOnceEnoughChildrenAreGone() {
+        createAll("/a");
+        String stem = "/a/" + "n".repeat(100);
+        for (int i = 0; i < 6000; i++) {
+            rig.made(stem + i, 0);
+        }
+        byte[] request = list("/a", ReadRequest.EPHEMERAL_ONLY).body();
+        assertThrows(RecordTooLargeException.class, () -> rig.read(OpCode.FILTERED_LIST, request, null));
+
+        for (int i = FilteredLists.MAX_UNCACHED_CHILDREN + 1; i < 6000; i++) {
+            rig.delete(stem + i, -1);
+        }
+        assertEquals(ErrorCode.OK, rig.read(OpCode.FILTERED_LIST, request, null).err());
+    }
+
+    @Test
     void providersAreAskedOnceAboutAWholeSubtree() {
         createAll("/a");
         for (String team : List.of("red", "blue")) {
