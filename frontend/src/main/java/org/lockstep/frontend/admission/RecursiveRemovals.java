@@ -24,7 +24,7 @@ final class RecursiveRemovals implements Stage {
     private static final ClientLog LOG = ClientLog.of(RecursiveRemovals.class);
     /** Another removal is admitted below this part of the share. Small ones run together, large ones one at a time. */
     private static final int PARTS_OF_SHARE = 8;
-    /** The limit that ClickHouse sends by default is never lowered. */
+    /** A single removal with the limit that ClickHouse sends by default is never lowered. */
     private static final int MIN_LIMIT = 1000;
 
     private final LongSupplier shareBytes;
@@ -64,8 +64,9 @@ final class RecursiveRemovals implements Stage {
         if (loggedLimit != limit) {
             loggedLimit = limit;
             LOG.warn(
-                    "A recursive removal of more than {} znodes fails with NOTEMPTY, because the heap must hold one from"
-                            + " every server of the ensemble; raise the heap of all servers to allow more",
+                    "The limits of one request's recursive removals are lowered to {} znodes in total, and larger"
+                            + " subtrees fail with NOTEMPTY. The heap must hold the removals of all servers at once;"
+                            + " raise it on every server to allow more",
                     limit);
         }
     }
