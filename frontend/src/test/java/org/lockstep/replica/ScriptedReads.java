@@ -58,7 +58,7 @@ public final class ScriptedReads {
         batch.begin(0);
         batch.add(OpCode.SET_DATA, 1, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
         reads.received(List.of(new Effect.Secure(new Slot(new Position(1, announced++, 1), batch.toByteArray()))));
-        reads.servedBehind();
+        reads.servedBehind(Position.START); // the position matters only to a sole voter
     }
 
     /** The oldest announced write counts as applied. */

@@ -238,9 +238,9 @@ public final class FreshReads {
     }
 
     /** Clients are served before all that is stable is applied here: whoever follows this server may have it already. */
-    void servedBehind() {
+    void servedBehind(Position lastStable) {
         writes.toldAll();
-        lastFedAhead = writes.last();
+        lastFedAhead = lastStable.viewId() == writes.viewId() ? Order.of(lastStable) : Order.NONE;
     }
 
     void applied(Position position) {

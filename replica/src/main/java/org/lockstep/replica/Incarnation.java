@@ -58,6 +58,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     /** The first of {@link #later} is a slot that is half applied. */
     private boolean inSlot;
     private long stableBytes;
+    private Position lastStable = Position.START;
     private int beginningViews;
     /** Effects in {@link #later} by which this process leaves the view, or joins it. */
     private int transitions;
@@ -339,6 +340,7 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     @Override
     public void apply(Effect.Apply effect) {
+        lastStable = effect instanceof Effect.Deliver deliver ? deliver.slot().position() : lastStable;
         later.add(effect);
         count(effect, 1);
     }
@@ -395,7 +397,7 @@ final class Incarnation implements TransportListener, Effect.Families {
             }
         }
         if (resting) {
-            parts.freshReads.servedBehind();
+            parts.freshReads.servedBehind(lastStable);
         }
         if (any) {
             parts.applyEffects.turnDone();

@@ -50,7 +50,7 @@ class FreshReadsTest {
         reads.followRequested();
         assertEquals(Order.of(0, 0), awaitedFor("/a"));
         reads.viewBegan(ALONE);
-        reads.servedBehind();
+        reads.servedBehind(new Position(1, 0, 0));
         assertEquals(Order.of(0, 0), awaitedFor("/a"));
     }
 
@@ -59,6 +59,13 @@ class FreshReadsTest {
         reads.viewBegan(ALONE);
         reads.followRequested();
         receive(0, OpCode.DELETE, new JuteWriter().writeString("/a").writeInt(-1));
+        assertEquals(FreshReads.NOTHING, awaitedFor("/a"));
+
+        receive(1, OpCode.DELETE, new JuteWriter().writeString("/a").writeInt(-1));
+        Position stable = new Position(1, 0, 0);
+        reads.servedBehind(stable);
+        assertEquals(Order.of(stable), awaitedFor("/a"));
+        reads.applied(stable);
         assertEquals(FreshReads.NOTHING, awaitedFor("/a"));
     }
 
@@ -128,7 +135,7 @@ class FreshReadsTest {
 
     private void tell(long index, int opcode, JuteWriter body) {
         receive(index, opcode, body);
-        reads.servedBehind();
+        reads.servedBehind(new Position(1, index, 0));
     }
 
     private void receive(long index, int opcode, JuteWriter body) {
