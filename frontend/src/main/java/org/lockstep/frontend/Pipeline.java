@@ -157,7 +157,7 @@ final class Pipeline {
     /** Returns whether a request has left the stages. */
     private boolean dispatchNext(Connection connection) {
         Request request = connection.queue.nextToDispatch();
-        if (request == null || request.isSuspended() || !connection.isOpen()) {
+        if (request == null || request.isSuspended() || !connection.isServed()) {
             return false;
         }
         Stage[] stages = request.isOrdered() ? writeStages : readStages;
@@ -177,7 +177,7 @@ final class Pipeline {
     private void answerInOrder(Connection connection) {
         RequestQueue queue = connection.queue;
         int costly = 0;
-        while (queue.waitingReads() > 0 && connection.isOpen()) {
+        while (queue.waitingReads() > 0 && connection.isServed()) {
             Request first = requireNonNull(queue.first());
             // With a later write in flight, the reads cannot be postponed: they would see it.
             if (queue.writesInFlight() == 0) {
@@ -216,8 +216,8 @@ final class Pipeline {
 
     /** The replica has applied a write. The reads behind it are answered before it applies anything else. */
     void applied(Request write, Reply reply) {
-        if (write.previous() != null && write.connection.closesWhenReleased()) {
-            replies.appliedWithoutReply(write, reply); // the request before it has ended the connection
+        if (write.connection.isOpen() && !write.connection.isServed()) {
+            replies.appliedWithoutReply(write, reply); // held output would carry the reply along
             return;
         }
         if (write.previous() != null && write.connection.isOpen()) {

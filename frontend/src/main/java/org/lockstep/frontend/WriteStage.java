@@ -108,9 +108,6 @@ final class WriteStage implements Stage {
     }
 
     private void answerReadsBefore(Request write) {
-        if (write.connection.closesWhenReleased()) {
-            return; // the request that has ended the connection must not be answered again
-        }
         for (Request read = write.previous(); read != null; read = read.previous()) {
             read.stopWaiting();
         }

@@ -82,17 +82,35 @@ class BarrierRepliesTest {
 
     @Test
     void aWriteBehindARequestThatEndsTheConnectionDoesNotCostTheHeldReplies() throws Exception {
+        rig.stall(true);
         client.ask(OpCode.SET_DATA, RawClient.setBody("/locks", "first"));
         client.ask(OpCode.REMOVE_RECURSIVE, anyVersion("/data")); // unknown without keeperExtensions
-        for (int i = 0; i < 2; i++) {
-            long zxid = client.lastZxid + 2 + i;
-            client.ask(OpCode.CREATE, createBody("/data/behind" + i, 0));
-            FrontendRig.await(() -> rig.on(server.state::lastZxid) == zxid);
-        }
+        client.ask(OpCode.CREATE, createBody("/data/in-flight", 0));
+        server.awaitQueued(client, 3);
+        rig.stall(false);
+        FrontendRig.await(() -> rig.on(server.state::lastZxid) == client.lastZxid + 2);
+        client.ask(OpCode.CREATE, createBody("/data/late", 0));
+        server.awaitPaused(client);
 
         server.completeBarrier();
         assertEquals(ErrorCode.OK, client.answer().err());
         assertEquals(ErrorCode.UNIMPLEMENTED, client.answer().err());
+        assertTrue(client.isClosedWithoutAWord());
+    }
+
+    @Test
+    void nothingIsAnsweredAfterAFailedLoginWhoseReplyIsHeld() throws Exception {
+        client.ask(OpCode.SET_DATA, RawClient.setBody("/locks", "first"));
+        FrontendRig.await(() -> server.pendingBarriers() == 1);
+        client.ask(
+                OpCode.AUTH, new JuteWriter().writeInt(0).writeString("unknown").writeString("x"));
+        client.ask(OpCode.GET_DATA, RawClient.getBody("/data", false));
+        FrontendRig.await(() ->
+                rig.on(() -> server.frontend.connectionOf(client.sessionId).stats().receivedCount) == 7);
+
+        server.completeBarrier();
+        assertEquals(ErrorCode.OK, client.answer().err());
+        assertEquals(ErrorCode.AUTH_FAILED, client.answer().err());
         assertTrue(client.isClosedWithoutAWord());
     }
 

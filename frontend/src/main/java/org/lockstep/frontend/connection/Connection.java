@@ -370,9 +370,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         whenReleased(channel::closeGracefully);
     }
 
-    /** Whether it is still open only because some of its output is held. */
-    public boolean closesWhenReleased() {
-        return closeWhenReleased != null;
+    /** Whether its requests are still handled. One that stays open only for its held output takes no more. */
+    public boolean isServed() {
+        return closeWhenReleased == null && isOpen();
     }
 
     private void whenReleased(Runnable close) {
