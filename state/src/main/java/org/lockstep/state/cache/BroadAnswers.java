@@ -35,7 +35,7 @@ public final class BroadAnswers {
     }
 
     public boolean hasListingWithKinds(String path) {
-        return hasListing(path) && listings.get(path).withKinds;
+        return hasListing(path) && listings.get(path).withKinds && !listings.get(path).isWorthRetrying();
     }
 
     public boolean keeps(Listing listing) {
@@ -62,6 +62,15 @@ public final class BroadAnswers {
             drop(kept);
         }
         return listing(path, true);
+    }
+
+    /** As {@link #listingWithKinds}, for a caller that works in time slices. It also replaces one that may fit by now. */
+    public Listing retriedListingWithKinds(String path) {
+        Listing kept = listings.get(path);
+        if (kept != null && kept.isWorthRetrying()) {
+            drop(kept);
+        }
+        return listingWithKinds(path);
     }
 
     private Listing listing(String path, boolean withKinds) {
@@ -128,7 +137,7 @@ public final class BroadAnswers {
             long before = listing.costBytes();
             listing.follow(child);
             charge(listing.costBytes() - before);
-            if (listing.isOutworn() || listing.isWorthRetrying()) {
+            if (listing.isOutworn()) {
                 drop(listing);
             }
         }

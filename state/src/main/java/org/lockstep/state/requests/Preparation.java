@@ -137,7 +137,7 @@ public final class Preparation {
     }
 
     private Listing listing(String path) {
-        return isFiltered() ? overlay.answers.listingWithKinds(path) : overlay.answers.listing(path);
+        return isFiltered() ? overlay.answers.retriedListingWithKinds(path) : overlay.answers.listing(path);
     }
 
     private boolean nextPart() {

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.HeapShare;
+import org.lockstep.state.Turn;
 import org.lockstep.state.acl.AclDecisions;
 import org.lockstep.state.acl.AclQuestion;
 import org.lockstep.state.acl.DigestAuth;
@@ -335,6 +336,14 @@ class KeeperExtensionsTest {
         for (int i = FilteredLists.MAX_UNCACHED_CHILDREN + 1; i < 6000; i++) {
             rig.delete(stem + i, -1);
         }
+        assertThrows(
+                RecordTooLargeException.class,
+                () -> rig.read(OpCode.FILTERED_LIST, request, null),
+                "only a preparation, which runs in slices, tries again");
+        assertTrue(rig.machine.needsPreparation(OpCode.FILTERED_LIST, Identities.NONE, request, 0, request.length));
+        assertTrue(rig.machine
+                .prepare(OpCode.FILTERED_LIST, Identities.NONE, request)
+                .goOn(Turn.ENDLESS));
         assertEquals(ErrorCode.OK, rig.read(OpCode.FILTERED_LIST, request, null).err());
     }
 
