@@ -143,6 +143,9 @@ final class Pipeline {
             do {
                 answerInOrder(connection);
             } while (dispatchNext(connection));
+            if (connection.isLingering()) {
+                dropUndispatched(connection); // others may wait for what these requests hold
+            }
             blocked = queue.nextToDispatch() != null && !answerPassingPings(queue);
         } finally {
             queue.unlock();
@@ -216,7 +219,7 @@ final class Pipeline {
 
     /** The replica has applied a write. The reads behind it are answered before it applies anything else. */
     void applied(Request write, Reply reply) {
-        if (write.connection.isOpen() && !write.connection.isServed()) {
+        if (write.connection.isLingering()) {
             replies.appliedWithoutReply(write, reply); // held output would carry the reply along
             return;
         }

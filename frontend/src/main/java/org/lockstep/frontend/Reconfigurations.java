@@ -84,7 +84,7 @@ final class Reconfigurations {
 
     private void answer(Request request, long zxid, int error, @Nullable JuteWriter body) {
         Connection connection = request.connection;
-        if (connection.isOpen()) {
+        if (connection.isServed()) {
             replies.send(request, zxid, error, body);
             connection.channel.flush();
             connection.resumeLater();

@@ -90,7 +90,8 @@ class BarrierRepliesTest {
         rig.stall(false);
         FrontendRig.await(() -> rig.on(server.state::lastZxid) == client.lastZxid + 2);
         client.ask(OpCode.CREATE, createBody("/data/late", 0));
-        server.awaitPaused(client);
+        awaitReceived(8);
+        assertEquals(1, server.queued(client), "only the unknown request is left");
 
         server.completeBarrier();
         assertEquals(ErrorCode.OK, client.answer().err());
@@ -99,19 +100,28 @@ class BarrierRepliesTest {
     }
 
     @Test
-    void nothingIsAnsweredAfterAFailedLoginWhoseReplyIsHeld() throws Exception {
+    void nothingIsSentAfterAFailedLoginWhoseReplyIsHeld() throws Exception {
+        client.call(OpCode.GET_DATA, RawClient.getBody("/data", true));
         client.ask(OpCode.SET_DATA, RawClient.setBody("/locks", "first"));
         FrontendRig.await(() -> server.pendingBarriers() == 1);
         client.ask(
                 OpCode.AUTH, new JuteWriter().writeInt(0).writeString("unknown").writeString("x"));
         client.ask(OpCode.GET_DATA, RawClient.getBody("/data", false));
-        FrontendRig.await(() ->
-                rig.on(() -> server.frontend.connectionOf(client.sessionId).stats().receivedCount) == 7);
+        awaitReceived(8);
+        try (RawClient other = server.connect()) {
+            assertEquals(ErrorCode.OK, other.call(OpCode.SET_DATA, RawClient.setBody("/data", "x")));
+        }
 
         server.completeBarrier();
         assertEquals(ErrorCode.OK, client.answer().err());
         assertEquals(ErrorCode.AUTH_FAILED, client.answer().err());
         assertTrue(client.isClosedWithoutAWord());
+    }
+
+    /** Counts the handshake and the requests of {@link #start} too. */
+    private void awaitReceived(int frames) throws InterruptedException {
+        FrontendRig.await(() ->
+                rig.on(() -> server.frontend.connectionOf(client.sessionId).stats().receivedCount) == frames);
     }
 
     @Test

@@ -226,6 +226,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
 
     @Override
     public void onEvent(int type, String path, long zxid) {
+        if (isLingering()) {
+            return;
+        }
         channel.event(type, path, zxid);
         pipelineStats().watches.fired(type, path, zxid);
         countSent();
@@ -236,6 +239,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     /** The event takes its place in the output, which is held until the providers have decided whether it may stay. */
     @Override
     public void onEventInDoubt(int type, String path, long zxid, List<AclQuestion> questions) {
+        if (isLingering()) {
+            return; // ever new holds would keep it open
+        }
         addHold();
         int place = channel.eventInDoubt(type, path, zxid);
         pipelineStats().watches.fired(type, path, zxid);
@@ -370,7 +376,12 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         whenReleased(channel::closeGracefully);
     }
 
-    /** Whether its requests are still handled. One that stays open only for its held output takes no more. */
+    /** Whether it stays open only to send its held output. It then gets no more replies or events. */
+    public boolean isLingering() {
+        return closeWhenReleased != null && isOpen();
+    }
+
+    /** Whether its requests are still handled. */
     public boolean isServed() {
         return closeWhenReleased == null && isOpen();
     }
