@@ -30,7 +30,9 @@ import org.lockstep.compat.servers.ClickHouseProcess.StatementException;
 class ClickHouseTest {
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(
-            0, options -> options.set("keeperExtensions", "true").set("heartbeatMillis", "125"));
+            0,
+            options ->
+                    options.heapMegabytes(256).set("keeperExtensions", "true").set("heartbeatMillis", "125"));
 
     @TempDir
     Path directory;
