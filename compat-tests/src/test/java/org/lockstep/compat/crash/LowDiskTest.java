@@ -59,6 +59,7 @@ class LowDiskTest {
     private ServerProcess server;
 
     private ZooKeeper client;
+    private int nextName;
 
     @BeforeEach
     void mountSmallDisk() throws Exception {
@@ -206,7 +207,7 @@ class LowDiskTest {
         Code end = pipeline(
                 Integer.MAX_VALUE,
                 (i, done) -> client.create(
-                        "/n" + i,
+                        "/n" + nextName++,
                         DATA,
                         Ids.OPEN_ACL_UNSAFE,
                         mode.apply(i),
@@ -239,8 +240,20 @@ class LowDiskTest {
         assertEquals(List.of("zookeeper"), client.getChildren("/", false));
     }
 
-    private void assertAHugeMultiIsRefused() {
-        assertThrows(KeeperException.SystemErrorException.class, () -> client.multi(deletes(0, 30_000)));
+    /** A merge may have freed space since the disk was filled. The multi is then admitted, and fails on its check. */
+    private void assertAHugeMultiIsRefused() throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            List<Op> multi = new ArrayList<>(List.of(Op.check("/missing", -1)));
+            multi.addAll(deletes(0, 30_000));
+            Code code = assertThrows(KeeperException.class, () -> client.multi(multi))
+                    .code();
+            if (code == Code.SYSTEMERROR) {
+                return;
+            }
+            assertEquals(Code.NONODE, code);
+            assertTrue(attempt < 5, "the multi is admitted although the disk is low");
+            fillUntilRefused();
+        }
     }
 
     private void deleteInMultis(int clientCount, int operations) throws Exception {
