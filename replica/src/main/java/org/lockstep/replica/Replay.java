@@ -26,6 +26,8 @@ final class Replay {
     private static final int PART_BYTES = 1 << 20;
     /** A delete takes about 32 bytes of the log, and can make a checkpoint copy 8 KiB. */
     private static final int DISK_BYTES_PER_LOG_BYTE = 256;
+    /** Memory is checked this often while recursive removals fill the share of changes. */
+    private static final int REMOVAL_STEPS = 4;
 
     /** The clients that a standby keeps while it joins the view. */
     interface Clients {
@@ -134,7 +136,7 @@ final class Replay {
             return;
         }
         boolean mayRemove = state.options().keeperExtensions() || !part.views().isEmpty();
-        int step = mayRemove ? removals.slotsPerStep(part.slots(), medium.changedBytesMax() / 4) : part.slots().size();
+        int step = mayRemove ? removals.slotsPerStep(part.slots(), medium.changedBytesMax() / REMOVAL_STEPS) : part.slots().size();
         int free = 0;
         while (free < step && !held.holds(part.slots().get(free))) {
             free++;
