@@ -227,7 +227,7 @@ public enum Setting {
         "Reject requests that exceed a hard quota. [Replicated](operations.md#replicated-settings)"),
     EXTENDED_TYPES(RIGHTS, "extendedTypesEnabled", isTrue(), "false", RESTART, "Enable TTL nodes. [Replicated](operations.md#replicated-settings)"),
     KEEPER_EXTENSIONS(RIGHTS, "keeperExtensions", isTrue(), "false", AT_ONCE,
-        "Serve ClickHouse Keeper's protocol extensions. [Replicated](operations.md#replicated-settings)"),
+        "Serve ClickHouse Keeper's protocol extensions. Needs a heap of 256 MB. [Replicated](operations.md#replicated-settings)"),
     SUPER_DIGEST(RIGHTS, "DigestAuthenticationProvider.superDigest", text("super:base64"), "–", AT_ONCE,
         "The super user: `super:` followed by base64(SHA1(\"super:password\")). Open connections keep their rights after a"
             + " change"),

@@ -68,6 +68,9 @@ class SettingsFilesTest {
         | Audit log queue | 1% | Entries are dropped and counted |
         | Admin responses | 3%, and 6% of direct memory | Long lists are streamed; the longest idle connection is closed |
 
+        [Recursive removals](clickhouse.md#requests) can exceed the share of changes until the next checkpoint: those in flight on all servers
+        may take about a third of the heap.
+
         Waiting requests are served in order of arrival, and other clients' pings and small requests pass them. Their sessions do not
         expire, but a client may reconnect after waiting for most of its session timeout. While others wait for memory, a client that
         stalls for two seconds in a large request or response is disconnected.
