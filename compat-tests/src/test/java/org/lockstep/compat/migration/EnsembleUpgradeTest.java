@@ -111,7 +111,7 @@ class EnsembleUpgradeTest {
 
     @Test
     void aRollingUpgradeAtLevel2TheWayBackAndTheMigrationLoseNothing() throws Exception {
-        start(Release.latest());
+        start(Release.lastOfLevel2());
         awaitFeatureLevel(2);
         String servers = ensemble.connectString();
         ZooKeeper owner = TwoEnsembles.connect(servers);
@@ -143,6 +143,34 @@ class EnsembleUpgradeTest {
             owner.close();
         }
         assertOldReleaseIsShutOut(3);
+    }
+
+    @Test
+    void aRollingUpgradeAtLevel3AndTheWayBackLoseNothing() throws Exception {
+        start(Release.latest());
+        awaitTables();
+        String servers = ensemble.connectString();
+        ZooKeeper owner = TwoEnsembles.connect(servers);
+        try (LiveClients writers = new LiveClients(servers, 3);
+                LockHolders locks = new LockHolders(servers, 2)) {
+            EveryKind.make(owner, "/app", true);
+            Map<String, String> app = TreeText.of(owner, "/app");
+            replace(0, Stop.WIPE, Build.NEW, writers, locks);
+            options.get(1).set("featureLevel", "4");
+            replace(1, Stop.KILL, Build.NEW, writers, locks);
+            writeThroughEveryServer();
+            replace(0, Stop.KILL, Build.OLD, writers, locks);
+            replace(2, Stop.CLEAN, Build.NEW, writers, locks);
+            assertFalse(Files.exists(ensemble.server(1).dataDir().resolve("lockstep-6")), "activated too early");
+            replace(0, Stop.CLEAN, Build.NEW, writers, locks);
+            awaitFeatureLevel(4);
+            assertWorking(writers, locks);
+
+            assertNothingLost(owner, app, writers, locks);
+        } finally {
+            owner.close();
+        }
+        assertOldReleaseIsShutOut(4);
     }
 
     /** The releases feed a session's end into the rolling digest in different orders, and server 1 applies it late. */

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.files.FeatureLevelMark;
 
 /** An earlier release that docs/upgrading.md names, built from the git history into {@code home}. */
 record Release(String commit, Path home) {
@@ -46,6 +48,11 @@ record Release(String commit, Path home) {
     /** The last release that knows only feature level 1. */
     static Release lastOfLevel1() throws IOException, InterruptedException {
         return all().get(1);
+    }
+
+    /** The last release that keeps its state in {@code state.mdb}. */
+    static Release lastOfLevel2() throws IOException, InterruptedException {
+        return all().get(2);
     }
 
     static Release latest() throws IOException, InterruptedException {
@@ -90,7 +97,7 @@ record Release(String commit, Path home) {
         install(options);
         server.launch();
         assertEquals(EXIT_DATA_DIRECTORY, server.awaitExit(ServerProcess.PATIENCE), server.logTail());
-        assertTrue(server.logTail().matches("(?s).*lockstep-[45] was written by another version.*"), server.logTail());
+        assertTrue(server.logTail().matches("(?s).*lockstep-[456] was written by another version.*"), server.logTail());
         assertEquals(before, contents(server.dataDir()));
     }
 
@@ -114,7 +121,7 @@ record Release(String commit, Path home) {
             return Files.notExists(files.resolve("state.mdb"));
         });
         assertTrue(Files.exists(files.resolve("state.manifest")));
-        assertTrue(Files.exists(server.dataDir().resolve("lockstep-5")));
+        assertTrue(FeatureLevelMark.read(server.dataDir()) >= SharedSettings.LEVEL_TABLES);
     }
 
     /** A value of {@code mntr}, or -1 if the server does not report it now. */

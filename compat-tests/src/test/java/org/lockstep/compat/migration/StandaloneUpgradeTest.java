@@ -85,8 +85,7 @@ class StandaloneUpgradeTest {
         }
         start(given);
         EveryKind.make(client, "/checkpointed", true);
-        Path state = server.dataDir().resolve("lockstep-3/state.mdb");
-        TwoEnsembles.until("the large znode is in a checkpoint", () -> Files.size(state) > 300_000);
+        TwoEnsembles.until("the large znode is in a checkpoint", () -> stateBytes() > 300_000);
         EveryKind.make(client, "/logged", true);
         if (release.equals(Release.first())) {
             createWithLongAcl("/old-acl");
@@ -100,15 +99,27 @@ class StandaloneUpgradeTest {
         }
     }
 
+    private long stateBytes() throws IOException {
+        long bytes = 0;
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(server.dataDir().resolve("lockstep-3"), "state.*")) {
+            for (Path file : files) {
+                bytes += file.toFile().length(); // 0 if a merge has just deleted it
+            }
+        }
+        return bytes;
+    }
+
     /** The last start reads every znode from the tables, because the cache is empty. */
     private void assertSurvivesMigration() throws Exception {
         Map<String, String> before = TreeText.of(client);
         options.set("featureLevelDelay", "0").set("checkpointMillis", "200");
         restart(true);
         Release.awaitTables(server);
+        TwoEnsembles.until("feature level 4 is active", () -> Release.metric(server, "zk_feature_level") == 4);
         restart(true);
         TreeText.assertSame(before, TreeText.of(client));
-        assertEquals(3, Release.metric(server, "zk_feature_level"));
+        assertEquals(4, Release.metric(server, "zk_feature_level"));
     }
 
     private static void addLinesThatTheFirstReleaseIgnored(ServerOptions options) {
@@ -157,7 +168,7 @@ class StandaloneUpgradeTest {
 
     @Test
     void segmentsAndLargeValuesSurviveKillsInBothDirectionsAndTheMigration() throws Exception {
-        Release old = Release.latest();
+        Release old = Release.lastOfLevel2();
         start(old.install(options("server")).set("checkpointMillis", "3600000"));
         createLargeValues("/checkpointed");
         assertSurvivesRestart(false);
@@ -272,7 +283,7 @@ class StandaloneUpgradeTest {
             killServer();
             start(options(name));
             TreeText.assertSame(expected, TreeText.of(client));
-            assertEquals(3, Release.metric(server, "zk_feature_level"));
+            assertEquals(4, Release.metric(server, "zk_feature_level"));
             assertFalse(Files.exists(server.dataDir().resolve("lockstep-3/state.mdb")));
         }
     }
@@ -288,9 +299,10 @@ class StandaloneUpgradeTest {
     }
 
     @Test
-    void theLastReleaseRestoresABackupOfLevel3UpToItsFirstViewChange() throws Exception {
-        Release old = Release.latest();
-        String admin = startWithAdminServer(options("server").set("checkpointMillis", "200"));
+    void anOlderReleaseRestoresABackupOfLevel3UpToItsFirstViewChange() throws Exception {
+        Release old = Release.lastOfLevel2();
+        String admin = startWithAdminServer(
+                options("server").set("checkpointMillis", "200").set("featureLevel", "3"));
         EveryKind.make(client, "/before", true);
         Release.awaitTables(server);
         awaitCheckpoint();
