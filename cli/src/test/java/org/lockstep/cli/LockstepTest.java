@@ -202,9 +202,9 @@ class LockstepTest {
 
     @Test
     void anImportRefusesAnUnknownFeatureLevel() {
-        Result result = run("import", "--feature-level", "4", directory.toString());
+        Result result = run("import", "--feature-level", "5", directory.toString());
         assertEquals(2, result.code(), result.out());
-        assertTrue(result.err().contains("is not a number from 1 to 3"), result.err());
+        assertTrue(result.err().contains("is not a number from 1 to 4"), result.err());
     }
 
     @Test

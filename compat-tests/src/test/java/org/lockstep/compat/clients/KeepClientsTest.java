@@ -418,7 +418,7 @@ class KeepClientsTest {
         }
         for (RestartableServer server : servers) {
             Await.until("a session that can write", () -> canWrite(server.port));
-            Await.until("the event journal", () -> server.current().log().contains("Feature level 3 is active"));
+            Await.until("the event journal", () -> server.current().log().contains("Feature level 4 is active"));
             server.awaitStarted();
         }
         return servers;

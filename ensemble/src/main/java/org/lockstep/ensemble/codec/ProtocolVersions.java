@@ -12,21 +12,25 @@ import org.lockstep.ensemble.core.ViewRecord;
  * The versions of the peer protocol that this build speaks, and what may be sent in each. Version 3 adds servers'
  * settings, views with settings, the duration of a lease, and the messages about standby voters. Version 4 adds
  * clock readings, the progress in a promise, the position in a join request, short streams, and the views and
- * settings of feature level 3.
+ * settings of feature level 3. Version 5 adds the views of feature level 4.
  */
 @NullMarked
 public final class ProtocolVersions {
     public static final int OLDEST = 2;
-    public static final int NEWEST = 4;
+    public static final int NEWEST = 5;
 
     private static final int WITH_SETTINGS = 3;
     private static final int WITH_CLOCKS = 4;
     private static final int WITH_TABLES = 4;
+    private static final int WITH_SESSION_PROGRESS = 5;
 
     private ProtocolVersions() {}
 
     /** The oldest version in which a server can take part in an ensemble at this feature level. */
     public static int neededAt(int featureLevel) {
+        if (featureLevel >= SharedSettings.LEVEL_SESSION_PROGRESS) {
+            return WITH_SESSION_PROGRESS;
+        }
         if (featureLevel >= SharedSettings.LEVEL_TABLES) {
             return WITH_TABLES;
         }
@@ -35,12 +39,15 @@ public final class ProtocolVersions {
 
     /** What to send in place of {@code message} on a connection of this version; null if it has no equivalent there. */
     public static @Nullable Message translate(Message message, int version) {
-        if (version >= WITH_CLOCKS) {
+        if (version >= NEWEST) {
             return message;
         }
         ViewRecord view = newestView(message);
         if (view != null && neededAt(view.featureLevel()) > version) {
             return null;
+        }
+        if (version >= WITH_CLOCKS) {
+            return message;
         }
         if (message instanceof Message.ClockQuery || message instanceof Message.ClockReading) {
             return null;

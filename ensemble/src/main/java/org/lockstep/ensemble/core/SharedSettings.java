@@ -34,9 +34,11 @@ public record SharedSettings(
     public static final int LEVEL_REPLICATED = 2;
     /** The first level at which the state is stored in tables that are written once. */
     public static final int LEVEL_TABLES = 3;
+    /** The first level at which the log carries the sessions' event positions, and how long sessions have been silent. */
+    public static final int LEVEL_SESSION_PROGRESS = 4;
 
     /** The highest level that this build supports. */
-    public static final int LEVEL_MAX = 3;
+    public static final int LEVEL_MAX = 4;
 
     public static final int DEFAULT_JOURNAL_BYTES = 8 << 20;
 

@@ -81,7 +81,7 @@ class ImportedLevelTest {
         startAll();
 
         for (int id = 1; id <= 4; id++) {
-            assertEquals(3, FeatureLevelMark.read(ensemble.dataDir(id)));
+            assertEquals(4, FeatureLevelMark.read(ensemble.dataDir(id)));
             assertFalse(hasFile(id, "state.mdb"), "server " + id);
             // Received tables have a generation above 0, whereas migrated ones do not.
             assertEquals(id == 3, hasFile(id, "state.0."), "server " + id);
