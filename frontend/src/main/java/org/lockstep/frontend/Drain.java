@@ -20,12 +20,14 @@ final class Drain {
 
     private final Collection<Connection> connections;
     private final Pipeline pipeline;
+    private final EventPositions positions;
     private final Runnable done;
     private final Set<Connection> unanswered = new LinkedHashSet<>();
     private boolean over;
 
     /** @param connections the front end's open connections, which it keeps up to date */
-    Drain(Collection<Connection> connections, Pipeline pipeline, Runnable done) {
+    Drain(Collection<Connection> connections, Pipeline pipeline, EventPositions positions, Runnable done) {
+        this.positions = positions;
         this.pipeline = pipeline;
         this.connections = connections;
         this.done = done;
@@ -36,7 +38,7 @@ final class Drain {
         connection.channel.pauseReading(Pause.DRAIN);
         pipeline.dropUndispatched(connection);
         if (connection.queue.writesInFlight() == 0) {
-            connection.closeGracefully();
+            positions.closeGracefully(connection);
         } else {
             unanswered.add(connection);
         }
@@ -46,7 +48,7 @@ final class Drain {
     void closeAnswered() {
         for (Connection connection : List.copyOf(unanswered)) {
             if (connection.queue.writesInFlight() == 0 && unanswered.remove(connection)) {
-                connection.closeGracefully();
+                positions.closeGracefully(connection);
             }
         }
     }
@@ -58,7 +60,7 @@ final class Drain {
 
     void endIfAllClosed() {
         if (connections.isEmpty()) {
-            end();
+            positions.flush(this::end);
         }
     }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.admission.Admission;
@@ -122,6 +124,7 @@ public final class Frontend implements Reception, ViewListener {
     private final FullDisks fullDisks;
     private final Admission admission;
     private final Replies replies;
+    private final EventPositions positions;
     private final Pipeline pipeline;
 
     private final Audit audit = new Audit();
@@ -193,7 +196,9 @@ public final class Frontend implements Reception, ViewListener {
         admission = new Admission(order, options, clock, tasks, this::isDiskLow, audit::refused);
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
         ReplayGaps gaps = new ReplayGaps(() -> options().limits().expireOnEventGap(), this::endSession, metrics);
-        ReplayStage replays = new ReplayStage(loop, state, tasks, clock, gaps, unreadBytesMax, metrics);
+        BooleanSupplier replaysEvents = () -> options().limits().eventReplay();
+        positions = new EventPositions(order, clock, new PositionReports(order, clock, host::runLater, this::isServing), replaysEvents);
+        ReplayStage replays = new ReplayStage(loop, state, tasks, clock, replaysEvents, gaps, unreadBytesMax, metrics);
         pipeline = new Pipeline(order, authenticator, sessions.expiryGuard(), admission, replies, largeReplyQueue, replays, audit, tasks, clock);
 
         state.limitWatches(options.limits().watches());
@@ -264,6 +269,11 @@ public final class Frontend implements Reception, ViewListener {
         diskLow = value;
     }
 
+    /** @param value how many bytes a socket has taken that its peer has not acknowledged; 0 if that is unknown */
+    public void setSendQueue(ToLongFunction<Channel> value) {
+        positions.setSendQueue(value);
+    }
+
     // ---- stopping
 
     /**
@@ -298,7 +308,7 @@ public final class Frontend implements Reception, ViewListener {
         if (drain != null) {
             throw new IllegalStateException("the front end is already draining");
         }
-        drain = new Drain(connections, pipeline, done);
+        drain = new Drain(connections, pipeline, positions, done);
         loop.schedule(drain::timeOut, timeoutMillis, TimeUnit.MILLISECONDS);
         return drain;
     }
@@ -552,6 +562,7 @@ public final class Frontend implements Reception, ViewListener {
         traffic.heard(connection.address, connection.sessionId(), opcode, frame, offset, length, clock.nanos());
         slow.begins(opcode, frame, offset, length);
         burstHasWrites |= RequestType.of(opcode).isOrdered();
+        positions.onRequest(connection, opcode);
         pipeline.receive(connection, xid, opcode, frame, offset, length, clock.nanos());
         backpressure.pauseIfOverLimit(connection);
     }
@@ -629,6 +640,7 @@ public final class Frontend implements Reception, ViewListener {
         backpressure.closed(connection);
         activity.closed(connection);
         pipeline.closed(connection);
+        positions.closed(connection);
         if (!state.removeWatcher(connection)) {
             stats.pipeline().watches.cleanupQueued(clock.exactNanos());
             tasks.add(dropEndedWatches);
@@ -664,6 +676,7 @@ public final class Frontend implements Reception, ViewListener {
         readOnlySessions.tick();
         admission.tick();
         pipeline.tick();
+        positions.tick();
         if (unreadOutput.usedBytes() > 0) {
             unreadOutput.refresh();
         }

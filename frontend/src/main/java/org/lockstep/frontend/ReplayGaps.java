@@ -6,10 +6,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.Connection;
+import org.lockstep.state.watches.EventReplay;
 import org.lockstep.wire.door.ClientLog;
 import org.lockstep.wire.door.Refusal;
 
-/** Counts and logs the clients that have been away for longer than the event journal reaches. */
+/** Counts and logs the clients that have missed more events than a replay sends. */
 @NullMarked
 final class ReplayGaps {
     private static final ClientLog LOG = ClientLog.of(ReplayGaps.class);
@@ -25,27 +26,30 @@ final class ReplayGaps {
         this.expireSession = expireSession;
     }
 
-    /** Nothing is logged, because without a journal every reconnect is a gap. */
-    void countWithoutJournal() {
+    /** Nothing is logged, because without replays every reconnect is a gap. */
+    void countWithoutReplay() {
         count.inc();
     }
 
-    void report(Connection connection, long relativeZxid) {
+    void report(Connection connection, EventReplay replay) {
         count.inc();
         LOG.warn(
-                "Session 0x{} from {} may have missed watch events: the event journal no longer reaches back to its"
-                        + " last reply, at zxid 0x{}; raise eventJournalBytes if the client was not just idle",
+                "Session 0x{} from {} may have missed watch events: {}",
                 Long.toHexString(connection.sessionId()),
                 connection.channel.remoteAddress(),
-                Long.toHexString(relativeZxid));
+                replay.isTruncated()
+                        ? "a replay sends only the newest " + ReplayStage.EVENTS_MAX + "; its client should reload"
+                                + " what it watches"
+                        : "the event journal no longer reaches back to zxid 0x" + Long.toHexString(replay.afterZxid())
+                                + "; raise eventJournalBytes");
     }
 
     /** Returns true if it has reported the gap, closed the connection and asked for the session's expiry. */
-    boolean expireIfConfigured(Connection connection, long relativeZxid) {
+    boolean expireIfConfigured(Connection connection, EventReplay replay) {
         if (!expires.getAsBoolean() || connection.session().isReadOnly()) {
             return false;
         }
-        report(connection, relativeZxid);
+        report(connection, replay);
         expireSession.accept(connection.sessionId());
         connection.close(Refusal.SESSION_GONE, "its session is being expired because of expireOnEventGap");
         return true;

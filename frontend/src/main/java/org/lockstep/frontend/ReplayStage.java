@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.EventReceipts;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
@@ -49,13 +51,17 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
     /** Sockets do not report that their output has left, so they are polled. */
     private static final int POLL_MILLIS = 2;
 
+    /** A client queues events without limit, so the socket does not keep a replay from filling its heap. */
+    static final int EVENTS_MAX = 50_000;
+
     private static final int STEPS_PER_FLUSH = 20;
-    /** Enough to skip every chunk of a journal of the default size, and to read a few. */
-    private static final int HEAD_START_STEPS = 2048;
+    /** Enough to skip every chunk of a journal of the default size, and to read a few, for counting and for sending. */
+    private static final int HEAD_START_STEPS = 4096;
 
     private final EventLoop loop;
     private final StateMachine state;
     private final BackgroundTasks tasks;
+    private final BooleanSupplier isOn;
     private final ReplayGaps gaps;
     private final long outputBytesMax;
     private final FrontendClock clock;
@@ -90,18 +96,23 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         }
     }
 
-    /** @param outputBytesMax the limit on the unsent output of all connections together */
+    /**
+     * @param isOn whether {@code eventReplay} is set
+     * @param outputBytesMax the limit on the unsent output of all connections together
+     */
     ReplayStage(
             EventLoop loop,
             StateMachine state,
             BackgroundTasks tasks,
             FrontendClock clock,
+            BooleanSupplier isOn,
             ReplayGaps gaps,
             long outputBytesMax,
             MetricRegistry metrics) {
         this.loop = loop;
         this.state = state;
         this.tasks = tasks;
+        this.isOn = isOn;
         this.gaps = gaps;
         this.outputBytesMax = outputBytesMax;
         this.clock = clock;
@@ -129,7 +140,7 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
      */
     static long replyZxid(Request read, StateMachine state) {
         Request first = read.connection.queue.first();
-        return first != null && isSetWatches(first) && state.journal().isEnabled()
+        return first != null && isSetWatches(first) && read.connection.getsReplays
                 ? Math.min(relativeZxid(first), state.lastZxid())
                 : state.lastZxid();
     }
@@ -145,28 +156,33 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
 
     @Override
     public Outcome process(Request request) {
-        if (request.opcode() != OpCode.SET_WATCHES2) {
+        if (!isSetWatches(request)) {
             return Outcome.NEXT;
         }
-        if (state.journal().isEnabled() && request.previous() != null) {
+        Connection connection = request.connection;
+        // A kept connection has seen no disconnect, so it needs its events whatever the setting is.
+        connection.getsReplays = state.journal().isEnabled() && (request.silent || isOn.getAsBoolean());
+        EventReceipts receipts = connection.receipts;
+        if (receipts == null) {
+            return Outcome.NEXT; // it has no persistent watch
+        }
+        if (connection.getsReplays && request.previous() != null) {
             return Outcome.NOT_YET; // an earlier request's reply would overtake the events that the replay holds back
         }
         EventReplay replay;
         try {
-            replay = state.replay(request.body(), request.connection);
+            replay = state.replay(request.body(), connection, scopeOf(request, receipts));
         } catch (MalformedRecordException e) {
             return Outcome.NEXT; // the read stage sends the error
         }
-        if (!replay.hasWatches()) {
-            return Outcome.NEXT;
-        }
-        if (!state.journal().isEnabled()) {
-            if (relativeZxid(request) < state.lastZxid()) {
-                gaps.countWithoutJournal();
+        if (!connection.getsReplays) {
+            if (replay.hasWatches() && replay.afterZxid() < state.lastZxid()) {
+                gaps.countWithoutReplay();
             }
+            endRestore(request);
             return Outcome.NEXT;
         }
-        if (replay.hasGap() && gaps.expireIfConfigured(request.connection, relativeZxid(request))) {
+        if (replay.hasGap() && gaps.expireIfConfigured(connection, replay)) {
             return Outcome.DONE;
         }
         Job job = new Job(jobCount++, request, replay);
@@ -174,6 +190,19 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         makeReady(job);
         request.letsPingsPass = true;
         return request.suspend();
+    }
+
+    private EventReplay.Scope scopeOf(Request request, EventReceipts receipts) {
+        return new EventReplay.Scope(
+                request.opcode() == OpCode.SET_WATCHES2,
+                receipts.startZxid(state.eventPosition(request.connection.sessionId())),
+                request.silent ? Integer.MAX_VALUE : EVENTS_MAX);
+    }
+
+    private static void endRestore(Request request) {
+        if (request.opcode() == OpCode.SET_WATCHES2) {
+            requireNonNull(request.connection.receipts).endRestore(!request.silent);
+        }
     }
 
     private void makeReady(Job job) {
@@ -230,10 +259,10 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         if (job.replay.hasGap() && !job.gapReported) {
             job.gapReported = true;
             Connection connection = job.request.connection;
-            if (gaps.expireIfConfigured(connection, relativeZxid(job.request))) {
+            if (gaps.expireIfConfigured(connection, job.replay)) {
                 return;
             }
-            gaps.report(connection, relativeZxid(job.request));
+            gaps.report(connection, job.replay);
             if (job.request.silent) { // it was kept across a restart, and only a disconnect makes its caches reload
                 connection.close(Refusal.NOT_SERVING, "it has missed watch events during the restart");
             }
@@ -259,6 +288,7 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
             }
             connection.closeAfterOutput(); // clients assume that their watches are set, whatever the reply says
         } else {
+            endRestore(request);
             request.proceed();
         }
     }

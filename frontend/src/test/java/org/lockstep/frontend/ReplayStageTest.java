@@ -83,11 +83,11 @@ class ReplayStageTest {
         writer.call(OpCode.SET_DATA, RawClient.setBody("/a", "new"));
 
         setWatches(zxid, List.of("/missing"), List.of());
-        setWatches(zxid, List.of("/a"), List.of("/a"));
+        setWatches(zxid, List.of("/a", "/missing"), List.of("/a"));
         listener.ask(OpCode.GET_DATA, RawClient.getBody("/a", false));
 
         assertEquals(List.of(-1L, zxid), zxidsUpToReply());
-        assertEquals(List.of(zxid + 1, zxid + 2, -1L, zxid), zxidsUpToReply());
+        assertEquals(List.of(zxid + 1, zxid + 2, -1L, zxid), zxidsUpToReply()); // the replay has fired /a
         assertEquals(List.of(zxid + 2), zxidsUpToReply());
         assertEquals(2, counter("replayed.events"));
         assertEquals(0, counter("gaps"));
@@ -212,6 +212,56 @@ class ReplayStageTest {
     }
 
     @Test
+    void aNewSessionLearnsNothingFromBeforeItsCreation() throws Exception {
+        writer.create("/a/secret", 0);
+        writer.call(OpCode.DELETE, new JuteWriter().writeString("/a/secret").writeInt(-1));
+        listener.close();
+        listener = server.connect();
+        writer.create("/a/later", 0);
+
+        setWatches(0, List.of(), List.of("/"));
+        assertEquals(List.of(writer.lastZxid, 0L), zxidsUpToReply());
+        assertEquals(0, counter("gaps"));
+    }
+
+    @Test
+    void aReplaySendsOnlyTheNewestEventsAndCountsTheRestAsAGap() throws Exception {
+        long zxid = writer.lastZxid;
+        int eventsPerMulti = 5000;
+        JuteWriter multi = new JuteWriter();
+        for (int i = 0; i < eventsPerMulti; i++) {
+            multi.writeInt(OpCode.SET_DATA).writeBoolean(false).writeInt(-1);
+            multi.writeString("/a").writeString("").writeInt(-1);
+        }
+        multi.writeInt(-1).writeBoolean(true).writeInt(-1);
+        for (int events = 0; events < ReplayStage.EVENTS_MAX + eventsPerMulti / 2; events += eventsPerMulti) {
+            assertEquals(ErrorCode.OK, writer.call(OpCode.MULTI, multi));
+        }
+        writer.create("/a/last", 0);
+
+        setWatches(zxid, List.of(), List.of("/a"));
+        List<Long> zxids = zxidsUpToReply();
+        assertEquals(zxid, zxids.remove(zxids.size() - 1));
+        assertEquals(ReplayStage.EVENTS_MAX - eventsPerMulti + 1, zxids.size(), "no multi is divided");
+        assertEquals(writer.lastZxid, zxids.get(zxids.size() - 1));
+        assertEquals(1, counter("gaps"));
+    }
+
+    @Test
+    void withReplayOffOnlyAKeptConnectionGetsItsEvents() throws Exception {
+        setLimits(ClientLimits.DEFAULTS.withEventReplay(false, false));
+        long zxid = writer.lastZxid;
+        writer.create("/a/b", 0);
+        setWatches(zxid, List.of(), List.of("/a"));
+        assertEquals(List.of(writer.lastZxid), zxidsUpToReply());
+
+        setRestoringWatches(true);
+        setWatches(zxid, List.of(), List.of("/a"));
+        Frame event = listener.answer();
+        assertEquals(List.of(RawClient.EVENT_XID, writer.lastZxid), List.of(event.xid(), event.zxid()));
+    }
+
+    @Test
     void aGapExpiresTheSessionOnlyIfThatIsConfigured() throws Exception {
         long zxid = writer.lastZxid;
         setJournalBytes(0);
@@ -223,7 +273,14 @@ class ReplayStageTest {
         assertEquals(List.of(writer.lastZxid, zxid), zxidsUpToReply());
         assertEquals(1, counter("gaps"));
 
-        ClientLimits limits = ClientLimits.DEFAULTS.withExpireOnEventGap(true);
+        setLimits(ClientLimits.DEFAULTS.withEventReplay(true, true));
+        setWatches(zxid, List.of(), List.of("/a"));
+        assertTrue(listener.isClosedWithoutAWord());
+        FrontendRig.await(() -> !server.hasSession(listener.sessionId));
+        assertEquals(2, counter("gaps"));
+    }
+
+    private void setLimits(ClientLimits limits) {
         rig.run(() -> server.frontend.setOptions(new FrontendOptions(
                 1,
                 100,
@@ -242,9 +299,5 @@ class ReplayStageTest {
                 1000,
                 SessionPasswords.ZOOKEEPERS,
                 ThrottleConfig.OFF)));
-        setWatches(zxid, List.of(), List.of("/a"));
-        assertTrue(listener.isClosedWithoutAWord());
-        FrontendRig.await(() -> !server.hasSession(listener.sessionId));
-        assertEquals(2, counter("gaps"));
     }
 }

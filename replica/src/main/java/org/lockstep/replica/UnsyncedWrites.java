@@ -101,6 +101,8 @@ final class UnsyncedWrites {
                     OpCode.MARKER,
                     OpCode.ATTACH_SESSION,
                     OpCode.SESSIONS_HEARD,
+                    OpCode.SESSIONS_SILENT,
+                    OpCode.EVENTS_READ,
                     OpCode.COMPARE_DIGEST,
                     OpCode.DISK_ROOM -> false;
             default -> true;

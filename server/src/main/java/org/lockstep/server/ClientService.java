@@ -76,6 +76,7 @@ final class ClientService {
         viewMetrics = new ViewMetrics(
                 host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());
+        frontend.setSendQueue(SendQueue::bytes);
         frontend.setDiskLow(room::isLow);
         frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
         replica.setRoomIsScarce(room::isScarce);

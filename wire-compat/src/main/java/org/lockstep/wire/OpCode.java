@@ -77,5 +77,10 @@ public final class OpCode {
     /** Internal, and never in the log: a {@link #MULTI_READ} that is to be answered in ClickHouse Keeper's form. */
     public static final int KEEPER_MULTI_READ = -1010;
 
+    /** Internal, from feature level 4: up to which zxid some sessions' clients have read their watch events. Takes no zxid. */
+    public static final int EVENTS_READ = -1011;
+    /** Internal, from feature level 4: how long some sessions have been silent, for a view's new members. Takes no zxid. */
+    public static final int SESSIONS_SILENT = -1012;
+
     private OpCode() {}
 }

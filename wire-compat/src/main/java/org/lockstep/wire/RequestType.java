@@ -31,6 +31,8 @@ public enum RequestType {
     REAP_NODE(OpCode.REAP_NODE, Kind.INTERNAL, PathPlace.FIRST, "reap", "NA"),
     MARKER(OpCode.MARKER, Kind.INTERNAL, PathPlace.NONE, "marker", "NA"),
     SESSIONS_HEARD(OpCode.SESSIONS_HEARD, Kind.INTERNAL, PathPlace.NONE, "sessionsHeard", "NA"),
+    SESSIONS_SILENT(OpCode.SESSIONS_SILENT, Kind.INTERNAL, PathPlace.NONE, "sessionsSilent", "NA"),
+    EVENTS_READ(OpCode.EVENTS_READ, Kind.INTERNAL, PathPlace.NONE, "eventsRead", "NA"),
     COMPARE_DIGEST(OpCode.COMPARE_DIGEST, Kind.INTERNAL, PathPlace.NONE, "compareDigest", "NA"),
     DISK_ROOM(OpCode.DISK_ROOM, Kind.INTERNAL, PathPlace.NONE, "diskRoom", "NA"),
     CHANGE_MEMBERSHIP(OpCode.CHANGE_MEMBERSHIP, Kind.INTERNAL, PathPlace.NONE, "reconfig", "NA"),

@@ -89,6 +89,26 @@ public final class FixedLog {
         log.changeMembership(MembershipChange.Kind.RECONFIG, 3);
     }
 
+    /** Applies to an empty state the entries that feature level 4 adds, and returns the session that they are about. */
+    static long applyLevel4(StateMachine machine, GoldenFile results) throws MalformedRecordException {
+        FixedLog log = new FixedLog(machine, results);
+        machine.useOptions(4, StateOptions.DEFAULTS);
+        log.apply("create session", OpCode.CREATE_SESSION, out -> owner(out, 10_000));
+        log.create("create", "/a", PERSISTENT);
+        log.session = 0;
+        for (long zxid : new long[] {2, 1}) {
+            log.apply(
+                    "events read",
+                    OpCode.EVENTS_READ,
+                    out -> out.writeInt(1).writeLong(FIRST_SESSION).writeLong(zxid));
+        }
+        log.apply("sessions silent", OpCode.SESSIONS_SILENT, out -> {
+            out.writeLong(7).writeInt(1);
+            out.writeLong(FIRST_SESSION).writeInt(0).writeInt(2500);
+        });
+        return FIRST_SESSION;
+    }
+
     /** Applies to an empty state the entries that {@code keeperExtensions} adds at feature level 3. */
     static void applyKeeperExtensions(StateMachine machine, GoldenFile results) throws MalformedRecordException {
         FixedLog log = new FixedLog(machine, results);

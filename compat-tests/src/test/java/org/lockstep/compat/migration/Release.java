@@ -20,7 +20,7 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.FeatureLevelMark;
 
 /** An earlier release that docs/upgrading.md names, built from the git history into {@code home}. */
-record Release(String commit, Path home) {
+public record Release(String commit, Path home) {
     private static final int EXIT_DATA_DIRECTORY = 3;
     private static List<Release> built;
 
@@ -55,12 +55,12 @@ record Release(String commit, Path home) {
         return all().get(2);
     }
 
-    static Release latest() throws IOException, InterruptedException {
+    public static Release latest() throws IOException, InterruptedException {
         return all().get(all().size() - 1);
     }
 
     /** Makes the next start of a server run this release. */
-    ServerOptions install(ServerOptions options) {
+    public ServerOptions install(ServerOptions options) {
         return options.lockstepJars(
                 home.resolve("server/target/lockstep-server.jar").toString());
     }

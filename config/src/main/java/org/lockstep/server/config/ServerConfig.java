@@ -533,6 +533,10 @@ public final class ServerConfig {
         return (Boolean) values.get(Setting.EXPIRE_ON_EVENT_GAP);
     }
 
+    public boolean eventReplay() {
+        return (Boolean) values.get(Setting.EVENT_REPLAY);
+    }
+
     /** Heap for all watches of this server's clients, in bytes. */
     public long watchBytes() {
         return (Long) values.get(Setting.WATCH_BYTES);

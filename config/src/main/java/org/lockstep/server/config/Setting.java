@@ -212,11 +212,13 @@ public enum Setting {
         "Memory for watches, at 200 bytes plus the path each. One connection may use half. The last eighth is reserved for"
             + " connections using at most 64 KiB (less as it fills)"),
     EVENT_JOURNAL_BYTES(MEMORY, "eventJournalBytes", bytes(0, 1L << 30), "8m", AT_ONCE,
-        "Size of the journal for event replay and `lockstep history`, at most 20% of the heap. 0 turns both off."
+        "Size of the journal for event replay, `restart --keep-clients` and `lockstep history`, at most 20% of the heap. 0 turns it off."
             + " [Replicated](operations.md#replicated-settings)"),
+    EVENT_REPLAY(MEMORY, "eventReplay", either("true", "false"), "true", AT_ONCE,
+        "Send a reconnecting client the [events that it missed](compatibility.md#persistent-watches-after-a-reconnect)."
+            + " Give all servers the same value"),
     EXPIRE_ON_EVENT_GAP(MEMORY, "expireOnEventGap", isTrue(), "false", AT_ONCE,
-        "Expire a session with persistent watches that reconnects after the journal has dropped changes since its last reply."
-            + " This includes clients that were only idle"),
+        "Expire a session whose replay cannot send all the events that it may have missed"),
     EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, BYTES_MAX), "12% of the heap", RESTART,
         "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use three quarters; otherwise"
             + " it works like `watchBytes`"),

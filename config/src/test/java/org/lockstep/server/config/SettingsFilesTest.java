@@ -85,6 +85,7 @@ class SettingsFilesTest {
         | Queued requests of one client | 1,024, or 4 MiB | Its socket is not read |
         | Unsent watch events of one client | 64 MiB | It is disconnected |
         | A listing or a znode's data | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
+        | Events of one replay | 50,000 | The oldest are [skipped](compatibility.md#persistent-watches-after-a-reconnect) |
         | Open files | `ulimit -n`, less [a reserve](monitoring.md#open-files) | New clients are refused |
         | Concurrent streamed responses | 64 | Further ones wait |
         | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |

@@ -10,21 +10,22 @@ import org.lockstep.wire.MemoryShare;
  * @param maxAclEntries most entries of an ACL, each {@code auth} counted as the identities it stands for
  * @param watches heap for watches
  * @param keptPaths heap for the paths of ephemerals and of other nodes that are always in memory
- * @param expireOnEventGap whether a session expires if the event journal cannot replay all that its watches missed
+ * @param eventReplay whether a client that reconnects gets the events that its persistent watches missed
+ * @param expireOnEventGap whether a session expires if a replay cannot send all that its watches missed
  */
 public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watches, HeapShare keptPaths,
-        boolean expireOnEventGap) {
+        boolean eventReplay, boolean expireOnEventGap) {
     /** What an identity may take on average. All of them travel with each request that is ordered. */
     private static final int IDENTITY_BYTES = 256;
 
     public static final ClientLimits DEFAULTS = of(64, 1000, MemoryShare.WATCHES.ofHeap(), MemoryShare.EPHEMERALS.ofHeap());
 
     public ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watches, HeapShare keptPaths) {
-        this(maxIdentities, maxAclEntries, watches, keptPaths, false);
+        this(maxIdentities, maxAclEntries, watches, keptPaths, true, false);
     }
 
-    public ClientLimits withExpireOnEventGap(boolean value) {
-        return new ClientLimits(maxIdentities, maxAclEntries, watches, keptPaths, value);
+    public ClientLimits withEventReplay(boolean isOn, boolean expiresOnGap) {
+        return new ClientLimits(maxIdentities, maxAclEntries, watches, keptPaths, isOn, expiresOnGap);
     }
 
     /** One connection may have half of the {@code watchBytes}, one session three quarters of the {@code ephemeralBytes}. */

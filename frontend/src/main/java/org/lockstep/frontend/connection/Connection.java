@@ -72,6 +72,10 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     public int flags;
     /** Set while the server itself passes in a request, which is then {@link Request#silent}. */
     public boolean restoringWatches;
+    /** Whether its last {@code setWatches} came while missed events could be replayed. */
+    public boolean getsReplays;
+    /** Null until it has asked for a persistent watch. */
+    public @Nullable EventReceipts receipts;
 
     // Kept by the read stage. The first two are values of ClientConnection.arrivalCount().
     /** Requests that had arrived by then are known to have done so while this server held its lease. */
@@ -230,8 +234,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
             return;
         }
         channel.event(type, path, zxid);
-        pipelineStats().watches.fired(type, path, zxid);
-        countSent();
+        countEvent(type, path, zxid);
         host.flushes().notified(this);
         host.unreadOutput().check(this); // memory could run out before the delivery ends
     }
@@ -244,8 +247,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         }
         addHold();
         int place = channel.eventInDoubt(type, path, zxid);
-        pipelineStats().watches.fired(type, path, zxid);
-        countSent();
+        countEvent(type, path, zxid);
         host.checkEvent(this, questions, allowed -> {
             channel.settleEvent(place, allowed);
             removeHold();
@@ -255,6 +257,14 @@ public final class Connection implements Watcher, FreshReads.Waiter {
             }
         });
         host.unreadOutput().check(this);
+    }
+
+    private void countEvent(int type, String path, long zxid) {
+        pipelineStats().watches.fired(type, path, zxid);
+        countSent();
+        if (receipts != null) {
+            receipts.noteNews();
+        }
     }
 
     /** Counts a packet whose latency is not recorded. */
@@ -374,6 +384,11 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     /** As {@link #closeAfterOutput}, but lets the client close first, so that it is sure to receive the output. */
     public void closeGracefully() {
         whenReleased(channel::closeGracefully);
+    }
+
+    /** As {@link ClientConnection#closeGracefully(int, Runnable)}, after the held output. */
+    public void closeGracefully(int lingerMillis, Runnable clientClosed) {
+        whenReleased(() -> channel.closeGracefully(lingerMillis, clientClosed));
     }
 
     /** Whether it stays open only to send its held output. It then gets no more replies or events. */

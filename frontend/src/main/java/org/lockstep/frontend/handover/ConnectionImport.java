@@ -71,7 +71,7 @@ public final class ConnectionImport {
             return false;
         }
         try {
-            EventReplay replay = state.replay(client.watches(), connection);
+            EventReplay replay = state.replay(client.watches(), connection, EventReplay.Scope.WHOLE);
             return replay.hasWatches() && (!state.journal().isEnabled() || replay.hasGap());
         } catch (MalformedRecordException unreadable) {
             return true;

@@ -167,6 +167,11 @@ public final class Journal {
         return isEnabled() ? chunk(firstNumber).previousZxid : Long.MAX_VALUE;
     }
 
+    /** The zxid at which the newer half of the journal begins; 0 while it has a single chunk. */
+    public long middleZxid() {
+        return sealed.isEmpty() ? 0 : sealed.get(sealed.size() / 2).previousZxid;
+    }
+
     /** The time of the oldest record; 0 if there is none. Metrics read this and {@link #bytes} on other threads. */
     public long oldestTimeMillis() {
         return oldestTimeMillis;

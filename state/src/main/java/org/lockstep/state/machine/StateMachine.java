@@ -391,9 +391,15 @@ public final class StateMachine {
         return allowed;
     }
 
-    /** Prepares the replay for a {@code setWatches2} request, whose record is kept. Advance it only if the journal is on. */
-    public EventReplay replay(byte[] record, Watcher watcher) throws MalformedRecordException {
-        return new EventReplay(watches, journal, lastZxid(), record, watcher);
+    /** Prepares the replay for a {@code setWatches} request, whose record is kept. Advance it only if the journal is on. */
+    public EventReplay replay(byte[] record, Watcher watcher, EventReplay.Scope scope) throws MalformedRecordException {
+        return new EventReplay(watches, journal, lastZxid(), record, watcher, scope);
+    }
+
+    /** The zxid up to which a session needs no watch events replayed; the last zxid for a session that is not in the state. */
+    public long eventPosition(long sessionId) {
+        Session session = store.sessions.get(sessionId);
+        return session == null ? lastZxid() : session.eventPosition;
     }
 
     /** The options in force at the applied position. */

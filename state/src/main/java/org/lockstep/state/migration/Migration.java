@@ -99,7 +99,8 @@ public final class Migration {
     /** Whether {@code command} has to wait until this ensemble has the say. Sessions of its own clients come and go meanwhile. */
     public boolean refuses(Command command) {
         return phase.isFollower() && switch (command.opcode) {
-            case OpCode.SYNC, OpCode.CREATE_SESSION, OpCode.MARKER, OpCode.SESSIONS_HEARD, OpCode.DISK_ROOM, OpCode.MIGRATE ->
+            case OpCode.SYNC, OpCode.CREATE_SESSION, OpCode.MARKER, OpCode.SESSIONS_HEARD, OpCode.DISK_ROOM, OpCode.MIGRATE,
+                    OpCode.SESSIONS_SILENT, OpCode.EVENTS_READ ->
                     false;
             case OpCode.ATTACH_SESSION, OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION -> !isOwn(command.sessionId);
             default -> true;

@@ -8,6 +8,7 @@ import org.lockstep.state.acl.AccessControl;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.tree.NodeStore;
+import org.lockstep.state.watches.OneShotKind;
 import org.lockstep.state.watches.Watcher;
 import org.lockstep.state.watches.Watches;
 import org.lockstep.wire.ErrorCode;
@@ -62,6 +63,7 @@ public final class LocalRequests {
             case ADD_WATCH_RECURSIVE -> watches.addRecursive(path, watcher);
             default -> throw new MalformedRecordException("unknown watch mode");
         };
+        watches.forgetReplays(watcher);
         out.writeInt(ErrorCode.OK);
         return added ? ErrorCode.OK : Reads.NO_ROOM_FOR_WATCH;
     }
@@ -74,9 +76,9 @@ public final class LocalRequests {
         List<String> child = readPaths(in);
         List<String> persistent = withPersistent ? readPaths(in) : List.of();
         List<String> recursive = withPersistent ? readPaths(in) : List.of();
-        boolean all = setAll(data, path -> setDataWatch(path, seenZxid, watcher))
-                && setAll(exist, path -> setExistWatch(path, watcher))
-                && setAll(child, path -> setChildWatch(path, seenZxid, watcher))
+        boolean all = setAll(data, path -> watches.takeFired(watcher, OneShotKind.DATA, path) || setDataWatch(path, seenZxid, watcher))
+                && setAll(exist, path -> watches.takeFired(watcher, OneShotKind.EXIST, path) || setExistWatch(path, watcher))
+                && setAll(child, path -> watches.takeFired(watcher, OneShotKind.CHILD, path) || setChildWatch(path, seenZxid, watcher))
                 && setAll(persistent, path -> watches.addPersistent(path, watcher))
                 && setAll(recursive, path -> watches.addRecursive(path, watcher));
         return all ? ErrorCode.OK : Reads.NO_ROOM_FOR_WATCH;

@@ -167,7 +167,7 @@ public final class OrderedRequests {
                 int timeoutMillis = in.readInt();
                 SessionOwner owner = SessionOwner.read(in);
                 lastZxid++;
-                yield sessionWrites.create(sessionId, timeoutMillis, owner);
+                yield sessionWrites.create(sessionId, timeoutMillis, owner, options.supportsJournal() ? lastZxid : 0);
             }
             case ATTACH_SESSION -> sessionWrites.attach(sessionId, attach, in.readInt(), SessionOwner.read(in), out);
             case CLOSE_SESSION, EXPIRE_SESSION -> sessionWrites.close(sessionId, attach, ++lastZxid, turn);
@@ -178,6 +178,8 @@ public final class OrderedRequests {
             }
             case MARKER -> ErrorCode.OK;
             case SESSIONS_HEARD -> sessionWrites.heard(in);
+            case SESSIONS_SILENT -> sessionWrites.silent(in);
+            case EVENTS_READ -> sessionWrites.eventsRead(in, lastZxid);
             case DISK_ROOM -> {
                 sessionWrites.listener().diskRoomTold(in.readInt(), in.readBoolean());
                 yield ErrorCode.OK;

@@ -16,6 +16,8 @@ import org.lockstep.wire.MalformedRecordException;
 public final class SessionWrites {
     /** What a session takes in the list of those heard of: its id and its attach counter. */
     private static final int HEARD_BYTES = Long.BYTES + Integer.BYTES;
+    private static final int SILENCE_BYTES = HEARD_BYTES + Integer.BYTES;
+    private static final int POSITION_BYTES = 2 * Long.BYTES;
     private static final SessionListener NOBODY = sessionId -> { };
 
     private final Tree tree;
@@ -46,14 +48,16 @@ public final class SessionWrites {
     }
 
     /** A new session. Ids are never given out twice; should one come again, it is refused rather than taken over. */
-    int create(long sessionId, int timeoutMillis, SessionOwner owner) {
+    int create(long sessionId, int timeoutMillis, SessionOwner owner, long eventPosition) {
         if (sessionId == 0 || timeoutMillis < 0 || !Owner.isSession(sessionId)) {
             return ErrorCode.BAD_ARGUMENTS;
         }
         if (store.sessions.get(sessionId) != null) {
             return ErrorCode.SYSTEM_ERROR;
         }
-        store.addSession(new Session(sessionId, timeoutMillis, 0, owner));
+        Session session = new Session(sessionId, timeoutMillis, 0, owner);
+        session.eventPosition = eventPosition;
+        store.addSession(session);
         return ErrorCode.OK;
     }
 
@@ -107,6 +111,34 @@ public final class SessionWrites {
             long sessionId = in.readLong();
             if (check(sessionId, in.readInt()) == ErrorCode.OK) {
                 listener.sessionHeard(sessionId);
+            }
+        }
+        return ErrorCode.OK;
+    }
+
+    /** Passes on how long sessions had been silent when a view began, except those that have moved or ended since. */
+    int silent(JuteReader in) throws MalformedRecordException {
+        long viewId = in.readLong();
+        int count = in.readCount(SILENCE_BYTES);
+        for (int i = 0; i < count; i++) {
+            long sessionId = in.readLong();
+            int attach = in.readInt();
+            int silentMillis = in.readInt();
+            if (check(sessionId, attach) == ErrorCode.OK) {
+                listener.sessionSilent(sessionId, viewId, silentMillis);
+            }
+        }
+        return ErrorCode.OK;
+    }
+
+    /** Advances event positions, also of sessions that have moved since: their clients have still read those events. */
+    int eventsRead(JuteReader in, long lastZxid) throws MalformedRecordException {
+        int count = in.readCount(POSITION_BYTES);
+        for (int i = 0; i < count; i++) {
+            Session session = store.sessions.get(in.readLong());
+            long zxid = in.readLong();
+            if (session != null) {
+                store.advanceEventPosition(session, Math.min(zxid, lastZxid));
             }
         }
         return ErrorCode.OK;

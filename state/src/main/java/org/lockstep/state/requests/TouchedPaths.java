@@ -76,7 +76,7 @@ public final class TouchedPaths {
     private void ofWrite(int opcode, JuteReader in, Visitor touched) throws MalformedRecordException {
         switch (opcode) {
             case OpCode.SYNC, OpCode.CREATE_SESSION, OpCode.ATTACH_SESSION, OpCode.MARKER, OpCode.SESSIONS_HEARD,
-                    OpCode.COMPARE_DIGEST, OpCode.DISK_ROOM -> { }
+                    OpCode.SESSIONS_SILENT, OpCode.EVENTS_READ, OpCode.COMPARE_DIGEST, OpCode.DISK_ROOM -> { }
             case OpCode.REAP_NODE -> nodeAndParent(in, touched);
             case OpCode.MULTI -> ofMulti(in, touched);
             case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION -> touched.ephemerals();

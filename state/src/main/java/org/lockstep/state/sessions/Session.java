@@ -11,6 +11,11 @@ public final class Session {
     public int timeoutMillis;
     public int attach;
     public SessionOwner owner;
+    /**
+     * The client needs no watch event up to this zxid, because it has read them or did not exist yet. 0 if that is unknown. It is in
+     * no digest, because an older release drops it from its checkpoints.
+     */
+    public long eventPosition;
     /** What this session adds to the {@code ContentDigest}. */
     public long contentHash;
     /** In the order in which they came, as far as this process has seen that. */

@@ -15,6 +15,9 @@ public interface SessionListener {
     /** The owner, an observer, has heard of the session's client lately. */
     default void sessionHeard(long sessionId) {}
 
+    /** When the view began, one of its members had had no sign of the session's client for this long. */
+    default void sessionSilent(long sessionId, long viewId, int silentMillis) {}
+
     /** The server {@code serverId} says whether its disk is nearly full. */
     default void diskRoomTold(int serverId, boolean low) {}
 }

@@ -33,6 +33,11 @@ public final class OptionsInForce {
         return featureLevel;
     }
 
+    /** Whether the feature level has an event journal, be it turned on or off. */
+    public boolean supportsJournal() {
+        return featureLevel >= JOURNAL_LEVEL;
+    }
+
     /**
      * Uses {@code replicated}, or the configured options if that is null. The cache size is always this server's own.
      */
@@ -63,7 +68,7 @@ public final class OptionsInForce {
                 .writeBoolean(current.enforceQuota())
                 .writeBoolean(current.reconfigEnabled())
                 .writeBoolean(current.digestAuth());
-        if (featureLevel >= JOURNAL_LEVEL) {
+        if (supportsJournal()) {
             out.writeInt(current.journalBytes()).writeBoolean(current.keeperExtensions());
         }
         return out.toByteArray();

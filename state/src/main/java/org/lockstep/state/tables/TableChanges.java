@@ -23,8 +23,8 @@ public final class TableChanges {
     private static final int PATH_KEY_BYTES = 16;
 
     /** A session's record. */
-    private record SessionRecord(int timeoutMillis, int attach, SessionOwner owner) {
-        static final SessionRecord REMOVED = new SessionRecord(-1, 0, null);
+    private record SessionRecord(int timeoutMillis, int attach, SessionOwner owner, long eventPosition) {
+        static final SessionRecord REMOVED = new SessionRecord(-1, 0, null, 0);
     }
 
     private final Map<Long, SessionRecord> sessions = new HashMap<>();
@@ -34,7 +34,7 @@ public final class TableChanges {
     private JournalChanges journal;
 
     public void session(Session session) {
-        sessions.put(session.id, new SessionRecord(session.timeoutMillis, session.attach, session.owner));
+        sessions.put(session.id, new SessionRecord(session.timeoutMillis, session.attach, session.owner, session.eventPosition));
     }
 
     public void sessionRemoved(long sessionId) {
@@ -82,9 +82,12 @@ public final class TableChanges {
     }
 
     private static byte[] sessionValue(JuteWriter out, SessionRecord session) {
-        return session == SessionRecord.REMOVED
-                ? null
-                : session.owner.writeTo(out.reset().writeInt(session.timeoutMillis).writeInt(session.attach)).toByteArray();
+        if (session == SessionRecord.REMOVED) {
+            return null;
+        }
+        session.owner.writeTo(out.reset().writeInt(session.timeoutMillis).writeInt(session.attach));
+        // Older releases ignore what follows the owner.
+        return (session.eventPosition == 0 ? out : out.writeLong(session.eventPosition)).toByteArray();
     }
 
     private static byte[] pathValue(JuteWriter out, String path, boolean exists) {
@@ -105,7 +108,9 @@ public final class TableChanges {
 
     public static Session readSession(byte[] key, byte[] value) throws MalformedRecordException {
         JuteReader in = new JuteReader(value);
-        return new Session(new JuteReader(key).readLong(), in.readInt(), in.readInt(), SessionOwner.read(in));
+        Session session = new Session(new JuteReader(key).readLong(), in.readInt(), in.readInt(), SessionOwner.read(in));
+        session.eventPosition = in.remaining() == 0 ? 0 : in.readLong();
+        return session;
     }
 
     public static String readPath(byte[] value) throws MalformedRecordException {

@@ -213,6 +213,13 @@ public final class NodeStore {
         addToDigest(session);
     }
 
+    public void advanceEventPosition(Session session, long zxid) {
+        if (zxid > session.eventPosition) {
+            session.eventPosition = zxid;
+            changes.session(session);
+        }
+    }
+
     private void addToDigest(Session session) {
         overlay.content.sessionChanged(session);
         digest.add(session.id, (long) session.timeoutMillis << 32 ^ session.attach);

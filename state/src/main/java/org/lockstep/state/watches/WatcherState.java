@@ -4,6 +4,8 @@ import org.lockstep.state.HeapShare;
 
 /** One connection in the watch tables; kept until the connection closes, also while it watches nothing. */
 final class WatcherState {
+    static final long NO_REPLAY = -1;
+
     final Watcher watcher;
     /** Stands for it in {@link PathWatches}. Reused once it is gone and all its watches are dropped. */
     final int id;
@@ -16,6 +18,10 @@ final class WatcherState {
     boolean isGone;
     /** Null unless a replay is running. */
     EventReplay replay;
+    /** Of the last replay; null if there was none. */
+    CoveredOneShots oneShots;
+    /** Its persistent watches have been sent every event after this zxid. */
+    long replayedAfterZxid = NO_REPLAY;
 
     WatcherState(Watcher watcher, int id) {
         this.watcher = watcher;

@@ -6,6 +6,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.lockstep.state.AclList;
 import org.lockstep.state.HeapShare;
 import org.lockstep.state.Turn;
@@ -328,8 +329,9 @@ public final class Watches {
         // Watchers may close, and so change the tables, while they are told: nothing is being iterated over by now but the list.
         for (int i = 0; i < targets.size(); i++) {
             WatcherState target = targets.get(i);
-            if (target.replay == null || !target.replay.covers(type, path)) {
-                sendIfReadable(target.watcher, type, path, checked, zxid);
+            boolean withheld = target.replay != null && target.replay.withholds(type, path, zxid);
+            if (!withheld && sendIfReadable(target.watcher, type, path, checked, zxid) && target.oneShots != null) {
+                target.oneShots.fire(type, path);
             }
         }
         steps += targets.size() * (1L + path.length() / Turn.BYTES_PER_STEP);
@@ -348,16 +350,45 @@ public final class Watches {
         return true;
     }
 
-    /** Until {@link #endReplay}, the watcher gets no live event that {@code replay} covers. */
-    void beginReplay(Watcher watcher, EventReplay replay) {
-        stateOf(watcher).replay = replay;
+    /** Until {@link #endReplay}, the watcher gets no live event that {@code replay} withholds. */
+    void beginReplay(Watcher watcher, EventReplay replay, CoveredOneShots oneShots) {
+        WatcherState state = stateOf(watcher);
+        state.replay = replay;
+        state.oneShots = oneShots;
     }
 
-    void endReplay(Watcher watcher) {
+    /** The replay has sent the events after this zxid. */
+    void endReplay(Watcher watcher, long afterZxid) {
         WatcherState state = watchers.get(watcher);
         if (state != null) {
             state.replay = null;
+            state.replayedAfterZxid = Math.max(state.replayedAfterZxid, afterZxid);
         }
+    }
+
+    /** The watcher has added a persistent watch that no replay has served, so later replays cannot rely on earlier ones. */
+    public void forgetReplays(Watcher watcher) {
+        endReplay(watcher, Long.MAX_VALUE);
+    }
+
+    /** Whether an event for a persistent watch has already fired this one-shot watch of the current {@code setWatches}. */
+    public boolean takeFired(Watcher watcher, OneShotKind kind, String path) {
+        WatcherState state = watchers.get(watcher);
+        return state != null && state.oneShots != null && state.oneShots.take(kind, path);
+    }
+
+    /** Whether {@code isRoot} accepts {@code path}, or a path above it that may have a recursive watch. */
+    boolean anyRecursiveRoot(String path, Predicate<String> isRoot) {
+        return !recursive.isEmpty() && (isRoot.test(path) || isRoot.test("/") || recursive.nearestAbove(path, isRoot) != null);
+    }
+
+    /** Whether {@link #sendReplayed} would send an event. */
+    boolean mayReceive(Watcher watcher, String path, AclList acl) {
+        access.plugged().begin(false);
+        boolean may = access.isOpen(acl, Perms.READ) || access.allows(acl, Perms.READ, watcher.identities(), path, null)
+                || access.plugged().isOpen();
+        access.plugged().begin(false); // forgets the open questions
+        return may;
     }
 
     /** As {@link #sendIfReadable}, outside of any request. */

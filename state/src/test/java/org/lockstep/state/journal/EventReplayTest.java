@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.state.journal.JournalTest.readableBy;
 import static org.lockstep.state.journal.JournalTest.rig;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Command;
@@ -18,6 +21,7 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.state.requests.Recorder;
 import org.lockstep.state.requests.Rig;
 import org.lockstep.state.watches.EventReplay;
+import org.lockstep.state.watches.Watches;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.OpCode;
 
@@ -33,7 +37,7 @@ class EventReplayTest {
                 .writeInt(0)
                 .writeStrings(persistent)
                 .writeStrings(recursive));
-        return rig.machine.replay(record, to);
+        return rig.machine.replay(record, to, EventReplay.Scope.WHOLE);
     }
 
     private static void write(Rig rig, Random random) {
@@ -125,6 +129,64 @@ class EventReplayTest {
         List<String> events = returning.take();
         assertEquals(rig.machine.lastZxid() - rig.machine.journal().completeAfterZxid(), events.size());
         assertEquals("3 /a " + rig.machine.lastZxid(), events.get(events.size() - 1));
+    }
+
+    /** Handles a request as the front end does: first the replay, then {@code meanwhile}, then the catch-up. */
+    private static void setWatches(Rig rig, long zxid, List<List<String>> lists, Recorder to, Runnable meanwhile)
+            throws Exception {
+        byte[] record = Rig.body(out -> lists.forEach(out.writeLong(zxid)::writeStrings));
+        boolean withPersistent = lists.size() > 3;
+        var scope = new EventReplay.Scope(withPersistent, 0, 1000);
+        assertTrue(rig.machine.replay(record, to, scope).advance(Turn.ENDLESS));
+        meanwhile.run();
+        rig.read(withPersistent ? OpCode.SET_WATCHES2 : OpCode.SET_WATCHES, record, to);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCatchUpRepeatsNothingThatThePersistentWatchesHaveReceived(boolean inTwoPackets) throws Exception {
+        Rig rig = rig(8000);
+        List.of("/a", "/a/d", "/a/late", "/a/same", "/b").forEach(path -> rig.made(path, 0));
+        long zxid = rig.machine.lastZxid();
+        rig.made("/a/x", 0);
+        rig.set("/a/x", "", -1);
+        rig.delete("/a/d", -1);
+        rig.set("/b", "", -1);
+
+        Recorder returning = new Recorder();
+        List<String> none = List.of();
+        List<List<String>> lists = new ArrayList<>(
+                List.of(List.of("/a/d", "/a/late", "/a/same", "/b"), List.of("/a/x"), List.of("/a/d", "/a")));
+        if (inTwoPackets) {
+            setWatches(rig, zxid, List.of(none, none, none, none, List.of("/a")), returning, () -> {});
+        } else {
+            lists.addAll(List.of(none, List.of("/a")));
+        }
+        setWatches(rig, zxid, lists, returning, () -> rig.set("/a/late", "", -1));
+
+        assertEquals(
+                List.of(
+                        "1 /a/x " + (zxid + 1),
+                        "3 /a/x " + (zxid + 2),
+                        "2 /a/d " + (zxid + 3),
+                        "3 /a/late " + (zxid + 5),
+                        "3 /b -1",
+                        "4 /a -1"),
+                returning.take());
+        rig.read(OpCode.REMOVE_WATCHES, Rig.pathVersion("/a", Watches.TYPE_RECURSIVE), returning);
+        assertEquals(1, rig.machine.watchCount(), "only /a/same is still watched");
+    }
+
+    @Test
+    void overlappingWatchesInTwoPacketsGetEachEventOnce() throws Exception {
+        Rig rig = rig(8000);
+        long zxid = rig.machine.lastZxid();
+        List.of("/a", "/b", "/a/x").forEach(path -> rig.made(path, 0));
+        Recorder returning = new Recorder();
+        List<String> none = List.of();
+        setWatches(rig, zxid, List.of(none, none, none, none, List.of("/a")), returning, () -> {});
+        setWatches(rig, zxid, List.of(none, none, none, none, List.of("/")), returning, () -> {});
+        assertEquals(List.of("1 /a " + (zxid + 1), "1 /a/x " + (zxid + 3), "1 /b " + (zxid + 2)), returning.take());
     }
 
     @Test

@@ -44,6 +44,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private static final int IO_THREAD_COPY_BYTES_MIN = 64 * 1024;
     private static final int HANDSHAKE_ANSWER_BYTES_MAX = 64;
     private static final int REQUEST_HEADER_BYTES = 8;
+    /** How long {@link #closeGracefully()} waits for the client to close its end. */
+    private static final int LINGER_MILLIS = 500;
 
     /** Reasons for not reading; reading goes on when none is left. */
     public enum Pause {
@@ -86,6 +88,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private Phase phase = Phase.FIRST_BYTES;
     /** Null unless the socket comes from an earlier process. */
     private Consumer<ClientConnection> onAdopted;
+    /** Null unless somebody waits for the client to answer a half-close. */
+    private Runnable onClientClosed;
+    private boolean dropped;
+    private boolean discardedInput;
     private boolean accepted;
     private boolean answersWord;
     private boolean knowsReadOnly = true;
@@ -208,6 +214,26 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
      */
     public long unsentBytes() {
         return output.unsentBytes();
+    }
+
+    /** The length of all output so far, sent or not. */
+    public long totalOutputBytes() {
+        return output.totalBytes();
+    }
+
+    /** At least this much of {@link #totalOutputBytes} has been written to the socket. */
+    public long writtenBytes() {
+        return output.writtenBytes();
+    }
+
+    /** Whether the client or the network has ended the connection, and not this server. */
+    public boolean wasDropped() {
+        return dropped;
+    }
+
+    /** Whether the client may have sent requests that {@link #closeGracefully()} has kept from the reception. */
+    public boolean hasDiscardedInput() {
+        return discardedInput;
     }
 
     // ---- output
@@ -355,20 +381,35 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
      * socket that has unread input would reset the connection, and the client could lose replies that it has not read yet.
      */
     public void closeGracefully() {
+        closeGracefully(LINGER_MILLIS, null);
+    }
+
+    /**
+     * As {@link #closeGracefully()}.
+     *
+     * @param clientClosed runs if the client ends its stream after ours and in time, while the socket is still open; may be null
+     */
+    public void closeGracefully(int lingerMillis, Runnable clientClosed) {
         if (isOver()) {
             return;
         }
         flush();
         phase = Phase.CLOSING;
+        onClientClosed = clientClosed;
+        discardedInput = input.hasQueuedFrames();
+        if (clientClosed != null) {
+            context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        }
         output.discard();
         input.setReading(true);
-        output.closeGracefully();
+        output.closeGracefully(lingerMillis);
     }
 
     /** Closes without a word. */
     public void close() {
         if (phase != Phase.DETACHED) {
             phase = Phase.CLOSING;
+            onClientClosed = null;
             output.discard();
             context.close();
         }
@@ -483,6 +524,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
+        discardedInput |= isClosing();
         input.onRead(message);
     }
 
@@ -572,6 +614,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent && !answersWord) {
+            if (onClientClosed != null && output.isHalfClosed()) {
+                onClientClosed.run();
+            }
             countDrop();
             close();
         }
@@ -613,6 +658,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     private void countDrop() {
         if (!isOver()) {
+            dropped = true;
             refused(Refusal.DROPPED);
         }
     }

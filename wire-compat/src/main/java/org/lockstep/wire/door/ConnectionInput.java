@@ -166,6 +166,10 @@ final class ConnectionInput {
         account.countInput();
     }
 
+    boolean hasQueuedFrames() {
+        return !frames.isEmpty();
+    }
+
     /** Removes the incomplete frame. Returns null if input has been discarded. Runs on the socket's thread. */
     byte @Nullable [] takeIncomplete() {
         return splitter.takeIncomplete();

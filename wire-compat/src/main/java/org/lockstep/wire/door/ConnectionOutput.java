@@ -26,8 +26,6 @@ final class ConnectionOutput {
     private static final int GATHERED_BYTES_MAX = 256 * 1024;
 
     private static final int LAST_FLUSH_MILLIS_MAX = 5_000;
-    /** How long {@link #closeGracefully} waits for the client to close its end. */
-    private static final int LINGER_MILLIS = 500;
 
     private static final int REPLY_HEADER_BYTES = 16;
 
@@ -37,6 +35,8 @@ final class ConnectionOutput {
     private final FramesInDoubt inDoubt = new FramesInDoubt();
     private @Nullable ByteBuf gathered;
     private boolean held;
+    private long flushedBytes;
+    private boolean halfClosed;
 
     /** @param onHeldFull called while too much output is held */
     ConnectionOutput(ChannelHandlerContext context, ConnectionStats stats, Runnable onHeldFull) {
@@ -54,6 +54,14 @@ final class ConnectionOutput {
     long unsentBytes() {
         ChannelOutboundBuffer sending = context.channel().unsafe().outboundBuffer();
         return sending == null ? 0 : sending.totalPendingWriteBytes() - sending.currentProgress();
+    }
+
+    long totalBytes() {
+        return flushedBytes + (gathered == null ? 0 : gathered.readableBytes());
+    }
+
+    long writtenBytes() {
+        return totalBytes() - pendingBytes();
     }
 
     // ---- frames
@@ -124,6 +132,7 @@ final class ConnectionOutput {
     }
 
     private void send(ByteBuf bytes) {
+        flushedBytes += bytes.readableBytes();
         context.writeAndFlush(bytes, context.voidPromise());
     }
 
@@ -199,16 +208,21 @@ final class ConnectionOutput {
         }
     }
 
-    /** Sends the end of the stream after what has been flushed. */
-    void closeGracefully() {
+    /** Sends the end of the stream after what has been flushed, and waits this long for the client's. */
+    void closeGracefully(int lingerMillis) {
         context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
             if (sent.isSuccess() && context.channel() instanceof DuplexChannel socket) {
+                halfClosed = true;
                 socket.shutdownOutput();
-                closeIn(LINGER_MILLIS);
+                closeIn(lingerMillis);
             } else {
                 context.close();
             }
         });
+    }
+
+    boolean isHalfClosed() {
+        return halfClosed;
     }
 
     private void closeIn(int millis) {

@@ -1,0 +1,63 @@
+package org.lockstep.compat.formats;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import com.codahale.metrics.MetricRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.ensemble.codec.ProtocolVersions;
+import org.lockstep.ensemble.codec.RecordCodec;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.state.StateBase;
+import org.lockstep.state.StateOptions;
+import org.lockstep.state.machine.StateMachine;
+import org.lockstep.store.StateStore;
+
+/** The views, log entries and stored records of feature level 4, and which peers receive them. */
+class Level4FormatsTest {
+    private static final ViewRecord VIEW = new ViewRecord(
+            8,
+            Samples.ENSEMBLE,
+            Samples.MEMBERS,
+            Samples.VOTERS,
+            ViewRecord.Origin.SURVIVORS,
+            Samples.SECOND,
+            Samples.TRIM,
+            Samples.ROSTER,
+            SharedSettings.of(4, FsyncPolicy.DURABLE));
+
+    @TempDir
+    Path dataDir;
+
+    @Test
+    void recordsAndLogEntries() throws Exception {
+        GoldenFile golden = GoldenFile.of("feature-level", 4).add("view", RecordCodec.encode(VIEW));
+        try (DataDirectory directory = Samples.newDirectory(dataDir)) {
+            directory.markFeatureLevel(4);
+            Files.readAllLines(dataDir.resolve("lockstep-6")).forEach(golden::add);
+            try (StateStore state = StateStore.open(directory, Samples.STORAGE, new MetricRegistry())) {
+                StateMachine machine = new StateMachine(state, StateOptions.DEFAULTS);
+                long sessionId = FixedLog.applyLevel4(machine, golden);
+                state.writeWithoutMerging(machine.freeze(Positions.toMark(Samples.POSITION)));
+                state.forEach(StateBase.Table.SESSIONS, (key, value) -> golden.add("session", value));
+                assertEquals(2, new StateMachine(state, StateOptions.DEFAULTS).eventPosition(sessionId));
+            }
+        }
+        golden.verify();
+    }
+
+    @Test
+    void anOlderPeerReceivesNoViewOfIt() {
+        Message decided = new Message.Decided(VIEW);
+        assertEquals(decided, ProtocolVersions.translate(decided, 5));
+        assertNull(ProtocolVersions.translate(decided, 4));
+    }
+}
