@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.frontend.FrontendRig.Server;
+import org.lockstep.state.StateOptions;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.ErrorCode;
@@ -215,10 +216,8 @@ class SessionTimeTest {
         rig.beginView(two, three);
         rig.advance(TIMEOUT_MILLIS);
         assertTrue(lives(client.sessionId));
-        Server guardian = guardianOf(client.sessionId);
         rig.advance(2 * TICK_MILLIS);
         assertFalse(lives(client.sessionId));
-        assertEquals(1, guardian.expiredCount());
         assertEquals(1, two.expiredCount() + three.expiredCount());
         rig.everywhere(state -> assertEquals(0, state.ephemeralCount()));
     }
@@ -229,10 +228,9 @@ class SessionTimeTest {
         one.exclude();
         rig.beginView(two, three);
         rig.advance(TIMEOUT_MILLIS - TICK_MILLIS);
-        Server other = guardianOf(client.sessionId) == two ? three : two;
-        try (RawClient after = other.resume(client).welcomed()) {
+        try (RawClient after = two.resume(client).welcomed()) {
             assertEquals(client.sessionId, after.sessionId);
-            assertEquals(other, guardianOf(client.sessionId));
+            assertEquals(two, guardianOf(client.sessionId));
             for (int i = 0; i < 4; i++) {
                 rig.advance(TIMEOUT_MILLIS / 2);
                 assertEquals(ErrorCode.OK, after.exists("/e"));
@@ -241,24 +239,68 @@ class SessionTimeTest {
         }
     }
 
-    @Test
-    void anOrphansTimeGoesOnUnderTheSameGuardianAndBeginsAnewUnderAnother() throws Exception {
-        RawClient client = abandoned();
-        one.exclude();
-        rig.beginView(two, three);
-        Server guardian = guardianOf(client.sessionId);
-        Server other = guardian == two ? three : two;
-        rig.advance(TIMEOUT_MILLIS / 2);
-        rig.beginView(two, three);
-        assertEquals(guardian, guardianOf(client.sessionId));
-        rig.advance(TIMEOUT_MILLIS / 2 - TICK_MILLIS);
-        guardian.exclude();
-        rig.beginView(other);
-        assertEquals(other, guardianOf(client.sessionId));
-        rig.advance(TIMEOUT_MILLIS);
-        assertTrue(lives(client.sessionId), "a new guardian gives a full timeout");
+    /** Checks that the session expires between this time and two ticks later. */
+    private void assertExpiresIn(int millis, RawClient client) {
+        rig.advance(millis);
+        assertTrue(lives(client.sessionId));
         rig.advance(2 * TICK_MILLIS);
         assertFalse(lives(client.sessionId));
+    }
+
+    private void activateLevel4() {
+        rig.run(() -> rig.servers.forEach(server -> server.state.useOptions(4, StateOptions.DEFAULTS)));
+    }
+
+    @Test
+    void anOrphanExpiresOnTimeWhileItsServerKeepsRestarting() throws Exception {
+        RawClient client = abandoned();
+        for (int i = 0; i < 4; i++) {
+            one.exclude();
+            rig.beginView(two, three);
+            rig.advance(TICK_MILLIS);
+            rig.beginView(one, two, three);
+            rig.advance(TICK_MILLIS);
+        }
+        assertExpiresIn(TIMEOUT_MILLIS - 8 * TICK_MILLIS, client);
+    }
+
+    @Test
+    void anOrphanExpiresOnTimeAlthoughEveryMemberIsReplaced() throws Exception {
+        activateLevel4();
+        RawClient client = abandoned();
+        for (Server restarted : List.of(one, two, three, one)) {
+            restarted.exclude();
+            rig.beginView(one, two, three);
+            rig.advance(2 * TICK_MILLIS);
+        }
+        assertExpiresIn(TIMEOUT_MILLIS - 8 * TICK_MILLIS, client);
+    }
+
+    @Test
+    void aNewMemberIgnoresAReportOfSilenceThatASignOfLifeHasOvertaken() throws Exception {
+        activateLevel4();
+        rig.beginView(List.of(one), two);
+        try (RawClient client = one.connect()) {
+            rig.advance(TIMEOUT_MILLIS - 3 * TICK_MILLIS);
+            two.hold();
+            rig.beginView(List.of(one), two, three);
+            two.awaitHeld(1);
+            assertEquals(ErrorCode.OK, client.ping());
+            two.release();
+            assertExpiresIn(TIMEOUT_MILLIS, client);
+        }
+    }
+
+    @Test
+    void anOrphansTimerPausesWithoutAMajority() throws Exception {
+        RawClient client = abandoned();
+        one.exclude();
+        rig.beginView(two);
+        rig.advance(TIMEOUT_MILLIS / 2);
+        two.cutOff(true);
+        rig.advance(2 * TIMEOUT_MILLIS);
+        two.cutOff(false);
+        assertExpiresIn(TIMEOUT_MILLIS / 2, client);
     }
 
     @Test
@@ -427,7 +469,7 @@ class SessionTimeTest {
         assertFalse(rig.on(() -> one.frontend.isInCharge()));
         try (RawClient client = one.connect()) {
             assertEquals(ErrorCode.OK, client.create("/e", EPHEMERAL));
-            assertEquals(1, two.guardedCount() + three.guardedCount());
+            assertEquals(2, two.guardedCount() + three.guardedCount());
             for (int i = 0; i < 6; i++) {
                 rig.advance(TIMEOUT_MILLIS / 2);
                 assertEquals(ErrorCode.OK, client.ping());
@@ -448,7 +490,7 @@ class SessionTimeTest {
         try (RawClient before = two.connect(); RawClient after = one.resume(before).welcomed()) {
             assertTrue(before.isClosedWithoutAWord());
             assertEquals(ErrorCode.OK, after.create("/e", EPHEMERAL));
-            assertEquals(1, two.guardedCount() + three.guardedCount());
+            assertEquals(2, two.guardedCount() + three.guardedCount());
             try (RawClient again = two.resume(after).welcomed()) {
                 assertEquals(ErrorCode.OK, again.exists("/e"));
                 assertEquals(0, one.guardedCount());

@@ -11,7 +11,7 @@ import org.lockstep.replica.loop.MainLoop;
 
 /** Front ends that know nothing of the JVM they run in: neither its clocks nor its heap. */
 public final class SimFrontends {
-    private static final int TICK_MILLIS = 200;
+    public static final int TICK_MILLIS = 200;
     private static final int TIMEOUT_MILLIS_MIN = 2_000;
     private static final int TIMEOUT_MILLIS_MAX = 4_000;
     private static final long BYTES_MAX = 1 << 20;

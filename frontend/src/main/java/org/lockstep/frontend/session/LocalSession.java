@@ -31,6 +31,12 @@ final class LocalSession implements ClientSession {
     Connection connection;
     /** Whether this server decides when it expires. If not, it reports to the server that does. */
     boolean timedHere = true;
+    /** Whether its owner is another process, which is not in the view. */
+    boolean isOrphan;
+    /** For an orphan, whether its owner has reported a sign of life since this server last regained the majority. */
+    boolean isReportedAlive;
+    /** Whether it was an orphan when this server joined the view, and has been silent since. See {@link SilenceReports}. */
+    boolean takesSilence;
     /** Whether it is in the {@link ExpiryQueue}, or was taken from there and is being checked. */
     boolean scheduled;
     /** Whether a request has arrived since the last report. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.frontend.audit.AuditLog;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.Connection;
@@ -24,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sessions whose time this server keeps: those of its own clients, and its share of those whose server has left the view
- * ({@link Guardians}).
+ * The sessions whose time this server keeps: those of its own clients, and the orphans, whose server is not in the view. Every
+ * member times every orphan, and tells new members how far it has come ({@link SilenceReports}), so no view change restarts a timer.
  *
  * <p>A session exists in the replicated state; here is only what its guardian needs to know. Touching is local and costs nothing.
  * An expiry is an ordered close that carries the attach counter it was decided under, so it is refused when the client has come
@@ -72,6 +73,10 @@ public final class Sessions implements SessionListener {
     private final ExpiryGuard guard;
     private final long tickMillis;
     private EnsembleView view;
+    /** The view since which this server has been a member. */
+    private long joinedViewId;
+    /** When this server lost contact with the majority; {@code Long.MAX_VALUE} while it has contact. */
+    private long suspendedMillis = Long.MAX_VALUE;
     private boolean confirming;
     /** Whether this process or the order stood still since the last marker went, or right before. */
     private boolean stoodStill;
@@ -118,6 +123,9 @@ public final class Sessions implements SessionListener {
      * so that a fail-over expires nobody whose client is still looking for a server.
      */
     public void viewBegan(EnsembleView newView) {
+        EnsembleView before = view;
+        boolean joins = newView.isMember() && (before == null || !before.isMember());
+        joinedViewId = joins ? newView.viewId() : joinedViewId;
         view = newView;
         stoodStill = true;
         long now = clock.nowMillis();
@@ -125,11 +133,13 @@ public final class Sessions implements SessionListener {
         guard.resumeAll();
         state.forEachSession(sessionId -> {
             SessionOwner owner = state.sessionOwner(sessionId);
-            boolean mine = !state.isForeign(sessionId) && (owner.equals(self()) || isGuardian(sessionId, owner));
+            boolean mine = !state.isForeign(sessionId) && (owner.equals(self()) || isGuardian(owner));
             LocalSession known = guarded.get(sessionId);
             if (known == null) {
                 if (mine) {
-                    guard(ofState(sessionId, now));
+                    LocalSession session = ofState(sessionId, now);
+                    session.takesSilence = joins && session.isOrphan;
+                    guard(session);
                 }
             } else if (mine || known.connection != null) {
                 timeOrReport(known);
@@ -138,11 +148,14 @@ public final class Sessions implements SessionListener {
                 known.released = true;
             }
         });
+        if (newView.isMember() && !joins && !before.members().containsAll(newView.members())) {
+            SilenceReports.submit(order, newView.viewId(), guarded.values(), Math.min(now, suspendedMillis));
+        }
     }
 
     /** A session that comes back from being reported keeps its deadline: nobody but this server has heard from its client. */
     private void timeOrReport(LocalSession session) {
-        session.timedHere = isGuardian(session.id, state.sessionOwner(session.id));
+        session.timedHere = isGuardian(state.sessionOwner(session.id));
         if (!session.timedHere) {
             mustReport = true;
         } else if (!session.scheduled) {
@@ -150,18 +163,27 @@ public final class Sessions implements SessionListener {
         }
     }
 
-    private boolean isGuardian(long sessionId, SessionOwner owner) {
-        return Guardians.of(sessionId, owner, view.members()).equals(view.self());
+    /** A session is timed by its owner while that process is in the view, and otherwise by all members. */
+    private boolean isGuardian(SessionOwner owner) {
+        for (MemberId member : view.members()) {
+            if (member.serverId() == owner.serverId() && member.incarnation() == owner.incarnation()) {
+                return member.equals(view.self());
+            }
+        }
+        return view.isMember();
     }
 
     private LocalSession ofState(long sessionId, long nowMillis) {
-        return new LocalSession(sessionId, state.sessionTimeoutMillis(sessionId), state.attach(sessionId), nowMillis);
+        LocalSession session = new LocalSession(sessionId, state.sessionTimeoutMillis(sessionId), state.attach(sessionId), nowMillis);
+        session.isOrphan = !state.sessionOwner(sessionId).equals(self());
+        return session;
     }
 
     /** This process is of no view any more: it keeps nobody's time. */
     public void leaveView() {
         reportLast();
         view = null;
+        suspendedMillis = Long.MAX_VALUE;
         viewsLeft++;
         confirming = false;
         suspects.clear();
@@ -172,6 +194,7 @@ public final class Sessions implements SessionListener {
 
     /** From here on nobody expires: clients cannot be served here. */
     public void suspend() {
+        suspendedMillis = Math.min(suspendedMillis, clock.nowMillis());
         reportLast();
     }
 
@@ -182,10 +205,19 @@ public final class Sessions implements SessionListener {
         }
     }
 
-    /** Clients can be served again; as after a fail-over each gets a full timeout. */
+    /** Clients can be served again. Those that may have lost their connection get a full timeout, and the other timers go on. */
     public void resume() {
         long now = clock.nowMillis();
-        guarded.values().forEach(session -> touch(session, now));
+        long pauseMillis = now - Math.min(now, suspendedMillis);
+        suspendedMillis = Long.MAX_VALUE;
+        for (LocalSession session : guarded.values()) {
+            if (session.isOrphan && !session.isReportedAlive) {
+                session.lastHeardMillis = Math.min(now, session.lastHeardMillis + pauseMillis);
+            } else {
+                session.isReportedAlive = false;
+                touch(session, now);
+            }
+        }
     }
 
     /** The view by which sessions are timed here; null if there is none. */
@@ -238,10 +270,12 @@ public final class Sessions implements SessionListener {
             before.released = true;
             before.dismiss();
         }
-        if (view != null && isGuardian(sessionId, owner)) {
+        if (view != null && isGuardian(owner)) {
             // Also where the owner is this server, and a moment later its client may be welcomed: a request that was made before
             // this server came into the view is answered to nobody.
-            guard(ofState(sessionId, clock.nowMillis()));
+            LocalSession session = ofState(sessionId, clock.nowMillis());
+            session.isReportedAlive = true;
+            guard(session);
         }
     }
 
@@ -249,7 +283,21 @@ public final class Sessions implements SessionListener {
     public void sessionHeard(long sessionId) {
         LocalSession session = guarded.get(sessionId);
         if (session != null && session.timedHere) { // a server learns nothing from its own report
+            session.isReportedAlive = true;
             touch(session, clock.nowMillis());
+        }
+    }
+
+    /** A report from before this server joined could be about an earlier absence of the session's owner. */
+    @Override
+    public void sessionSilent(long sessionId, long viewId, int silentMillis) {
+        LocalSession session = guarded.get(sessionId);
+        if (session != null && session.takesSilence && viewId >= joinedViewId) {
+            long dueBefore = expiry.dueMillis(session);
+            session.lastHeardMillis = Math.min(session.lastHeardMillis, clock.nowMillis() - silentMillis);
+            if (expiry.dueMillis(session) < dueBefore) {
+                expiry.add(session);
+            }
         }
     }
 
@@ -331,6 +379,7 @@ public final class Sessions implements SessionListener {
 
     private void touch(LocalSession session, long nowMillis) {
         session.lastHeardMillis = nowMillis;
+        session.takesSilence = false;
     }
 
     /** Finds who was silent too long. */

@@ -105,6 +105,13 @@ final class SimFrontend {
         return socket;
     }
 
+    /** As above, for a client that can be told of a half-close. */
+    SimSocket accept(Consumer<byte[]> written, Runnable halfClosed, Runnable closed) {
+        SimSocket socket = new DuplexSocket(process, written, halfClosed, closed);
+        register(socket);
+        return socket;
+    }
+
     private void register(SimSocket socket) {
         socket.pipeline().addLast(door.newConnection());
         process.execute(() -> loop.register(socket));

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * The server's end of a connection. Not Netty's EmbeddedChannel: that has a loop of its own, tells of a close in the middle of
  * it where a socket does so in a later task, and reads while it is paused.
  */
-final class SimSocket extends AbstractChannel {
+class SimSocket extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
     private static final SocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2181);
 
@@ -65,8 +65,12 @@ final class SimSocket extends AbstractChannel {
             unread.clear();
             pipeline().fireChannelRead(burst).fireChannelReadComplete();
         } else if (ended) {
-            close();
+            onEndOfInput();
         }
+    }
+
+    void onEndOfInput() {
+        close();
     }
 
     @Override
