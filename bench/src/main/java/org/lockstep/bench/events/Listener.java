@@ -19,7 +19,12 @@ final class Listener {
     private final ZooKeeper client;
     private final boolean reads;
     private final BitSet seen = new BitSet();
-    private int repeats;
+    private int repeatsAfterCuts;
+    private int repeatsAfterStops;
+    private boolean isBeingCut;
+    /** Whether the previous connection ended in a cut, and not in a planned stop. */
+    private boolean followsCut;
+
     private int connections;
 
     /** @param reads whether it reads each new znode, as a cache does. Only replies advance a client's zxid */
@@ -35,6 +40,9 @@ final class Listener {
     /** Breaks the connection. The client then moves to the next server of its shuffled list. */
     void cut() throws IOException {
         if (client.getState().isConnected()) {
+            synchronized (this) {
+                isBeingCut = true;
+            }
             client.getTestable().closeSocket();
             // An idle client would not notice before its next ping.
             client.exists(MissedEvents.ROOT, false, (result, path, context, stat) -> {}, null);
@@ -65,8 +73,12 @@ final class Listener {
         return seen.cardinality();
     }
 
-    synchronized int repeatedEvents() {
-        return repeats;
+    synchronized int repeatsAfterCuts() {
+        return repeatsAfterCuts;
+    }
+
+    synchronized int repeatsAfterStops() {
+        return repeatsAfterStops;
     }
 
     synchronized int reconnections() {
@@ -80,6 +92,8 @@ final class Listener {
     private synchronized void onState(WatchedEvent event) {
         if (event.getType() == EventType.None && event.getState() == KeeperState.SyncConnected) {
             connections++;
+            followsCut = isBeingCut;
+            isBeingCut = false;
         }
     }
 
@@ -89,7 +103,11 @@ final class Listener {
         }
         int number = Integer.parseInt(event.getPath().substring(MissedEvents.ROOT.length() + 1));
         if (seen.get(number)) {
-            repeats++;
+            if (followsCut) {
+                repeatsAfterCuts++;
+            } else {
+                repeatsAfterStops++;
+            }
             return;
         }
         seen.set(number);

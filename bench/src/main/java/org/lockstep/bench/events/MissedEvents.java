@@ -131,8 +131,9 @@ public final class MissedEvents {
         run.add("events due", "events", sum(listener -> created));
         run.add("events missed", "events", sum(listener -> created - listener.distinctEvents()));
         run.add("clients that missed any", "sessions", sum(listener -> listener.distinctEvents() < created ? 1 : 0));
-        run.add("events received again, by clients that read", "events", sum(true, Listener::repeatedEvents));
-        run.add("events received again, by clients that only listen", "events", sum(false, Listener::repeatedEvents));
+        run.add("events repeated after a planned stop", "events", sum(Listener::repeatsAfterStops));
+        run.add("events repeated after a cut, to clients that read", "events", sum(true, Listener::repeatsAfterCuts));
+        run.add("the same, to clients that only listen", "events", sum(false, Listener::repeatsAfterCuts));
     }
 
     private long sum(ToIntFunction<Listener> count) {
