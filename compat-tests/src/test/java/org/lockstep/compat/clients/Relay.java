@@ -63,6 +63,10 @@ final class Relay implements AutoCloseable {
             try {
                 Socket near = from.accept();
                 sockets.add(near);
+                if (from.isClosed()) {
+                    near.close(); // the cut may have missed it, and the server may be away
+                    continue;
+                }
                 Socket far = new Socket(server.host(), server.port());
                 sockets.add(far);
                 near.setTcpNoDelay(true);

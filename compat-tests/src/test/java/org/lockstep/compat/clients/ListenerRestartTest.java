@@ -1,0 +1,113 @@
+package org.lockstep.compat.clients;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Watcher.Event.EventType;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.migration.Release;
+import org.lockstep.compat.servers.ServerProcess;
+
+/** A client that only listens hears each event once, however its standalone server is restarted. */
+@Tag("slow")
+class ListenerRestartTest {
+    private static final String WORKER = "/worker";
+
+    @TempDir
+    Path directory;
+
+    private final Events events = new Events();
+    private final AtomicInteger connections = new AtomicInteger();
+    private RestartableServer server;
+    private ZooKeeper listener;
+
+    @AfterEach
+    void stop() throws Exception {
+        if (listener != null) {
+            listener.close();
+        }
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    private void startAndListen() throws Exception {
+        server.start();
+        listener = new ZooKeeper(ServerProcess.HOST + ":" + server.port, 40_000, event -> {
+            if (event.getState() == KeeperState.SyncConnected) {
+                connections.incrementAndGet();
+            }
+        });
+        listener.addWatch(WORKER, events, AddWatchMode.PERSISTENT);
+    }
+
+    /** A repeated event would be heard ahead of the worker's. */
+    private void workerComesAndGoes() throws Exception {
+        ZooKeeper worker = new ZooKeeper(ServerProcess.HOST + ":" + server.port, 40_000, event -> {});
+        try {
+            worker.create(WORKER, null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        } finally {
+            worker.close();
+        }
+        events.expect(EventType.NodeCreated, WORKER);
+        events.expect(EventType.NodeDeleted, WORKER);
+    }
+
+    private void restart() throws Exception {
+        int before = connections.get();
+        server.current().stop();
+        server.start();
+        Await.until("the listener is back", () -> connections.get() > before);
+    }
+
+    private void assertNothingElseWasHeard() throws Exception {
+        events.expectNone(listener);
+        assertEquals(List.of(), server.errors());
+    }
+
+    @Test
+    void plannedStopsAndHandoversRepeatNothing() throws Exception {
+        server = new RestartableServer(directory, options -> {});
+        startAndListen();
+        workerComesAndGoes();
+        restart();
+        workerComesAndGoes();
+        server.finish(server.takeOver());
+        restart(); // the new process must account for the events that the old one sent
+        workerComesAndGoes();
+        assertNothingElseWasHeard();
+        assertEquals(3, connections.get());
+    }
+
+    @Test
+    void theLastReleaseHandsItsClientsOverAndTheNewLevelEndsTheRepeats() throws Exception {
+        Release old = Release.latest();
+        AtomicInteger starts = new AtomicInteger();
+        server = new RestartableServer(directory, options -> {
+            if (starts.getAndIncrement() == 0) {
+                old.install(options);
+            } else {
+                options.set("featureLevel", "4");
+            }
+        });
+        startAndListen();
+        workerComesAndGoes();
+        assertEquals("serving kept=1 reconnecting=0", server.finish(server.takeOver()));
+        Await.until("the new level", () -> server.current().log().contains("Feature level 4 is active"));
+        workerComesAndGoes();
+        assertEquals(1, connections.get());
+        restart();
+        workerComesAndGoes();
+        assertNothingElseWasHeard();
+    }
+}
