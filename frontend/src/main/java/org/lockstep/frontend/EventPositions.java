@@ -62,7 +62,8 @@ final class EventPositions {
             if (opcode != OpCode.ADD_WATCH && opcode != OpCode.SET_WATCHES2) {
                 return;
             }
-            receipts = new EventReceipts(connection.session().timeoutMillis(), state.lastZxid(), () -> track(connection));
+            receipts =
+                    new EventReceipts(connection.session().timeoutMillis(), state.lastZxid(), () -> track(connection));
             connection.receipts = receipts;
         }
         if (opcode == OpCode.SET_WATCHES2) {

@@ -73,7 +73,15 @@ final class PositionReports {
             JuteWriter body = new JuteWriter().writeInt(part.size());
             part.forEach(position -> body.writeLong(position.getKey()).writeLong(position.getValue()));
             order.submit(
-                    reply -> {}, OpCode.EVENTS_READ, 0, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
+                    reply -> {},
+                    OpCode.EVENTS_READ,
+                    0,
+                    0,
+                    0,
+                    Identities.NONE.encoded(),
+                    body.array(),
+                    0,
+                    body.length());
             hasSubmitted = true;
         }
         unreported.clear();

@@ -45,10 +45,12 @@ class ReconnectDifferentialTest {
         Heard apache;
         ServerOptions options = new ServerOptions(directory).heapMegabytes(128).set("maxClientCnxns", "0");
         try (ServerProcess reference = new ApacheProcess(options).start()) {
-            FutureTask<Heard> onApache = new FutureTask<>(new ReconnectRun(program, reference, List.of(reference))::run);
+            FutureTask<Heard> onApache =
+                    new FutureTask<>(new ReconnectRun(program, reference, List.of(reference))::run);
             new Thread(onApache, "reference").start();
             try {
-                lockstep = new ReconnectRun(program, ENSEMBLE.server(0), List.of(ENSEMBLE.server(1), ENSEMBLE.server(2)))
+                lockstep = new ReconnectRun(
+                                program, ENSEMBLE.server(0), List.of(ENSEMBLE.server(1), ENSEMBLE.server(2)))
                         .run();
             } finally {
                 apache = onApache.get();
@@ -113,7 +115,8 @@ class ReconnectDifferentialTest {
                 }
                 int repeats = heard.size() - due.size();
                 assertTrue(repeats >= 0 && repeats <= repeatable.size(), message);
-                List<String> expected = new ArrayList<>(repeatable.subList(repeatable.size() - repeats, repeatable.size()));
+                List<String> expected =
+                        new ArrayList<>(repeatable.subList(repeatable.size() - repeats, repeatable.size()));
                 expected.addAll(due);
                 assertEquals(expected, heard, message);
                 // On ZooKeeper it only overhears the catch-ups of one-shot watches, which sum up a znode's changes.

@@ -36,7 +36,8 @@ final class EventRepeats {
 
     /** Returns how many events were repeated within the rules. */
     static long run(long number) {
-        long seed = SimConfig.FIRST_STANDBY_SEED + 16 * number; // the highest feature level, and planned stops that drain
+        long seed =
+                SimConfig.FIRST_STANDBY_SEED + 16 * number; // the highest feature level, and planned stops that drain
         int voters = number % 4 == 0 ? 1 : 3;
         int observers = number % 4 == 1 ? 1 : 0;
         Simulation simulation = new Simulation(
@@ -100,7 +101,10 @@ final class EventRepeats {
         List<Event> received = listener.events();
         require(expected.size() > 50, "only %d events were due", expected.size());
         for (int i = 0; i < expected.size(); i++) {
-            require(i < received.size() && expected.get(i).equals(received.get(i)), "an event is missed: %s", expected.get(i));
+            require(
+                    i < received.size() && expected.get(i).equals(received.get(i)),
+                    "an event is missed: %s",
+                    expected.get(i));
         }
     }
 }

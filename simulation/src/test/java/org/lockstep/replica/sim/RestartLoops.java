@@ -100,14 +100,16 @@ final class RestartLoops {
     private long living() {
         List<Machine> serving = servingMachines();
         return sessionIds.stream()
-                .filter(id -> serving.stream().allMatch(machine -> machine.state().hasSession(id)))
+                .filter(id ->
+                        serving.stream().allMatch(machine -> machine.state().hasSession(id)))
                 .count();
     }
 
     private List<Machine> servingMachines() {
         return IntStream.rangeClosed(1, 3)
                 .mapToObj(simulation::machine)
-                .filter(machine -> machine.frontend() != null && machine.frontend().isServing())
+                .filter(machine ->
+                        machine.frontend() != null && machine.frontend().isServing())
                 .toList();
     }
 
