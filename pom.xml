@@ -45,16 +45,16 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <metrics.version>4.2.33</metrics.version>
-    <jackson.version>2.22.3</jackson.version>
+    <metrics.version>4.2.40</metrics.version>
+    <jackson.version>2.23.0</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <!-- What ZooKeeper's admin server needs besides; both servers' answers are compared. -->
     <jetty.version>9.4.58.v20250814</jetty.version>
-    <snappy.version>1.1.10.5</snappy.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <!-- What zkCli needs besides; ZooKeeper's own pom leaves these two to its distribution. -->
     <commons-cli.version>1.5.0</commons-cli.version>
     <jline.version>3.30.14</jline.version>
@@ -62,9 +62,9 @@
     <disni.version>2.1</disni.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
 
     <!-- What lmdbjava needs of the JDK; the start script and the jar manifest carry the same. -->
     <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
@@ -190,14 +190,14 @@
           </configuration>
         </plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version></plugin>
         <plugin>
           <!-- Sets lockstep.commit, unless -Dlockstep.commit is given, and stores it as a resource. Only for modules that name this plugin. -->
-          <artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version>
+          <artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version><!-- 3.2.0 warns about every Maven property -->
           <executions>
             <execution>
               <id>commit</id>
@@ -215,9 +215,9 @@
             </execution>
           </executions>
         </plugin>
-        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.14</version></plugin>
+        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
