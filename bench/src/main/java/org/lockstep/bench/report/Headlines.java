@@ -41,7 +41,9 @@ final class Headlines {
     private static final String CLOUD_LABEL = "Cloud disk model: ";
 
     private static final List<Source> SOURCES = List.of(
-            cloud("write p99, 1k/s", "1,000 requests a second: p99").alsoInTable(),
+            cloud("write p99, 3 servers", "three servers, 1,000 requests a second: p99")
+                    .columns("Apache ZooKeeper", "Lockstep")
+                    .alsoInTable(),
             cloud("write p50, 5k/s", "5,000 requests a second: p50"),
             cloud("mixed load", "saturated (").alsoInTable(),
             cloud("sets", "saturated, random sets"),
