@@ -409,7 +409,7 @@ public final class StateMachine {
 
     /** A setWatches2 record that restores a connection's watches as of now; empty if it has none. No slot may be half applied. */
     public byte[] watchesOf(Watcher watcher) {
-        return WatchRecord.of(watches, watcher, lastZxid(), path -> overlay.peek(path.isEmpty() ? "/" : path) != null);
+        return WatchRecord.of(watches, watcher, lastZxid(), reads::isVisible);
     }
 
     /** Ends all watches of a connection that is gone; false when they are so many that {@link #dropEndedWatches} is to follow. */

@@ -116,6 +116,11 @@ public final class Reads {
         return own != null ? own.node() : store.overlay.peek(path.isEmpty() ? "/" : path);
     }
 
+    /** Whether a client would find a znode at {@code path}. That includes the server's own, which are not stored. */
+    public boolean isVisible(String path) {
+        return peek(path) != null;
+    }
+
     ReadRequest newRequest() {
         return new ReadRequest(paths);
     }

@@ -17,7 +17,7 @@ public final class WatchRecord {
      * Returns an empty array if the connection has no watches.
      *
      * @param zxid the connection has been sent all events up to this one
-     * @param exists whether there is a znode at a path
+     * @param exists whether a client finds a znode at a path; it must agree with setWatches, or a watch fires
      */
     public static byte[] of(Watches watches, Watcher watcher, long zxid, Predicate<String> exists) {
         WatcherState state = watches.find(watcher);
