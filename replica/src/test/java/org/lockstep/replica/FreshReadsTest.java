@@ -1,6 +1,8 @@
 package org.lockstep.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -69,9 +71,41 @@ class FreshReadsTest {
         assertEquals(FreshReads.NOTHING, awaitedFor("/a"));
     }
 
+    /** A slot can be held back, such as for a poison request, while the member already takes part in the next view. */
+    @Test
+    void readsWaitForAnUnappliedWriteOfTheLastViewUntilTheNextBegins() {
+        beginViewOfTwo();
+        tell(0, OpCode.DELETE, new JuteWriter().writeString("/a").writeInt(-1));
+        FreshReads.Waiter waiter = new FreshReads.Waiter() {
+            @Override
+            public void ready() {}
+
+            @Override
+            public void timedOut() {}
+        };
+        FreshReads.Wait earlier = reads.await(awaitedFor("/a"), null, waiter, 600_000);
+
+        reads.received(List.of(new Effect.Secure(new Slot(new Position(2, 0, 1), new byte[0]))));
+        reads.look();
+        assertFalse(earlier.isOver(), "the read would not see the deletion");
+        assertNotEquals(FreshReads.NOTHING, awaitedFor("/a"), "a new read would not see the deletion");
+        FreshReads.Wait later = reads.await(awaitedFor("/a"), earlier, waiter, 600_000);
+        reads.look();
+        assertFalse(later.isOver());
+
+        reads.applied(new Position(1, 0, 0));
+        beginViewOfTwo(2);
+        reads.look();
+        assertTrue(earlier.isOver() && later.isOver());
+    }
+
     private void beginViewOfTwo() {
+        beginViewOfTwo(1);
+    }
+
+    private void beginViewOfTwo(long viewId) {
         UUID other = new UUID(4, 2);
-        reads.viewBegan(new ViewRecord(1, new UUID(4, 4), List.of(new MemberId(1, DISK, 1), new MemberId(2, other, 1)),
+        reads.viewBegan(new ViewRecord(viewId, new UUID(4, 4), List.of(new MemberId(1, DISK, 1), new MemberId(2, other, 1)),
                 List.of(new Voter(1, DISK), new Voter(2, other)), ViewRecord.Origin.BOOTSTRAP, null, null));
     }
 

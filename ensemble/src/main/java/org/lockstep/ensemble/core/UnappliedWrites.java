@@ -49,6 +49,8 @@ public final class UnappliedWrites {
     private long last;
     private long applied;
     private long viewId;
+    /** All earlier views are applied. It is below {@link #viewId} while slots of the next view are ahead of its beginning. */
+    private long begunViewId;
     private long reading;
     private boolean readingLarge;
 
@@ -75,6 +77,11 @@ public final class UnappliedWrites {
 
     /** The view begins: what is left of the one before was applied, or will never be. */
     public void viewBegan(long newViewId) {
+        begunViewId = Math.max(begunViewId, newViewId);
+        trackView(newViewId);
+    }
+
+    private void trackView(long newViewId) {
         if (newViewId > viewId) {
             begin(newViewId);
         }
@@ -84,7 +91,7 @@ public final class UnappliedWrites {
     public void received(List<Effect> slots) {
         for (int i = 0; i < slots.size(); i++) {
             Slot slot = ((Effect.Secure) slots.get(i)).slot();
-            viewBegan(slot.position().viewId());
+            trackView(slot.position().viewId());
             untold.add(slot);
         }
     }
@@ -129,19 +136,22 @@ public final class UnappliedWrites {
         }
     }
 
-    /** Whether nothing is under way here: no read has to wait for anything. */
+    /** Whether no slot of {@link #viewId} is in flight here. */
     public boolean isEmpty() {
         return last <= applied;
     }
 
-    /** The view that the places belong to; with the next one, whatever was awaited in this one has come. */
+    /** The view that the places belong to; once the next one begins, whatever was awaited in this one has come. */
     public long viewId() {
         return viewId;
     }
 
-    /** Whether the place {@code order} ({@link Order}) of the view {@code ofViewId} is behind this member. */
+    /**
+     * Whether the place {@code order} ({@link Order}) of the view {@code ofViewId} is behind this member. Between two views nothing
+     * is, because the last slots of the old view may be unapplied, and what they touch has been forgotten.
+     */
     public boolean isApplied(long ofViewId, long order) {
-        return ofViewId != viewId || order <= applied;
+        return ofViewId < begunViewId || begunViewId == viewId && order <= applied;
     }
 
     /** The place to wait for before anything of this hash is read; {@link Order#NONE}, or one that is applied, for none. */

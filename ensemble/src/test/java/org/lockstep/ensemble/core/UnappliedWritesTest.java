@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class UnappliedWritesTest {
@@ -15,6 +16,11 @@ class UnappliedWritesTest {
 
     private int looks;
     private final UnappliedWrites writes = new UnappliedWrites(this::tell);
+
+    @BeforeEach
+    void beginFirstView() {
+        writes.viewBegan(1);
+    }
 
     /** Each byte is the hash of a path. */
     private void tell(byte[] payload) {
@@ -141,9 +147,11 @@ class UnappliedWritesTest {
         tell(at(1, 5, 0));
         long awaited = writes.lastTouching(7);
         receive(at(2, 0, 1), 8);
-        assertTrue(writes.isApplied(1, awaited), "a slot of the next view comes before its beginning");
+        assertFalse(writes.isApplied(1, awaited), "a slot of the next view comes before its beginning");
+        assertTrue(waits(7));
         writes.applied(at(1, 5, 0));
         writes.viewBegan(2);
+        assertTrue(writes.isApplied(1, awaited));
         tell(at(1, 6, 0));
         assertTrue(writes.isEmpty());
         tell(at(2, 0, 1));
