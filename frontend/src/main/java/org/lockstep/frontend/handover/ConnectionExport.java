@@ -66,7 +66,7 @@ public final class ConnectionExport {
     public void begin(List<Connection> connections) {
         for (Connection connection : connections) {
             if (connection.channel.canDetach()) {
-                connection.channel.pauseReading(Pause.DRAIN);
+                connection.channel.awaitDetach();
                 unsettled.add(connection);
             } else {
                 giveUp(connection);

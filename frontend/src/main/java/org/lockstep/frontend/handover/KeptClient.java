@@ -13,4 +13,8 @@ import org.lockstep.state.acl.Identities;
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record KeptClient(KeptSession session, long lastZxid, int flags, Identities identities, byte[] watches) {}
+public record KeptClient(KeptSession session, long lastZxid, int flags, Identities identities, byte[] watches) {
+    public KeptClient withoutWatches() {
+        return new KeptClient(session, lastZxid, flags, identities, new byte[0]);
+    }
+}

@@ -1,8 +1,11 @@
 package org.lockstep.server.handover;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.netty.channel.unix.FileDescriptor;
-import java.io.EOFException;
+import io.netty.channel.unix.Socket;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
@@ -17,7 +20,7 @@ import org.lockstep.wire.door.DetachedSocket;
 
 /**
  * A connection in the new process, before that serves. Pings are taken out of its input and answered, ahead of any
- * other requests, as during a reconfig. Not thread-safe.
+ * other requests, as during a reconfig. The other requests are kept even if the client hangs up. Not thread-safe.
  */
 @NullMarked
 final class HeldConnection {
@@ -27,6 +30,8 @@ final class HeldConnection {
 
     private final FileDescriptor socket;
     private final @Nullable KeptClient client;
+    private final InetSocketAddress address;
+    private boolean hungUp;
     private byte[] input;
     private byte[] output;
     private int writtenBytes;
@@ -36,6 +41,17 @@ final class HeldConnection {
         input = connection.socket().input();
         output = connection.socket().output();
         client = connection.client();
+        // A socket that has been reset no longer tells its peer's address.
+        address = requireNonNullElse(new Socket(socket.intValue()).remoteAddress(), new InetSocketAddress(0));
+    }
+
+    boolean hasHungUp() {
+        return hungUp;
+    }
+
+    /** Whether nothing is left for the server to do. */
+    boolean isFinished() {
+        return hungUp && input.length == 0;
     }
 
     @Nullable
@@ -48,12 +64,11 @@ final class HeldConnection {
      *
      * @param buffer a direct buffer for the system calls
      * @return the number of bytes by which the input has grown
-     * @throws IOException if the client is gone
      */
-    int serve(ByteBuffer buffer, boolean mayRead) throws IOException {
+    int serve(ByteBuffer buffer, boolean mayRead) {
         int before = input.length;
         if (client != null) {
-            if (mayRead) {
+            if (mayRead && !hungUp) {
                 read(buffer);
             }
             write(buffer);
@@ -65,12 +80,17 @@ final class HeldConnection {
         return input.length - before;
     }
 
-    private void read(ByteBuffer buffer) throws IOException {
-        int count = socket.read(buffer.clear(), 0, buffer.capacity());
-        if (count < 0) {
-            throw new EOFException();
+    private void read(ByteBuffer buffer) {
+        int count;
+        try {
+            count = socket.read(buffer.clear(), 0, buffer.capacity());
+        } catch (IOException reset) {
+            count = -1;
         }
-        if (count > 0) {
+        if (count < 0) {
+            hungUp = true;
+            close();
+        } else if (count > 0) {
             input = Arrays.copyOf(input, input.length + count);
             buffer.get(input, input.length - count, count);
         }
@@ -102,10 +122,16 @@ final class HeldConnection {
         }
     }
 
-    private void write(ByteBuffer buffer) throws IOException {
-        while (writtenBytes < output.length) {
+    /** Drops the output if the client is gone. */
+    private void write(ByteBuffer buffer) {
+        while (!hungUp && writtenBytes < output.length) {
             int length = Math.min(buffer.capacity(), output.length - writtenBytes);
-            int count = socket.write(buffer.clear().put(output, writtenBytes, length), 0, length);
+            int count;
+            try {
+                count = socket.write(buffer.clear().put(output, writtenBytes, length), 0, length);
+            } catch (IOException reset) {
+                break; // the socket may still hold input, and a read finds its end
+            }
             if (count == 0) {
                 return;
             }
@@ -117,6 +143,9 @@ final class HeldConnection {
 
     /** The connection as it is now. This object must not be used again. */
     KeptConnection release() {
+        if (hungUp && client != null) {
+            return new KeptConnection(new DetachedSocket(socket, input, new byte[0], address), client.withoutWatches());
+        }
         byte[] unsent = Arrays.copyOfRange(output, writtenBytes, output.length);
         return new KeptConnection(new DetachedSocket(socket, input, unsent), client);
     }

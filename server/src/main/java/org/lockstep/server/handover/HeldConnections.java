@@ -1,6 +1,5 @@
 package org.lockstep.server.handover;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +25,7 @@ final class HeldConnections {
     private final List<HeldConnection> held = new ArrayList<>();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private long readBytes;
+    private boolean dismissing;
     private volatile boolean closed;
 
     void startPolling() {
@@ -60,12 +60,15 @@ final class HeldConnections {
         if (session != null && session.remainingWaitNanos(System.nanoTime()) <= 0) {
             return false;
         }
-        try {
-            readBytes += connection.serve(buffer, readBytes < READ_BYTES_MAX);
-            return true;
-        } catch (IOException clientIsGone) {
-            return false;
-        }
+        readBytes += connection.serve(buffer, readBytes < READ_BYTES_MAX);
+        boolean canMove = !connection.hasHungUp() && (session == null || !session.isReadOnly());
+        return !connection.isFinished() && !(dismissing && canMove);
+    }
+
+    /** From now on, closes the connections of the clients that another server can take. */
+    synchronized void dismiss() {
+        dismissing = true;
+        poll();
     }
 
     synchronized List<KeptSession> sessions() {
@@ -77,9 +80,14 @@ final class HeldConnections {
 
     /** Removes the connections whose session, which may be null, passes the test. */
     synchronized List<KeptConnection> take(Predicate<@Nullable KeptSession> test) {
+        poll(); // finds the clients that have just hung up
         List<KeptConnection> taken = new ArrayList<>();
         held.removeIf(connection -> test.test(connection.session()) && taken.add(connection.release()));
         return taken;
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     /** Closes the connections that are left. */

@@ -106,6 +106,30 @@ class HeldConnectionsTest {
     }
 
     @Test
+    void theRequestsOfAClientThatHasHungUpAreKeptWhenOthersAreDismissed() throws IOException {
+        holdAndPoll(Kind.SHARED, 0);
+        client.close();
+        held.dismiss();
+        assertFalse(socket.isOpen());
+        assertInputLeft(REQUEST + REQUEST + "0000");
+    }
+
+    @Test
+    void aDismissedClientIsClosedLongBeforeItsSessionIsInDanger() throws IOException {
+        holdAndPoll(Kind.SHARED, 0);
+        held.dismiss();
+        assertFalse(socket.isOpen());
+        assertEquals(List.of(), held.sessions());
+    }
+
+    @Test
+    void aReadOnlyClientIsNotDismissed() throws IOException {
+        holdAndPoll(Kind.READ_ONLY, 0);
+        held.dismiss();
+        assertTrue(socket.isOpen());
+    }
+
+    @Test
     void theOnlyVoterAnswersPingsHoweverLongItTakes() throws IOException {
         holdAndPoll(Kind.SOLE, 1000);
         assertEquals("abcd" + PING_REPLY, received());

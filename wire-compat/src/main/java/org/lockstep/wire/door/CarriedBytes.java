@@ -3,6 +3,7 @@ package org.lockstep.wire.door;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import org.jspecify.annotations.NullMarked;
 
 /** Puts the input and output of a {@link DetachedSocket} into its new pipeline, ahead of all other bytes. */
@@ -23,6 +24,9 @@ final class CarriedBytes extends ChannelInboundHandlerAdapter {
         if (carried.input().length > 0) {
             context.fireChannelRead(Unpooled.wrappedBuffer(carried.input()));
             context.fireChannelReadComplete();
+        }
+        if (carried.hungUpFrom() != null) {
+            context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         }
         context.pipeline().remove(this);
     }

@@ -94,6 +94,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean discardedInput;
     private boolean accepted;
     private boolean answersWord;
+    /** Whether a handover has paused the input, so that requests must outlast the client's hang-up. */
+    private boolean keepsInput;
+    private boolean inputEnded;
     private boolean knowsReadOnly = true;
     private Object attachment;
     private List<Id> identities = List.of();
@@ -402,7 +405,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         output.discard();
         input.setReading(true);
-        output.closeGracefully(lingerMillis);
+        output.closeGracefully(inputEnded ? 0 : lingerMillis);
     }
 
     /** Closes without a word. */
@@ -420,6 +423,26 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** Whether the socket could move to another process. The state of a TLS engine cannot. */
     public boolean canDetach() {
         return isOpen() && channel() instanceof EpollSocketChannel && !isSecure();
+    }
+
+    /** Pauses reading until {@link #detach}. If the client hangs up meanwhile, its requests still go to the next process. */
+    public void awaitDetach() {
+        pauseForHandover(Pause.DRAIN);
+    }
+
+    private void pauseForHandover(Pause reason) {
+        keepsInput = true;
+        channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        pauseReading(reason);
+    }
+
+    /** No pause is in force, and every complete request has been passed on. */
+    void onInputHandled() {
+        keepsInput = false;
+        if (inputEnded) {
+            countDrop();
+            close();
+        }
     }
 
     /**
@@ -466,7 +489,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** For an adopted socket whose handshake the earlier process has answered: input waits for {@link #resumeSession}. */
     public void awaitSession() {
         phase = Phase.HANDSHAKE;
-        pauseReading(Pause.HANDSHAKE);
+        pauseForHandover(Pause.HANDSHAKE);
     }
 
     /** Lets requests in after {@link #awaitSession}. */
@@ -617,8 +640,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             if (onClientClosed != null && output.isHalfClosed()) {
                 onClientClosed.run();
             }
-            countDrop();
-            close();
+            inputEnded = true;
+            if (!keepsInput || isClosing()) {
+                countDrop();
+                close();
+            }
         }
     }
 

@@ -231,7 +231,8 @@ public final class ClientDoor implements AutoCloseable {
      * @return completes when the socket is closed
      */
     public ChannelFuture adopt(DetachedSocket detached, Consumer<ClientConnection> onAdopted) {
-        EpollSocketChannel socket = new EpollSocketChannel(detached.descriptor().intValue());
+        boolean hungUp = detached.hungUpFrom() != null;
+        Channel socket = hungUp ? new AbsentClientChannel(detached.hungUpFrom()) : new EpollSocketChannel(detached.descriptor().intValue());
         if (!socket.isActive() || socket.remoteAddress() == null) { // the client has reset it
             socket.unsafe().closeForcibly();
             return new DefaultChannelPromise(socket, loop).setSuccess();
@@ -240,7 +241,7 @@ public final class ClientDoor implements AutoCloseable {
         connection.setOnAdopted(onAdopted);
         socket.pipeline().addLast(new CarriedBytes(detached));
         SocketSpreader spreader = plainSpreader;
-        if (spreader == null || spreader.tryKeepOnMain(socket)) {
+        if (hungUp || spreader == null || spreader.tryKeepOnMain(socket)) {
             socket.config().setOptions(socketOptions());
             socket.pipeline().addLast(connection);
             loop.register(socket).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

@@ -102,6 +102,9 @@ final class ConnectionInput {
         }
         if (pauses == 0 && !connection.isClosing()) {
             setReading(true);
+            if (!parsing && !frames.hasFrame()) {
+                connection.onInputHandled();
+            }
         }
     }
 

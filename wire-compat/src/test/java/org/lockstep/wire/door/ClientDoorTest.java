@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.DataInputStream;
@@ -570,6 +572,47 @@ class ClientDoorTest {
             all.writeRaw(frame, 0, frame.length);
         }
         return all.toByteArray();
+    }
+
+    @Test
+    void requestsThatWaitForAResumedSessionOutlastTheClientsHangUp() throws Exception {
+        try (Client client = new Client().shakeHands()) {
+            loop.submit(() -> last.awaitSession()).sync();
+            sendAndHangUp(client, requests(SLOW, 5));
+            loop.submit(() -> last.resumeSession()).sync();
+            client.assertClosed();
+            assertEquals(5, slowCount);
+        }
+    }
+
+    @Test
+    void requestsGoToTheNextProcessAfterTheClientsHangUp() throws Exception {
+        try (Client client = new Client().shakeHands()) {
+            loop.submit(() -> last.awaitDetach()).sync();
+            sendAndHangUp(client, requests(1, 5));
+            CompletableFuture<DetachedSocket> detached = new CompletableFuture<>();
+            loop.execute(() -> last.detach(new JuteWriter(), detached::complete));
+            DetachedSocket socket = detached.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            DetachedSocket.close(socket.descriptor());
+            assertArrayEquals(requests(1, 5), socket.input());
+        }
+    }
+
+    /** Returns once the end of the stream has been passed on to {@link #last}. */
+    private void sendAndHangUp(Client client, byte[] bytes) throws Exception {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        last.channel().closeFuture().addListener(closed -> ended.complete(false));
+        last.channel().pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void userEventTriggered(ChannelHandlerContext context, Object event) {
+                context.fireUserEventTriggered(event);
+                ended.complete(true);
+            }
+        });
+        last.channel().eventLoop().submit(() -> { }).sync();
+        client.out.write(bytes);
+        client.socket.shutdownOutput();
+        assertTrue(ended.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS), "the connection was closed");
     }
 
     @Test
