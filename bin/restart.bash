@@ -4,10 +4,11 @@
 readonly TIMEOUT_EXIT_CODE=75
 readonly ANSWER_SECONDS=30
 readonly WARM_UP_SECONDS=120
+readonly FROZEN_TENTHS=50
 
 # Sets WHEN_SAFE, KEEP_CLIENTS and TIMEOUT from restart's arguments, and OTHER_ARGUMENTS to the rest.
 parse_restart_options() {
-    WHEN_SAFE=false KEEP_CLIENTS=false TIMEOUT='' OTHER_ARGUMENTS=()
+    WHEN_SAFE=false KEEP_CLIENTS=false TIMEOUT='' REQUEST_ID='' OTHER_ARGUMENTS=()
     while (($# > 0)); do
         case $1 in
             --when-safe) WHEN_SAFE=true ;;
@@ -39,12 +40,16 @@ restart() {
     if [[ -z $OLD_PID ]]; then
         echo "The server is not running, so it is started at once." >&2
     else
-        ! $WHEN_SAFE || await_turn
-        if $KEEP_CLIENTS; then
+        ! $WHEN_SAFE || { request_turn && await_turn; }
+        while $KEEP_CLIENTS; do
             echo -n "Handing clients over ... "
             if [[ -n $UNIT ]]; then hand_over_in_unit; else hand_over_in_background; fi
             report_handover && return
-        fi
+            [[ $RESULT != postponed ]] || check_timeout
+            # The attempt has taken a while, and another server may have failed meanwhile.
+            if $WHEN_SAFE && [[ $RESULT != aborted ]] && ! has_ended "$OLD_PID"; then await_turn; fi
+            [[ $RESULT == postponed ]] || break
+        done
     fi
     if [[ -n $UNIT ]]; then
         systemctl restart "$UNIT" || exit 1
@@ -93,10 +98,10 @@ unit_property() {
     systemctl show --value --property "$2" "$1" 2>/dev/null
 }
 
-# Returns once the ensemble has granted the restart. RequestFiles.java describes the two files.
-await_turn() {
+# Asks for a turn to restart for as long as this script runs. RequestFiles.java describes the two files.
+request_turn() {
     local request=$DATA_DIR/restart.request own_id=$((RANDOM << 30 | RANDOM << 15 | RANDOM | 1))
-    local began=$SECONDS answered=false shown='' id verdict reason
+    REQUEST_ID=$own_id REQUESTED_AT=$SECONDS
     # The server's user must be able to read it, even if root writes it.
     (umask 022 && set -C && echo "$OLD_PID $own_id" >"$request.$own_id") && mv -fT "$request.$own_id" "$request" || exit 1
     trap 'rm -f "$DATA_DIR/restart.request" "$DATA_DIR/restart.answer"' EXIT
@@ -104,11 +109,17 @@ await_turn() {
         touch -ch "$request"
         sleep 1
     done) </dev/null >/dev/null 2>&1 9<&- &
+}
+
+# Returns once the ensemble allows the restart.
+await_turn() {
+    local request=$DATA_DIR/restart.request began=$SECONDS answered=false shown='' id verdict reason
+    trap - HUP INT TERM
     while :; do
         ! has_ended "$OLD_PID" || die 1 "Error: process $OLD_PID exited before its turn to restart; see its log."
         [[ -e $request ]] || die 1 "Error: the request to restart has expired, probably while this script was suspended." \
             "Run the command again."
-        if read -r id verdict reason 2>/dev/null <"$DATA_DIR/restart.answer" && [[ $id == "$own_id" ]]; then
+        if read -r id verdict reason 2>/dev/null <"$DATA_DIR/restart.answer" && [[ $id == "$REQUEST_ID" ]]; then
             answered=true
             [[ $verdict != granted ]] || break
             [[ $verdict != refused ]] || die 1 "Error: $reason"
@@ -117,7 +128,7 @@ await_turn() {
         fi
         $answered || ((SECONDS - began < ANSWER_SECONDS)) || die 1 "Error: process $OLD_PID does not answer. It may" \
             "be starting, or belong to a release without --when-safe."
-        ((SECONDS - began <= TIMEOUT)) || die "$TIMEOUT_EXIT_CODE" "Not restarted: no turn within $TIMEOUT s.${shown:+ $shown}"
+        check_timeout "$shown"
         sleep 0.2
     done
     [[ -z $reason ]] || echo "$reason" >&2
@@ -125,7 +136,12 @@ await_turn() {
     trap 'trap - EXIT; exit 1' HUP INT TERM
 }
 
-# Prints RESULT and DETAIL of a handover. Returns 1 if an ordinary restart must follow.
+# Exits if the time for --when-safe is up. $1 is what the restart has been waiting for, if that is known.
+check_timeout() {
+    ((SECONDS - REQUESTED_AT <= TIMEOUT)) || die "$TIMEOUT_EXIT_CODE" "Not restarted: no turn within $TIMEOUT s.${1:+ $1}"
+}
+
+# Prints RESULT and DETAIL of a handover. Returns 1 if another attempt or an ordinary restart must follow.
 report_handover() {
     case $RESULT in
         serving | waiting)
@@ -135,6 +151,10 @@ report_handover() {
         failed)
             echo FAILED
             die 1 "Error: ${DETAIL%.}. The old process $OLD_PID keeps running."
+            ;;
+        postponed)
+            echo POSTPONED
+            return 1
             ;;
         *)
             echo "${RESULT^^}"
@@ -172,7 +192,7 @@ hand_over_in_unit() {
     fi
     directory=/run/${directory%% *}
     rm -f "$directory/keep-clients" "$directory/keep-clients.result"
-    (set -C && : >"$directory/keep-clients") || exit 1
+    (umask 022 && set -C && echo "$REQUEST_ID" >"$directory/keep-clients") || exit 1
     systemctl --quiet reload "$UNIT"
     rm -f "$directory/keep-clients"
     if read -r RESULT DETAIL 2>/dev/null <"$directory/keep-clients.result"; then
@@ -195,6 +215,7 @@ service_reload() {
         kill -HUP "$OLD_PID"
         return
     fi
+    read -r REQUEST_ID 2>/dev/null <"$directory/keep-clients" || REQUEST_ID=''
     rm -f "$directory/keep-clients"
     build_successor_command "$directory/status"
     launch_successor
@@ -211,6 +232,7 @@ build_successor_command() {
     ready_server
     build_command
     mkdir -p "$ZOO_LOG_DIR" 2>/dev/null
+    [[ -z $REQUEST_ID ]] || words=("-Dlockstep.handover.turn=$REQUEST_ID")
     for word in "${CMD[@]:1}"; do
         # The JVM would bind the JMX port at once. The server opens it when the old process has exited.
         if [[ $word == -Dcom.sun.management.* ]]; then
@@ -228,14 +250,22 @@ launch_successor() {
     NEW_PID=$("${CMD[@]}" </dev/null >&3 3>&- 9<&- & echo $!)
 } 3>&1
 
-# Sets RESULT to serving, waiting, failed (the old process goes on), unsupported or aborted, and DETAIL to the reason.
+# Sets RESULT to serving, waiting, failed or postponed (the old process goes on), unsupported or aborted, and DETAIL to
+# the reason.
 await_handover() {
-    local began=$SECONDS leaving=$NEW_PID
+    local began=$SECONDS leaving=$NEW_PID beat='' last_beat='' silent_tenths=0
     RESULT='' DETAIL="the new process exited without giving a reason"
     until [[ -s $STATUS_FILE ]] || has_ended "$NEW_PID"; do
         if [[ ! -e $STATUS_FILE.begun ]] && ((SECONDS - began > WARM_UP_SECONDS)); then
             kill -KILL "$NEW_PID"
             DETAIL="the new process was not ready within $WARM_UP_SECONDS s"
+        fi
+        # A frozen process keeps its clients' sockets open. Counting rounds ignores a pause of the whole machine.
+        read -r beat 2>/dev/null <"$STATUS_FILE.begun"
+        [[ -n $beat && $beat == "$last_beat" ]] || last_beat=$beat silent_tenths=0
+        if ((++silent_tenths == FROZEN_TENTHS)); then
+            kill -KILL "$NEW_PID"
+            DETAIL="the new process stopped responding, and was killed"
         fi
         sleep 0.1
     done

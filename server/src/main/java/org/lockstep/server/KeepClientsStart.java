@@ -1,5 +1,7 @@
 package org.lockstep.server;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -12,6 +14,7 @@ import org.lockstep.server.handover.Inheritance;
 import org.lockstep.server.handover.StatusFile;
 import org.lockstep.server.handover.Step;
 import org.lockstep.server.handover.Successor;
+import org.lockstep.server.restart.TurnCheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +24,8 @@ final class KeepClientsStart {
     private static final Logger LOG = LoggerFactory.getLogger(KeepClientsStart.class);
     /** The admin server takes processor time to start, so it waits this long for the clients to be served first. */
     private static final int ADMIN_DELAY_SECONDS = 2;
+    /** A view change suspends a turn for a moment, which is not worth another warm-up. */
+    private static final Duration TURN_PATIENCE = Duration.ofSeconds(2);
 
     private final ServerConfig config;
     private final StatusFile status;
@@ -53,10 +58,26 @@ final class KeepClientsStart {
         if (!Boolean.getBoolean("lockstep.handover.skipWarmUp")) {
             WarmUp.run(config.ensemble().standalone());
         }
+        Step.CHECKED.reached();
+        checkTurn(config, successor.offer().pid());
         LOG.info("Taking the clients over from process {}", successor.offer().pid());
         KeepClientsStart start = new KeepClientsStart(config, status, successor);
         successor.takeOver(status, start.inheritance);
         return start;
+    }
+
+    /** With {@code --when-safe}, the script names the request that was granted before this process started. */
+    private static void checkTurn(ServerConfig config, long oldPid) throws HandoverException {
+        Long requestId = Long.getLong("lockstep.handover.turn");
+        try {
+            if (requestId != null
+                    && !TurnCheck.awaitGranted(config.dataDir(), requestId, TURN_PATIENCE)
+                    && Successor.isRunning(oldPid)) {
+                throw HandoverException.postponed("it is no longer safe to restart this server");
+            }
+        } catch (IOException e) {
+            throw HandoverException.failed("the running server's answer to --when-safe cannot be read: " + e);
+        }
     }
 
     /** Waits until the admin, metrics and JMX ports are free, and opens the last of them. */

@@ -88,9 +88,7 @@ public final class Main {
         } catch (ConfigException e) {
             return refuse(ExitCode.INVALID_INVOCATION, e.getMessage());
         } catch (HandoverException e) {
-            if (e.isUnsupported()) {
-                STATUS.unsupported(e.getMessage());
-            }
+            STATUS.notBegun(e);
             return refuse(ExitCode.INVALID_INVOCATION, e.getMessage());
         } catch (StartException e) {
             return refuse(e.exitCode(), e.getMessage());

@@ -27,6 +27,7 @@ import org.lockstep.bench.restart.PlainClients;
 import org.lockstep.compat.admin.ScriptRunner.Run;
 import org.lockstep.compat.admin.ScriptRunner.Running;
 import org.lockstep.compat.servers.FourLetterWord;
+import org.lockstep.server.handover.Step;
 import org.lockstep.wire.door.FreePorts;
 
 /** {@code zkServer.sh restart --when-safe --keep-clients} on real servers. */
@@ -128,6 +129,68 @@ class RestartScriptTest {
         needed.run(75, "restart", "--when-safe", "--timeout", "1");
         assertEquals(pid, needed.pid());
         assertTrue(servers.get(2).run(0, "restart", "--when-safe").err().contains("started at once"));
+    }
+
+    @Test
+    void aHandoverWaitsIfTheEnsembleLosesAVoterDuringTheWarmUp() throws Exception {
+        start(3);
+        Server server = servers.get(1);
+        String pid = server.pid();
+        Path pause = pauseAt(server, Step.CHECKED);
+        try (Running restart = server.launch("restart", "--when-safe", "--keep-clients")) {
+            await(() -> isReached(pause), "no new process");
+            servers.get(2).run(0, "stop");
+            Path answer = server.home.resolve("data/restart.answer");
+            await(() -> Files.readString(answer).contains(" waiting "), "the turn is still granted");
+            Files.delete(pause);
+            await(
+                    () -> restart.said().contains("POSTPONED") && restart.said().contains("Waiting: Writes would stop")
+                            || !restart.process().isAlive(),
+                    "the script gives no reason");
+            assertEquals(pid, server.pid(), restart::said);
+            assertTrue(server.serves());
+
+            servers.get(2).run(0, "start");
+            Run run = restart.await();
+            assertTrue(run.code() == 0 && run.out().contains("Handing clients over ... STARTED"), run::toString);
+            assertNotEquals(pid, server.pid());
+        }
+    }
+
+    @Test
+    void aNewProcessThatFreezesIsReplaced() throws Exception {
+        start(1);
+        Server server = servers.get(0);
+        Path pause = pauseAt(server, Step.RELEASED);
+        try (Running restart = server.launch("restart", "--keep-clients")) {
+            await(() -> isReached(pause), "no new process");
+            String pid = Files.readString(server.home.resolve("data/zookeeper_server.pid.new"));
+            ProcessHandle frozen = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+            try {
+                assertEquals(
+                        0,
+                        new ProcessBuilder("bash", "-c", "kill -STOP " + pid)
+                                .start()
+                                .waitFor());
+                Run run = restart.await();
+                assertTrue(run.code() == 0 && run.err().contains("stopped responding"), run::toString);
+                assertFalse(isRunning(pid));
+                await(server::serves, "the server does not serve");
+            } finally {
+                frozen.destroyForcibly();
+            }
+        }
+    }
+
+    /** New processes of the server wait at the step until the returned file is deleted. */
+    private static Path pauseAt(Server server, Step step) throws IOException {
+        Path pauses = Files.createDirectory(server.home.resolve("pauses"));
+        server.runner.jvmFlags("-Dlockstep.handover.pauses=" + pauses, "-Dlockstep.handover.skipWarmUp=true");
+        return Files.createFile(pauses.resolve(step.name()));
+    }
+
+    private static boolean isReached(Path pause) {
+        return Files.exists(Path.of(pause + ".reached"));
     }
 
     @Test

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.servers.ServerProcess.HOST;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -60,6 +62,9 @@ import org.lockstep.wire.door.FreePorts;
 @Tag("slow")
 class KeepClientsTest {
     private static final int TIMEOUT_MILLIS = 40_000;
+    /** Much longer than a raw client waits for a read. */
+    private static final int LONG_TIMEOUT_MILLIS = 600_000;
+
     private static final int PING_XID = -2;
 
     @TempDir
@@ -401,6 +406,70 @@ class KeepClientsTest {
         assertEquals(0, disconnects.get());
     }
 
+    @Test
+    void requestsOfAClientThatHangsUpDuringTheHandoverAreApplied() throws Exception {
+        RestartableServer server = standalone("server", options -> {});
+        ZooKeeper observer = connect(server.port);
+        create(observer, "/ephemerals", "/last-words");
+        List<RawClient> leaving = List.of(rawSession(server.port), rawSession(server.port));
+        for (RawClient client : leaving) {
+            client.send(1, OpCode.create, sequential("/ephemerals/", CreateMode.EPHEMERAL_SEQUENTIAL));
+            assertEquals(0, client.readReply().getErr());
+            client.send(2, OpCode.addWatch, new AddWatchRequest("/", AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
+            assertEquals(0, client.readReply().getErr());
+        }
+
+        Takeover takeover = server.takeOverUntil(Step.RELEASED);
+        int creates = 500; // more than fit into one time slice
+        for (RawClient client : leaving) {
+            client.send(PING_XID, OpCode.ping, null);
+            client.send(3, OpCode.exists, new ExistsRequest("/", false));
+            for (int i = 0; i < creates; i++) {
+                client.send(4 + i, OpCode.create, sequential("/last-words/", CreateMode.PERSISTENT_SEQUENTIAL));
+            }
+            client.send(4 + creates, OpCode.closeSession, null);
+        }
+        leaving.get(0).socket().shutdownOutput();
+        assertTrue(leaving.get(0).isClosedByServer());
+        RawClient resetting = leaving.get(1);
+        resetting.send(PING_XID, OpCode.ping, null);
+        assertEquals(PING_XID, resetting.readReply().getXid());
+        assertEquals(PING_XID, resetting.readReply().getXid()); // a reset discards what has not been sent
+        resetting.socket().setSoLinger(true, 0);
+        resetting.close();
+        server.continueFrom(Step.RELEASED);
+        server.finish(takeover);
+
+        Await.until(
+                "the end of both sessions",
+                () -> observer.getChildren("/ephemerals", false).isEmpty());
+        assertEquals(2 * creates, observer.getChildren("/last-words", false).size());
+        assertEquals(List.of(), server.errors());
+    }
+
+    private static CreateRequest sequential(String prefix, CreateMode mode) {
+        return new CreateRequest(prefix, null, Ids.OPEN_ACL_UNSAFE, mode.toFlag());
+    }
+
+    @Test
+    void clientsMoveToOtherServersIfTheNewProcessDoesNotServeSoon() throws Exception {
+        List<RestartableServer> servers = ensemble();
+        RestartableServer server = servers.get(0);
+        RawClient client = closeLater(new RawClient(HOST, server.port));
+        ConnectResponse session = client.handshake(LONG_TIMEOUT_MILLIS);
+
+        Takeover takeover = server.takeOverUntil(Step.RELEASED, options -> options.set("failureTimeout", "1000"));
+        assertTrue(client.isClosedByServer());
+        RawClient moved = closeLater(new RawClient(HOST, servers.get(1).port));
+        ConnectResponse resumed = moved.handshake(0, TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd());
+        assertEquals(session.getSessionId(), resumed.getSessionId());
+        assertThrows(ConnectException.class, () -> new Socket(HOST, server.port).close());
+
+        server.continueFrom(Step.RELEASED);
+        Await.until("a session at the new process", () -> canWrite(server.port));
+        assertTrue(takeover.awaitStatus().endsWith(" kept=0 reconnecting=1"), takeover.awaitStatus());
+    }
+
     private List<RestartableServer> ensemble() throws Exception {
         List<String> lines = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
@@ -411,7 +480,7 @@ class KeepClientsTest {
             int serverId = id;
             servers.add(closeLater(new RestartableServer(directory.resolve("server" + id), options -> {
                 options.patient().serverId(serverId).set("readonlymode.enabled", "true");
-                options.set("initLimit", "10").set("syncLimit", "5");
+                options.set("initLimit", "10").set("syncLimit", "5").set("maxSessionTimeout", "" + LONG_TIMEOUT_MILLIS);
                 lines.forEach(line -> options.set("server." + (lines.indexOf(line) + 1), line));
             })));
             servers.get(id - 1).launch();
@@ -440,7 +509,7 @@ class KeepClientsTest {
         create(elsewhere, "/data", "/gone", "/parent", "/same", "/persistent", "/tree");
         ZooKeeper client = connect(server.port);
         Events events = new Events();
-        for (String path : List.of("/data", "/gone", "/new", "/same", "/missing")) {
+        for (String path : List.of("/data", "/gone", "/new", "/same", "/missing", "/zookeeper/config")) {
             client.exists(path, events);
         }
         client.getChildren("/parent", events);

@@ -10,17 +10,26 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.handover.KeptClient;
 import org.lockstep.frontend.handover.KeptConnection;
 import org.lockstep.frontend.session.KeptSession;
+import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.DetachedListener;
 import org.lockstep.wire.door.DetachedSocket;
 import org.lockstep.wire.door.InheritedListeners;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The sockets that the new process has received, from their arrival until its server has adopted them. */
 @NullMarked
 public final class Inheritance {
+    private static final Logger LOG = LoggerFactory.getLogger(Inheritance.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     /** New clients wait this long for the server to rejoin. Later ones are turned away, and try another server. */
     private static final long ACCEPT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A handover takes about a second. Clients that have waited this long are better off at another server. */
+    private static final long HOLD_MILLIS_MIN = 5_000;
+    /** A raised {@code failureTimeout} says that this ensemble's servers are expected to pause. */
+    private static final long HOLD_FAILURE_TIMEOUTS = 5;
 
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long SERVING_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -82,8 +91,35 @@ public final class Inheritance {
         return listeners;
     }
 
+    /** The clients wait from here on. */
     void begin() {
         held.startPolling();
+        EnsembleConfig ensemble = config.ensemble();
+        if (canOthersServe(ensemble)) {
+            long holdMillis = Math.max(HOLD_MILLIS_MIN, HOLD_FAILURE_TIMEOUTS * ensemble.failureTimeoutMillis());
+            CompletableFuture.delayedExecutor(holdMillis, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> dismissClients(holdMillis));
+        }
+    }
+
+    private static boolean canOthersServe(EnsembleConfig ensemble) {
+        if (ensemble.standalone()) {
+            return false;
+        }
+        List<Integer> voters = ensemble.voterIds();
+        int others = voters.size() - (voters.contains(ensemble.myId()) ? 1 : 0);
+        return others > voters.size() / 2 && others >= ensemble.minView();
+    }
+
+    private void dismissClients(long holdMillis) {
+        if (!held.isClosed()) {
+            listeners.stopQueueing();
+            held.dismiss();
+            LOG.warn(
+                    "This process is not serving {} ms into the handover, so it has closed its clients' connections."
+                            + " They move to other servers. To keep them for longer, raise failureTimeout",
+                    holdMillis);
+        }
     }
 
     public void add(DetachedListener listener) {

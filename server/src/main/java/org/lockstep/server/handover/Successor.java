@@ -70,7 +70,6 @@ public final class Successor {
 
     /** Makes the old process stop, and returns when it has released the data directory or has died. */
     public void takeOver(StatusFile status, Inheritance inheritance) throws HandoverException {
-        Step.CHECKED.reached();
         try {
             status.begin();
         } catch (IOException e) {

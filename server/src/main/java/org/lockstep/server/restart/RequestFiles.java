@@ -28,6 +28,7 @@ final class RequestFiles {
     /** After this long without a touch, the script counts as killed. */
     static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private static final String ANSWER = "restart.answer";
     private static final Pattern REQUEST = Pattern.compile("(\\d{1,18}) (\\d{1,18})\\s*");
     private static final int REQUEST_BYTES_MAX = 64;
 
@@ -41,7 +42,7 @@ final class RequestFiles {
 
     RequestFiles(Path dataDir, long pid) {
         request = dataDir.resolve("restart.request");
-        answer = dataDir.resolve("restart.answer");
+        answer = dataDir.resolve(ANSWER);
         this.pid = pid;
     }
 
@@ -78,6 +79,15 @@ final class RequestFiles {
             return words.matches() && Long.parseLong(words.group(1)) == pid
                     ? Long.parseLong(words.group(2))
                     : RestartTurns.NO_REQUEST;
+        }
+    }
+
+    /** For another process than the server's: whether its current answer grants this request. */
+    static boolean isGranted(Path dataDir, long requestId) throws IOException {
+        try {
+            return Files.readString(dataDir.resolve(ANSWER)).startsWith(requestId + " granted ");
+        } catch (NoSuchFileException withdrawn) {
+            return false;
         }
     }
 

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * normally after the restart. Another server may take a grant that it has not seen renewed for a minute.
  *
  * <p>The grant only serializes restarts. Whether the ensemble can spare the server is {@link RestartAdvice}'s
- * decision, made at the log position where the grant is first renewed.
+ * decision, made at the log position where the grant is first renewed. If the ensemble later cannot spare the server,
+ * it keeps the grant but answers that a restart must wait.
  *
  * <p>Deterministic. On the main event loop.
  */
@@ -154,6 +155,10 @@ public final class RestartTurns {
         long ageNanos = now - approved.writtenNanos();
         if (ageNanos >= RENEW_NANOS) {
             renew(grant, ensemble, now);
+        }
+        RestartAdvice current = advice(ensemble);
+        if (current.answer() == RestartAdvice.Answer.NO) {
+            return RestartAnswer.waiting(current.why());
         }
         return ageNanos < TRUST_NANOS ? RestartAnswer.granted(approved.reason()) : ASKING;
     }

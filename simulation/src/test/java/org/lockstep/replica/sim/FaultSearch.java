@@ -31,6 +31,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
         LASTING_FAULTS(300),
         STANDBY_POWER_LOSS(20),
         SAFE_RESTARTS(10),
+        DEATH_DURING_WARM_UP(3),
         RETURNING_VOTER(3),
         KEEPER(100, SimConfig.FIRST_KEEPER_SEED),
         SOLE_VOTER(10),
@@ -89,6 +90,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
                 case LASTING_FAULTS -> new LastingFaults(seed, null).run();
                 case STANDBY_POWER_LOSS -> PowerLossBesideStandby.run(seed);
                 case SAFE_RESTARTS -> SafeRestarts.run(seed);
+                case DEATH_DURING_WARM_UP -> SafeRestarts.runWithDeathDuringWarmUp(seed);
                 case RETURNING_VOTER -> ReturningVoter.run(seed);
                 case SOLE_VOTER -> SoleVoter.run(seed);
                 case REMOVALS_IN_REPLAY -> RemovalBacklog.run(seed, RemovalBacklog.Route.REPLAY);

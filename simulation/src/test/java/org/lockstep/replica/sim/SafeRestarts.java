@@ -106,6 +106,29 @@ final class SafeRestarts {
         return 0;
     }
 
+    /** Server 3 of three dies while server 1 has the grant and its new process warms up. */
+    static void runWithDeathDuringWarmUp(long number) {
+        SafeRestarts run = new SafeRestarts(configOfRun(4 * number + 1), false);
+        run.simulation.runScript(run::scriptWithDeathDuringWarmUp);
+    }
+
+    private int scriptWithDeathDuringWarmUp() {
+        Operator operator = new Operator(simulation.machine(1));
+        operator.requestsLeft = 1;
+        operator.warmingUp = true;
+        operators.add(operator);
+        operator.poll();
+        require(world.runTo(() -> operator.granted, 60 * SECOND), "the restart is never granted");
+        simulation.machine(3).kill(world.oneIn(2));
+        require(world.runTo(() -> !operator.granted, 10 * SECOND), "server 1 may restart while server 3 is dead");
+        operator.warmingUp = false;
+        require(!world.runTo(() -> operator.restarting, 15 * SECOND), "server 1 restarts while server 3 is dead");
+        simulation.machine(3).start();
+        require(world.runTo(this::isDone, 600 * SECOND), "a restart is never granted, or never ends%n%s", simulation);
+        simulation.finish();
+        return 0;
+    }
+
     private boolean hasSpareStandby() {
         Standing standing = simulation.machine(1).replica().status().standing();
         return standing.hasSpare() && standing.standbys().containsKey(3);
@@ -141,6 +164,12 @@ final class SafeRestarts {
 
         private boolean started;
 
+        /** Whether the last answer allowed a restart. */
+        private boolean granted;
+
+        /** While this is set, a grant is not used. */
+        private boolean warmingUp;
+
         Operator(Machine machine) {
             this.machine = machine;
         }
@@ -165,7 +194,8 @@ final class SafeRestarts {
                 requestId = requestsLeft;
             }
             RestartAnswer answer = turns.check(requestId, machine.configFiles().read());
-            if (!restarting && requestsLeft > 0 && answer.verdict() == RestartAnswer.Verdict.GRANTED) {
+            granted = answer.verdict() == RestartAnswer.Verdict.GRANTED;
+            if (!restarting && requestsLeft > 0 && granted && !warmingUp) {
                 operators.stream().filter(other -> other.restarting).forEach(this::requireAllowedBeside);
                 restart();
             }

@@ -38,6 +38,25 @@ class SafeRestartsTest {
     }
 
     @Test
+    void aGrantedRestartWaitsIfAnotherVoterDiesBeforeItBegins() {
+        for (long seed = 1; seed <= SEEDS / 3; seed++) {
+            long number = seed;
+            assertDoesNotThrow(() -> SafeRestarts.runWithDeathDuringWarmUp(number), "seed " + seed);
+        }
+    }
+
+    @Test
+    void findsAnApprovalThatOutlastsAFailure() throws Exception {
+        new FaultSearch(
+                        FaultSearch.Mode.DEATH_DURING_WARM_UP,
+                        Path.of("../server/src/main/java/org/lockstep/server/restart"),
+                        "RestartTurns",
+                        "current.answer() == RestartAdvice.Answer.NO",
+                        "false")
+                .assertDetected("while server 3 is dead", 1);
+    }
+
+    @Test
     void findsAServerThatUsesTheGrantOfAnother() throws Exception {
         new FaultSearch(
                         FaultSearch.Mode.SAFE_RESTARTS,

@@ -36,6 +36,13 @@ public final class InheritedListeners {
         accepting.complete(true);
     }
 
+    /** Lets no new client wait any longer. A listener that no door has taken yet is closed, and will be bound anew. */
+    public synchronized void stopQueueing() {
+        unused.forEach(listener -> DetachedSocket.close(listener.descriptor()));
+        unused.clear();
+        startAccepting();
+    }
+
     void whenAccepting(Runnable task) {
         accepting.thenRun(task);
     }
