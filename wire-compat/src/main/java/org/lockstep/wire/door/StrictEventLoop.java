@@ -1,11 +1,13 @@
 package org.lockstep.wire.door;
 
+import io.netty.channel.DefaultChannelPipeline;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -38,6 +40,11 @@ final class StrictEventLoop extends SingleThreadIoEventLoop {
         return () -> {
             try {
                 task.run();
+            } catch (RejectedExecutionException e) {
+                // Netty takes a closed socket's pipeline apart on both threads, and its I/O thread may have been stopped.
+                if (task.getClass().getEnclosingClass() != DefaultChannelPipeline.class) {
+                    report(e);
+                }
             } catch (Throwable e) {
                 report(e);
             }
