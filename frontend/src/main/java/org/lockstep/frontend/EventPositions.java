@@ -65,7 +65,9 @@ final class EventPositions {
             receipts =
                     new EventReceipts(connection.session().timeoutMillis(), state.lastZxid(), () -> track(connection));
             connection.receipts = receipts;
+            sendQueue.applyAsLong(connection.channel.channel()); // the first query starts to load its binding
         }
+        receipts.noteAlive(clock.burstMillis());
         if (opcode == OpCode.SET_WATCHES2) {
             receipts.beginRestore();
         } else if (opcode != OpCode.SET_WATCHES) {
@@ -147,8 +149,9 @@ final class EventPositions {
         ClientConnection channel = connection.channel;
         connection.closeGracefully(LINGER_MILLIS, () -> {
             boolean hasAllWatches = receipts.isRestoreComplete() || !channel.hasDiscardedInput();
+            boolean hasRead = hasAllWatches && !receipts.mayHaveTimedOut(clock.nowMillis());
             // A close that merely crossed ours leaves output unacknowledged.
-            if (hasAllWatches && sendQueue.applyAsLong(channel.channel()) == 0) {
+            if (hasRead && sendQueue.applyAsLong(channel.channel()) == 0) {
                 report(connection, zxid, clock.nowMillis());
             }
         });
@@ -165,7 +168,7 @@ final class EventPositions {
         }
     }
 
-    /** Runs {@code done} once every known position is in the log, or at once if this server cannot write. */
+    /** As {@link PositionReports#flush}. */
     void flush(Runnable done) {
         reports.flush(done);
     }

@@ -197,7 +197,7 @@ public final class Frontend implements Reception, ViewListener {
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
         ReplayGaps gaps = new ReplayGaps(() -> options().limits().expireOnEventGap(), this::endSession, metrics);
         BooleanSupplier replaysEvents = () -> options().limits().eventReplay();
-        positions = new EventPositions(order, clock, new PositionReports(order, clock, host::runLater, this::isServing), replaysEvents);
+        positions = new EventPositions(order, clock, new PositionReports(order, clock, loop, this::isServing), replaysEvents);
         ReplayStage replays = new ReplayStage(loop, state, tasks, clock, replaysEvents, gaps, unreadBytesMax, metrics);
         pipeline = new Pipeline(order, authenticator, sessions.expiryGuard(), admission, replies, largeReplyQueue, replays, audit, tasks, clock);
 
@@ -269,7 +269,7 @@ public final class Frontend implements Reception, ViewListener {
         diskLow = value;
     }
 
-    /** @param value how many bytes a socket has taken that its peer has not acknowledged; 0 if that is unknown */
+    /** @param value how many bytes a socket has taken that its peer has not acknowledged, or an upper bound */
     public void setSendQueue(ToLongFunction<Channel> value) {
         positions.setSendQueue(value);
     }

@@ -1,14 +1,16 @@
 package org.lockstep.frontend;
 
+import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.FrontendClock;
-import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.JuteWriter;
@@ -22,23 +24,25 @@ final class PositionReports {
     private static final int MARGIN_MILLIS = 300;
 
     private static final int MAX_SESSIONS = 4000;
+    /** How long a stopping server waits for the log. The others may be stopping too. */
+    private static final int STOP_WAIT_MILLIS = 1000;
 
     private final RequestOrder order;
     private final FrontendClock clock;
-    private final Executor later;
+    private final EventLoop loop;
     private final BooleanSupplier isServing;
     private final Map<Long, Long> unreported = new LinkedHashMap<>();
-    private final List<Runnable> awaitingPrompt = new ArrayList<>();
     private long dueMillis = Long.MAX_VALUE;
     private long nextRegularMillis = Long.MIN_VALUE;
     private boolean isScheduled;
     private boolean hasSubmitted;
-    private boolean isPrompt;
+    /** Whether a stopping server's first request has come back through the log in time. */
+    private @Nullable CompletableFuture<Boolean> probe;
 
-    PositionReports(RequestOrder order, FrontendClock clock, Executor later, BooleanSupplier isServing) {
+    PositionReports(RequestOrder order, FrontendClock clock, EventLoop loop, BooleanSupplier isServing) {
         this.order = order;
         this.clock = clock;
-        this.later = later;
+        this.loop = loop;
         this.isServing = isServing;
     }
 
@@ -59,7 +63,7 @@ final class PositionReports {
     void submitSoon() {
         if (!isScheduled && !unreported.isEmpty()) {
             isScheduled = true;
-            later.execute(() -> {
+            runIn(0, () -> {
                 isScheduled = false;
                 submit();
             });
@@ -94,27 +98,31 @@ final class PositionReports {
      * left the view must first find a member to forward to.
      */
     void whenPrompt(Runnable task) {
-        if (isPrompt || !isServing.getAsBoolean()) {
-            task.run();
-            return;
+        if (probe == null) {
+            probe = isServing.getAsBoolean() ? sendProbe() : CompletableFuture.completedFuture(false);
         }
-        awaitingPrompt.add(task);
-        if (awaitingPrompt.size() == 1) {
-            Pending probe = reply -> later.execute(() -> {
-                isPrompt = true;
-                awaitingPrompt.forEach(Runnable::run);
-                awaitingPrompt.clear();
-            });
-            order.submit(probe, OpCode.MARKER, 0, 0, 0, Identities.NONE.encoded(), new byte[0], 0, 0);
-        }
+        probe.thenRun(() -> runIn(0, task));
     }
 
+    private CompletableFuture<Boolean> sendProbe() {
+        CompletableFuture<Boolean> inTime = new CompletableFuture<>();
+        order.submit(reply -> inTime.complete(true), OpCode.MARKER, 0, 0, 0, Identities.NONE.encoded(), new byte[0], 0, 0);
+        runIn(STOP_WAIT_MILLIS, () -> inTime.complete(false));
+        return inTime;
+    }
+
+    /** Submits what is left, and runs {@code done} once that is applied or has taken too long. It may run twice. */
     void flush(Runnable done) {
         submit();
-        if (hasSubmitted && isServing.getAsBoolean()) {
+        if (hasSubmitted && isServing.getAsBoolean() && (probe == null || probe.getNow(true))) {
             order.afterOwnWrites(reply -> done.run());
+            runIn(STOP_WAIT_MILLIS, done);
         } else {
             done.run();
         }
+    }
+
+    private void runIn(int millis, Runnable task) {
+        loop.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 }

@@ -125,7 +125,7 @@ class EventPositionsTest {
 
     private void drainAndClose() throws Exception {
         CompletableFuture<Void> drained = new CompletableFuture<>();
-        rig.run(() -> server.frontend.drain(60_000, () -> drained.complete(null)));
+        rig.run(() -> server.frontend.drain(120_000, () -> drained.complete(null)));
         assertTrue(listener.isClosedWithoutAWord());
         listener.close();
         drained.get(60, TimeUnit.SECONDS);
@@ -142,6 +142,22 @@ class EventPositionsTest {
     void aCloseThatLeavesOutputUnacknowledgedIsNoEvidence() throws Exception {
         receiveEvent();
         unacknowledgedBytes = 1;
+        drainAndClose();
+        assertEquals(createdZxid, position());
+    }
+
+    @Test
+    void theCloseOfAClientThatMayHaveTimedOutIsNoEvidence() throws Exception {
+        receiveEvent();
+        rig.advance(2 * TIMEOUT_MILLIS / 3);
+        drainAndClose();
+        assertEquals(createdZxid, position());
+    }
+
+    @Test
+    void aStopDoesNotWaitForALogThatTakesNoWrites() throws Exception {
+        receiveEvent();
+        server.hold();
         drainAndClose();
         assertEquals(createdZxid, position());
     }

@@ -171,6 +171,7 @@ final class ClientService {
 
     /** Leaves the view, and answers the requests in flight. */
     void drain() {
+        SendQueue.awaitLoaded(); // listeners' last events count as read only with its answer
         HandoverSink sink = host.handoverSink();
         if (sink == null) {
             PlannedStop.run(main.loop(), replica, frontend);

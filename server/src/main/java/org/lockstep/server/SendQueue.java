@@ -15,9 +15,13 @@ import org.slf4j.LoggerFactory;
 public final class SendQueue {
     private static final Logger LOG = LoggerFactory.getLogger(SendQueue.class);
     private static final long SIOCOUTQ = 0x5411;
-    private static final AtomicBoolean LOADING = new AtomicBoolean();
+    private static final long NOT_LOADED_BYTES = Integer.MAX_VALUE;
+    private static final Thread LOADER = new Thread(SendQueue::load, "lockstep-send-queue");
+    private static final AtomicBoolean STARTED = new AtomicBoolean();
+    private static final int LOAD_MILLIS_MAX = 2000;
 
     private static volatile @Nullable Sockets sockets;
+    private static volatile boolean loaded;
 
     /** The C library's call; public because a proxy is made of it. */
     public interface Sockets {
@@ -26,26 +30,32 @@ public final class SendQueue {
 
     private SendQueue() {}
 
-    /** Returns 0 if it is unknown, as on other systems and for a moment after the first call. */
+    /**
+     * Returns a large number for a moment after the first call, because generating the binding would stall the event
+     * loop. Returns 0 on systems that cannot tell.
+     */
     static long bytes(Channel channel) {
         if (!(channel instanceof EpollSocketChannel socket)) {
             return 0;
         }
-        Sockets library = sockets;
-        if (library == null) {
-            loadInBackground();
-            return 0;
+        if (!loaded) {
+            if (STARTED.compareAndSet(false, true)) {
+                LOADER.setDaemon(true);
+                LOADER.start();
+            }
+            return NOT_LOADED_BYTES;
         }
+        Sockets library = sockets;
         int[] bytes = new int[1];
-        return library.ioctl(socket.fd().intValue(), SIOCOUTQ, bytes) == 0 ? bytes[0] : 0;
+        return library != null && library.ioctl(socket.fd().intValue(), SIOCOUTQ, bytes) == 0 ? bytes[0] : 0;
     }
 
-    /** Generating the binding would stall the event loop, and most servers never need it. */
-    private static void loadInBackground() {
-        if (LOADING.compareAndSet(false, true)) {
-            Thread thread = new Thread(SendQueue::load, "lockstep-send-queue");
-            thread.setDaemon(true);
-            thread.start();
+    /** Waits for the binding, if it is being loaded. */
+    static void awaitLoaded() {
+        try {
+            LOADER.join(LOAD_MILLIS_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -55,5 +65,6 @@ public final class SendQueue {
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("Cannot query the send queues of sockets", e);
         }
+        loaded = true;
     }
 }

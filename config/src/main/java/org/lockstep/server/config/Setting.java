@@ -218,7 +218,8 @@ public enum Setting {
         "Send a reconnecting client the [events that it missed](compatibility.md#persistent-watches-after-a-reconnect)."
             + " Give all servers the same value"),
     EXPIRE_ON_EVENT_GAP(MEMORY, "expireOnEventGap", isTrue(), "false", AT_ONCE,
-        "Expire a session whose replay cannot send all the events that it may have missed"),
+        "Expire a session whose replay cannot send all the events that it may have missed. After a crash, those include the ones of its"
+            + " last session timeout"),
     EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, BYTES_MAX), "12% of the heap", RESTART,
         "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use three quarters; otherwise"
             + " it works like `watchBytes`"),

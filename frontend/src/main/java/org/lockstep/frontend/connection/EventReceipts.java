@@ -29,6 +29,7 @@ public final class EventReceipts {
 
     private @Nullable Mark unacknowledged;
     private long lastMarkZxid;
+    private long aliveMillis;
     private long nextMarkMillis = Long.MIN_VALUE;
     /** Whether the next mark would say more than the last. */
     private boolean hasNews;
@@ -153,6 +154,16 @@ public final class EventReceipts {
     }
 
     // ---- evidence
+
+    /** Any request has arrived. */
+    public void noteAlive(long nowMillis) {
+        aliveMillis = nowMillis;
+    }
+
+    /** A client that has been paused for about its read timeout hangs up when it wakes, without reading. */
+    public boolean mayHaveTimedOut(long nowMillis) {
+        return nowMillis - aliveMillis >= 3L * timeoutMillis / 5;
+    }
 
     /** When the oldest event that is not known to be read becomes a session timeout old. */
     public long deadlineMillis() {

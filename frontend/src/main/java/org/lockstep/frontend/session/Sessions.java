@@ -13,10 +13,10 @@ import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.EnsembleView;
+import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
-import org.lockstep.state.requests.Reply;
 import org.lockstep.state.sessions.SessionListener;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.ErrorCode;
@@ -476,22 +476,26 @@ public final class Sessions implements SessionListener {
                 session.doubtedMillis = session.lastHeardMillis;
                 expiry.add(session); // at the next look
             } else {
-                LOG.info("Expiring session 0x{}: no contact for {} ms", Long.toHexString(session.id), session.timeoutMillis);
                 session.closing = true;
-                expire(session.id, session.attach);
+                expire(session.id, session.attach, () -> // several members may ask, and only the first succeeds
+                        LOG.info("Expiring session 0x{}: no contact for {} ms", Long.toHexString(session.id), session.timeoutMillis));
             }
         }
     }
 
     /** Orders the end of a session, unless its client comes again before that. */
     public void expire(long sessionId, int attach) {
-        order.submit(this::expired, OpCode.EXPIRE_SESSION, sessionId, attach, 0, Identities.NONE.encoded(), NOTHING, 0, 0);
+        expire(sessionId, attach, () -> { });
     }
 
-    private void expired(Reply reply) {
-        if (reply.err == ErrorCode.OK) {
-            expiredCount++;
-        }
+    private void expire(long sessionId, int attach, Runnable succeeded) {
+        Pending applied = reply -> {
+            if (reply.err == ErrorCode.OK) {
+                expiredCount++;
+                succeeded.run();
+            }
+        };
+        order.submit(applied, OpCode.EXPIRE_SESSION, sessionId, attach, 0, Identities.NONE.encoded(), NOTHING, 0, 0);
     }
 
     // ---- for the admin surface, on the event loop

@@ -24,7 +24,7 @@ class SessionSimulationTest {
     enum Fault {
         REPLAY_IGNORES_THE_POSITION(
                 REPEATED, "ReplayStage", "state.eventPosition(request.connection.sessionId())", "0"),
-        PLANNED_STOP_REPORTS_NOTHING(REPEATED, "EventPositions", "if (hasAllWatches && ", "if (false && "),
+        PLANNED_STOP_REPORTS_NOTHING(REPEATED, "EventPositions", "if (hasRead && ", "if (false && "),
         A_REPLAY_NEEDS_AS_LONG_AS_LIVE_EVENTS(
                 REPEATED, "connection/EventReceipts", "REPLAY_READ_MILLIS = 1000", "REPLAY_READ_MILLIS = 60_000"),
         ACKNOWLEDGED_COUNTS_AS_READ(MISSED, "connection/EventReceipts", "2L * timeoutMillis / 3", "0"),
