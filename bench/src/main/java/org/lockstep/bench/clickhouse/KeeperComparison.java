@@ -1,11 +1,14 @@
 package org.lockstep.bench.clickhouse;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,6 +38,7 @@ public final class KeeperComparison {
 
     private static final int REMOVED_ZNODES = 100_000;
     private static final int WORKLOAD_SIZE = 10;
+    private static final int WARM_UP_ROUNDS = 4;
     private static final int CONCURRENCY = 16;
     private static final double SETTLE_SECONDS = 0.3;
     private static final int TIMEOUT_MILLIS = 10_000;
@@ -45,6 +49,8 @@ public final class KeeperComparison {
         OFF,
         ON
     }
+
+    private record Sample(long requests, double millis) {}
 
     private final ComparisonOptions options;
     private final PrintStream progress;
@@ -61,18 +67,13 @@ public final class KeeperComparison {
     /** @throws IOException also if ClickHouse returns different results on two servers */
     public void run(Machine machine, PrintStream out) throws IOException {
         Path directory = Files.createTempDirectory(options.directory(), "zkBench");
-        try {
-            try (Service apache = start(Column.APACHE, directory)) {
-                runClickHouse(Column.APACHE, apache, directory);
-                runRemovals(Column.APACHE, apache);
-            }
-            try (Service off = start(Column.OFF, directory);
-                    Service on = start(Column.ON, directory)) {
-                runStandardLoads(Map.of(Column.OFF, off, Column.ON, on));
-                runClickHouse(Column.OFF, off, directory);
-                runClickHouse(Column.ON, on, directory);
-                runRemovals(Column.ON, on);
-            }
+        try (Service apache = start(Column.APACHE, directory);
+                Service off = start(Column.OFF, directory);
+                Service on = start(Column.ON, directory)) {
+            runClickHouse(Map.of(Column.APACHE, apache, Column.OFF, off, Column.ON, on), directory);
+            runRemovals(Column.APACHE, apache);
+            runStandardLoads(Map.of(Column.OFF, off, Column.ON, on));
+            runRemovals(Column.ON, on);
         } finally {
             Directories.delete(directory);
         }
@@ -124,29 +125,51 @@ public final class KeeperComparison {
         }
     }
 
-    /** Round 0 is a warm-up. */
-    private void runClickHouse(Column column, Service service, Path directory) throws IOException {
-        int size = Math.max(1, options.scenarios().scaled(WORKLOAD_SIZE));
-        try (ClickHouseProcess clickHouse =
-                new ClickHouseProcess(directory.resolve("clickhouse-" + column), service.addresses(), "")) {
-            clickHouse.query(ClickHouseWorkload.SETUP);
-            for (int round = 0; round <= options.rounds(); round++) {
+    /**
+     * The servers alternate, and another goes first in each round. Times fall during the first rounds and drift later,
+     * so measuring one server after the other would show differences that do not exist.
+     */
+    private void runClickHouse(Map<Column, Service> services, Path directory) throws IOException {
+        Map<Column, ClickHouseProcess> clients = new EnumMap<>(Column.class);
+        try {
+            for (Map.Entry<Column, Service> service : services.entrySet()) {
+                Path data = directory.resolve("clickhouse-" + service.getKey());
+                ClickHouseProcess client =
+                        new ClickHouseProcess(data, service.getValue().addresses(), "");
+                clients.put(service.getKey(), client);
+                client.query(ClickHouseWorkload.SETUP);
+            }
+            List<Map.Entry<Column, ClickHouseProcess>> order = new ArrayList<>(clients.entrySet());
+            int warmUpRounds = options.warmupSeconds() > 0 ? WARM_UP_ROUNDS : 0;
+            for (int round = 0; round < warmUpRounds + options.rounds(); round++) {
                 for (ClickHouseWorkload workload : ClickHouseWorkload.values()) {
-                    String name = workload.name() + round;
-                    long requestsBefore = requests(service);
-                    long startNanos = System.nanoTime();
-                    List<String> results = workload.run(clickHouse, name, size);
-                    double millis = (System.nanoTime() - startNanos) / 1e6;
-                    if (!results.equals(firstResults.computeIfAbsent(name, key -> results))) {
-                        throw new IOException(name + " has returned " + results + ", not " + firstResults.get(name));
-                    }
-                    if (round > 0) {
-                        add(workload.title + ", requests", column, requests(service) - requestsBefore);
-                        add(workload.title + ", ms", column, millis);
+                    for (Map.Entry<Column, ClickHouseProcess> client : order) {
+                        Service service = requireNonNull(services.get(client.getKey()));
+                        Sample sample = runWorkload(workload, workload.name() + round, client.getValue(), service);
+                        if (round >= warmUpRounds) {
+                            add(workload.title + ", requests", client.getKey(), sample.requests());
+                            add(workload.title + ", ms", client.getKey(), sample.millis());
+                        }
                     }
                 }
+                Collections.rotate(order, 1);
             }
+        } finally {
+            clients.values().forEach(ClickHouseProcess::close);
         }
+    }
+
+    private Sample runWorkload(ClickHouseWorkload workload, String name, ClickHouseProcess client, Service service)
+            throws IOException {
+        int size = Math.max(1, options.scenarios().scaled(WORKLOAD_SIZE));
+        long requestsBefore = requests(service);
+        long startNanos = System.nanoTime();
+        List<String> results = workload.run(client, name, size);
+        double millis = (System.nanoTime() - startNanos) / 1e6;
+        if (!results.equals(firstResults.computeIfAbsent(name, key -> results))) {
+            throw new IOException(name + " has returned " + results + ", not " + firstResults.get(name));
+        }
+        return new Sample(requests(service) - requestsBefore, millis);
     }
 
     private static long requests(Service service) throws IOException {
