@@ -11,6 +11,7 @@ import org.lockstep.frontend.connection.UnreadOutput;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.SlowRequests;
 import org.lockstep.replica.RequestOrder;
+import org.lockstep.state.requests.RemovalBudget;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
@@ -94,6 +95,9 @@ final class Replies {
             connection.logRefusal(
                     Refusal.READ_ONLY,
                     "this ensemble follows a running ZooKeeper and is read-only until it has taken over (bin/zkMigrate.sh status)");
+        }
+        if (reply.removalTooLarge) {
+            connection.logRefusal(Refusal.REQUEST_LIMIT, RemovalBudget.REFUSAL);
         }
         if (reply.quotaExcess != null) {
             if (reply.quotaExcess.refused()) {

@@ -134,6 +134,18 @@ class KeeperClientsTest {
         }
     }
 
+    @Test
+    void aLowDiskLowersLimitsInsteadOfRefusingThem() throws Exception {
+        try (RawClient client = server.connect()) {
+            client.create("/small", 0);
+            client.create("/large", 0);
+            addChildren(client, "/large", 1000);
+            rig.run(() -> server.frontend.setDiskLow(() -> true));
+            assertEquals(OpCode.REMOVE_RECURSIVE, removeTogether(client, removal("/small", 10_000)));
+            assertEquals(ErrorCode.NOT_EMPTY, client.call(OpCode.REMOVE_RECURSIVE, removal("/large", 10_000)));
+        }
+    }
+
     private static void addChildren(RawClient client, String parent, int count) throws Exception {
         JuteWriter multi = new JuteWriter();
         for (int i = 0; i < count; i++) {

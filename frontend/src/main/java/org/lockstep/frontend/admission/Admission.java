@@ -95,6 +95,7 @@ public final class Admission {
             return refuse(request, error, kind, limits.reason());
         }
         request.removableZnodes = limits.removableZnodes();
+        removals.fitDisk(request, limits.affordableZnodes());
         if (!limits.makesQuota()) {
             return Outcome.NEXT;
         }

@@ -32,6 +32,7 @@ final class RecursiveRemovals implements Stage {
     private final Set<Request> inFlight = new HashSet<>();
     private long bytesInFlight;
     private int loggedLimit;
+    private boolean lastWasLimitedByDisk;
 
     RecursiveRemovals(LongSupplier shareBytes, BooleanSupplier isShortOfMemory, BackgroundTasks tasks) {
         this.shareBytes = shareBytes;
@@ -52,15 +53,35 @@ final class RecursiveRemovals implements Stage {
         int limit = Math.max(MIN_LIMIT, RemovalBudget.largestLimit(shareBytes.getAsLong()));
         if (request.removableZnodes > limit) {
             lower(request, limit);
+            logHeapLimit(limit);
         }
         inFlight.add(request);
         bytesInFlight += RemovalBudget.maxHeapBytes(request.removableZnodes);
         return Outcome.NEXT;
     }
 
-    private void lower(Request request, int limit) {
+    /** Lowers the request's limits to what the disks have space for. ClickHouse removes a larger subtree in batches. */
+    void fitDisk(Request request, int limit) {
+        if (request.removableZnodes > limit) {
+            lower(request, limit);
+            if (!lastWasLimitedByDisk) {
+                LOG.warn(
+                        "A server is short of disk space, so recursive removals of more than {} znodes fail with"
+                                + " NOTEMPTY; remove smaller subtrees, or free up disk space",
+                        limit);
+            }
+            lastWasLimitedByDisk = true;
+        } else if (limit > MIN_LIMIT) {
+            lastWasLimitedByDisk = false;
+        }
+    }
+
+    private static void lower(Request request, int limit) {
         RemovalLimits.lower(request.opcode(), request.buffer(), request.offset(), request.length(), limit);
         request.removableZnodes = limit;
+    }
+
+    private void logHeapLimit(int limit) {
         if (loggedLimit != limit) {
             loggedLimit = limit;
             LOG.warn(

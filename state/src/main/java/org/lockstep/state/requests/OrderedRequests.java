@@ -123,6 +123,7 @@ public final class OrderedRequests {
         keeper.afterRequest();
         QuotaExcess excess = tree.quotas.takeExcess();
         reply.quotaExcess = err == ErrorCode.OK || err == ErrorCode.QUOTA_EXCEEDED ? excess : null;
+        reply.removalTooLarge = writes.removalBudget.takeRefused();
         reply.needsBarrier = tree.barrierPaths.endRequest();
         reply.err = err;
         reply.zxid = lastZxid;
@@ -140,6 +141,7 @@ public final class OrderedRequests {
         plugged.begin(command);
         reply.questions = null;
         reply.quotaExcess = null;
+        reply.removalTooLarge = false;
         reply.needsBarrier = false;
         reply.err = ErrorCode.SYSTEM_ERROR;
         reply.zxid = ++lastZxid;

@@ -103,8 +103,11 @@ final class RecursiveRemoval {
         remainingLimit -= node.childCount;
         budget.addZnodes(node.childCount);
         budget.addData(node.dataLength());
-        if (remainingLimit < 0 || budget.isExceeded()) {
+        if (remainingLimit < 0) {
             return ErrorCode.NOT_EMPTY;
+        }
+        if (budget.isExceeded()) {
+            return budget.refuse();
         }
         if (node.childCount > 0) {
             children = new ChildWalk(store.overlay, path);
@@ -137,7 +140,7 @@ final class RecursiveRemoval {
             addPath(walk.pathOf(name));
         });
         if (budget.isExceeded()) {
-            return ErrorCode.NOT_EMPTY;
+            return budget.refuse();
         }
         if (!done) {
             return Turn.UNFINISHED;

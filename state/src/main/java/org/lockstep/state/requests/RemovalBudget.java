@@ -2,6 +2,7 @@ package org.lockstep.state.requests;
 
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.state.cache.Overlay;
+import org.lockstep.wire.ErrorCode;
 
 /**
  * What the recursive removals of one request may remove together. The limits decide results, so they are the same on
@@ -15,6 +16,10 @@ public final class RemovalBudget {
     /** A server with this much heap can apply the largest removal, whichever server has admitted it. */
     public static final long MIN_HEAP_BYTES = 200L << 20;
 
+    /** For the log of the server that has submitted a removal which exceeds these limits. */
+    public static final String REFUSAL = "a recursive removal exceeds the limit of " + MAX_ZNODES
+            + " znodes, or those on their paths and data, and fails with NOTEMPTY; remove the subtree in parts";
+
     static final int MAX_PATH_BYTES = 20_000_000;
     /** Makes a request's limit a bound on its memory, which is all that is known before it is applied. */
     private static final int PATH_BYTES_PER_ZNODE = 1000;
@@ -25,6 +30,7 @@ public final class RemovalBudget {
     private long pathBytes;
     private long allowedPathBytes;
     private long dataBytes;
+    private boolean refused;
 
     RemovalBudget() {}
 
@@ -64,6 +70,19 @@ public final class RemovalBudget {
 
     void addData(int bytes) {
         dataBytes += bytes;
+    }
+
+    /** A removal that its own limit allows has failed because the budget is exceeded. Returns its error. */
+    int refuse() {
+        refused = true;
+        return ErrorCode.NOT_EMPTY;
+    }
+
+    /** Whether {@link #refuse} has been called since the last call of this. */
+    boolean takeRefused() {
+        boolean taken = refused;
+        refused = false;
+        return taken;
     }
 
     boolean isExceeded() {

@@ -19,6 +19,8 @@ public final class Reply {
     public List<AclQuestion> questions;
     /** The quota that the command exceeded and the log should tell of; null when there is none. */
     public QuotaExcess quotaExcess;
+    /** Whether the command has failed because its removals exceed the {@link RemovalBudget}. */
+    public boolean removalTooLarge;
     /** Whether the command wrote to one of the {@link BarrierPaths}, or tried to. */
     public boolean needsBarrier;
 }

@@ -97,6 +97,12 @@ public final class RequestLimits {
         return removableZnodes;
     }
 
+    /** How many of the {@link #removableZnodes} the disks have space for. The request's limits must be lowered to that. */
+    public int affordableZnodes() {
+        return removableZnodes <= ALWAYS_ALLOWED_OPERATIONS ? removableZnodes
+                : (int) Math.min(removableZnodes, Math.max(ALWAYS_ALLOWED_OPERATIONS, maxChanges() - operations));
+    }
+
     /**
      * Looks at a write as its client sent it.
      *
@@ -159,12 +165,9 @@ public final class RequestLimits {
     /** Checks the operation in {@link #record}. */
     private int operation() throws MalformedRecordException {
         removableZnodes += (int) Math.min(record.limit(), RemovalBudget.MAX_ZNODES - removableZnodes);
-        boolean isLarge = Math.max(++operations, removableZnodes) > ALWAYS_ALLOWED_OPERATIONS;
-        if (isLarge && operations + removableZnodes > maxChanges()) {
-            return refuse(ErrorCode.SYSTEM_ERROR, "a server has too little free disk space for a "
-                    + (removableZnodes > 0 ? "recursive removal with a limit of more than " + maxChanges() + " znodes"
-                            : "multi of more than " + maxChanges() + " operations")
-                    + "; send smaller ones, or free up disk space");
+        if (++operations > ALWAYS_ALLOWED_OPERATIONS && operations > maxChanges()) {
+            return refuse(ErrorCode.SYSTEM_ERROR, "a server has too little free disk space for a multi of more than "
+                    + maxChanges() + " operations; send smaller ones, or free up disk space");
         }
         return switch (record.operation().effect()) {
             case CREATE -> growthRefused ? createOnLowDisk() : create();

@@ -30,7 +30,7 @@ final class Writes {
     private final OptionsInForce options;
     private final Caller caller;
     private final KeeperExtensions keeper;
-    private final RemovalBudget removalBudget = new RemovalBudget();
+    final RemovalBudget removalBudget = new RemovalBudget();
 
     /** The one that the last turn has left unfinished, or null. */
     private RecursiveRemoval removal;

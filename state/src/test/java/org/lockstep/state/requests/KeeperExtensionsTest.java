@@ -228,17 +228,27 @@ class KeeperExtensionsTest {
     }
 
     @Test
+    void theReplyTellsTheServersLimitFromTheRequests() {
+        createAll("/a", "/a/" + "n".repeat(5000));
+        assertEquals(ErrorCode.NOT_EMPTY, apply(rig, remove("/a", 2)));
+        assertTrue(rig.reply.removalTooLarge);
+        assertEquals(ErrorCode.NOT_EMPTY, apply(rig, remove("/a", 1)));
+        assertFalse(rig.reply.removalTooLarge);
+    }
+
+    @Test
     void aLowDiskAdmitsSmallRemovalsAndExistingZnodes() {
         createAll("/a");
         RequestLimits limits = rig.machine.requestLimits(10, HeapShare.UNLIMITED);
         assertEquals(ErrorCode.OK, admit(limits, multi(List.of(remove("/a", -1), remove("/b", -1)))));
         assertEquals(RemovalBudget.MAX_ZNODES, limits.removableZnodes());
+        assertEquals(RemovalBudget.MAX_ZNODES, limits.affordableZnodes());
 
         limits.refuseGrowth(true, 0);
         assertEquals(ErrorCode.OK, admit(limits, remove("/a", 1000)));
         assertEquals(ErrorCode.OK, admit(limits, multi(List.of(check("/a"), remove("/a", 1000)))));
-        assertEquals(ErrorCode.SYSTEM_ERROR, admit(limits, remove("/a", 1001)));
-        assertEquals(ErrorCode.SYSTEM_ERROR, admit(limits, multi(List.of(remove("/a", 1000), remove("/b", 1)))));
+        assertEquals(ErrorCode.OK, admit(limits, multi(List.of(remove("/a", 1000), remove("/b", 1)))));
+        assertEquals(List.of(1001, 1000), List.of(limits.removableZnodes(), limits.affordableZnodes()));
         assertEquals(ErrorCode.OK, admit(limits, create(OpCode.CREATE_IF_NOT_EXISTS, "/a")));
         assertEquals(ErrorCode.SYSTEM_ERROR, admit(limits, create(OpCode.CREATE_IF_NOT_EXISTS, "/b")));
     }
@@ -309,7 +319,7 @@ class KeeperExtensionsTest {
     }
 
     @Test
-    void aFilteredListThatDoesNotFitTheCacheIsRefusedUnlessItIsShort() {
+    void aFilteredListThatDoesNotFitTheCacheIsTooLargeForOneStepUnlessItIsShort() {
         Rig small = KeeperRequests.newRig(4000);
         small.made("/a", 0);
         for (int i = 0; i < FilteredLists.MAX_UNCACHED_CHILDREN; i++) {
@@ -324,7 +334,7 @@ class KeeperExtensionsTest {
     }
 
     @Test
-    void aRefusedFilteredListIsAnsweredOnceEnoughChildrenAreGone() {
+    void aFilteredListTakesOneStepAgainOnceEnoughChildrenAreGone() {
         createAll("/a");
         String stem = "/a/" + "n".repeat(100);
         for (int i = 0; i < 6000; i++) {
