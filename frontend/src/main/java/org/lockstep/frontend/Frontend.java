@@ -317,6 +317,7 @@ public final class Frontend implements Reception, ViewListener {
     public void resume(ClientConnection channel, KeptClient client, Runnable resumed) {
         new ConnectionImport(loop, state, clock, handshakes, readOnlySessions, this::isServing)
                 .resume(connectionOf(channel), client, () -> {
+                    KeeperClients.applyLimits(connectionOf(channel));
                     restoreWatches(channel, client.watches());
                     resumed.run();
                 });

@@ -7,6 +7,7 @@ import org.lockstep.state.requests.KeeperExtensions;
 import org.lockstep.state.requests.KeeperNodes;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 
 /**
  * Tells ClickHouse's connections from the others. Both kinds send the same multiRead, but neither can decode the reply
@@ -27,7 +28,21 @@ final class KeeperClients {
                 && KeeperNodes.isFeatureQuery(
                         read.opcode(), new JuteReader().wrap(read.buffer(), read.offset(), read.length()))) {
             read.connection.flags |= KEEPER_CLIENT;
+            applyLimits(read.connection);
         }
+    }
+
+    /** ClickHouse puts any number of paths into a multiRead. To be called when the connection's flags have been set. */
+    static void applyLimits(Connection connection) {
+        if (isKeeperClient(connection) && !connection.identities().holdsPlugged()) {
+            connection.channel.allowLargeMultiReads();
+        }
+    }
+
+    /** Whether the read can be answered in time slices. Those cannot wait for an authentication provider. */
+    static boolean canSlice(Request read) {
+        return (read.type() == RequestType.FILTERED_LIST || opcodeOf(read) == OpCode.KEEPER_MULTI_READ)
+                && !read.identities.holdsPlugged();
     }
 
     static void answered(Request request) {

@@ -2,6 +2,7 @@ package org.lockstep.frontend;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
@@ -10,17 +11,19 @@ import org.lockstep.frontend.connection.Stage;
 import org.lockstep.state.Turn;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.Preparation;
+import org.lockstep.wire.OpCode;
 
 /**
  * The stage that {@linkplain Preparation prepares} reads which would otherwise block the event loop, such as a listing of
  * very many children. Each gets a few time slices at first, which is enough for most. The rest are finished one after
- * the other, because each may take much of the heap until then.
+ * the other, because each may take much of the heap until then. A large multiRead in Keeper's form is only
+ * planned here, and then answered in time slices.
  */
 @NullMarked
 final class LongReads implements Stage {
     private static final int FIRST_SLICES = 8;
 
-    private record Read(Request request, Preparation preparation) {}
+    private record Read(Request request, Predicate<Turn> goOn, Runnable abandon) {}
 
     private final StateMachine state;
     private final BackgroundTasks tasks;
@@ -40,8 +43,14 @@ final class LongReads implements Stage {
         if (request.connection.queue.waitingCostlyReads() >= Pipeline.COSTLY_READS_MAX) {
             return Outcome.NOT_YET; // it could push their prepared results out of the cache
         }
-        Preparation preparation = state.prepare(request.opcode(), request.identities, request.body());
-        (preparation.mayBeginAtOnce() ? newcomers : longest).add(new Read(request, preparation));
+        if (request.opcode() == OpCode.MULTI_READ && KeeperClients.canSlice(request)) {
+            request.plan = state.plan(OpCode.KEEPER_MULTI_READ, request.body());
+            newcomers.add(new Read(request, request.plan::goOn, () -> {}));
+        } else {
+            Preparation preparation = state.prepare(request.opcode(), request.identities, request.body());
+            Lane lane = preparation.mayBeginAtOnce() ? newcomers : longest;
+            lane.add(new Read(request, preparation::goOn, preparation::abandon));
+        }
         return request.suspend();
     }
 
@@ -66,7 +75,7 @@ final class LongReads implements Stage {
             }
             Read read = reads.remove(connection);
             if (read != null) {
-                read.preparation.abandon();
+                read.abandon.run();
             }
         }
 
@@ -85,7 +94,7 @@ final class LongReads implements Stage {
         }
 
         private void prepare(Read first, Turn turn) {
-            if (first.preparation.goOn(turn)) {
+            if (first.goOn.test(turn)) {
                 remove(first);
                 first.request.proceed();
             } else if (this == newcomers && ++slicesOfFirst >= FIRST_SLICES) {

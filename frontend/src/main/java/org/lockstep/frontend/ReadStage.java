@@ -19,6 +19,7 @@ import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.LargeReplies;
+import org.lockstep.state.requests.ReadPlan;
 import org.lockstep.state.requests.StreamedReply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -138,7 +139,7 @@ final class ReadStage implements Stage {
             read.connection.closeAfterOutput();
             read.suspend();
             return false;
-        } else if (state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length())) {
+        } else if (mustWaitForWrite(read)) {
             read.suspend();
             order.whenWhole(read::resume);
             return false;
@@ -162,10 +163,23 @@ final class ReadStage implements Stage {
         return true;
     }
 
+    /** A planned read has too many paths to check each against a half-applied write. */
+    private boolean mustWaitForWrite(Request read) {
+        return read.plan != null
+                ? state.isHalfApplied()
+                : state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length());
+    }
+
     private boolean readAndReply(Request read) {
+        if (read.plan != null) {
+            return readInSlices(read, read.plan);
+        }
         long zxid = state.lastZxid();
         long refusedWatches = state.refusedWatchCount();
         int error = readState(read, read.buffer(), read.offset(), read.length());
+        if (read.plan != null) { // it has turned out too large for one step
+            return readInSlices(read, read.plan);
+        }
         if (error == StateMachine.UNDECIDED) {
             askProviders(read);
             return false;
@@ -182,9 +196,7 @@ final class ReadStage implements Stage {
             read.connection.channel.replyCopied(read.xid(), zxid, out, splice.offset(), splice.data());
         } else if (streamed == null) {
             read.connection.channel.reply(read.xid(), zxid, error, out);
-        } else if (streams.send(read.connection, read.xid(), zxid, streamed)) {
-            read.connection.channel.stats().lastReplyBytes = 0; // the stream counts its size once that is known
-        } else {
+        } else if (!streams.send(read, zxid, streamed)) {
             return false;
         }
         if (error == ErrorCode.OK) {
@@ -192,6 +204,26 @@ final class ReadStage implements Stage {
         }
         finish(read, zxid, state.refusedWatchCount() != refusedWatches);
         return true;
+    }
+
+    private boolean readInSlices(Request read, ReadPlan plan) {
+        long zxid = state.lastZxid();
+        try {
+            if (!streams.send(read, zxid, state.readInSlices(plan, read.identities, read.connection, large))) {
+                return false;
+            }
+        } catch (MalformedRecordException e) {
+            read.connection.channel.reply(read.xid(), zxid, ErrorCode.MARSHALLING_ERROR, null);
+        } catch (RecordTooLargeException e) {
+            logTooLarge(read, e);
+            read.connection.channel.reply(read.xid(), zxid, ErrorCode.MARSHALLING_ERROR, null);
+        }
+        replies.readAnswered(read, zxid);
+        return true;
+    }
+
+    private static void logTooLarge(Request read, RecordTooLargeException e) {
+        read.connection.logRefusal(Refusal.ANSWER_SIZE, "the response is too large for this server: " + e.getMessage());
     }
 
     private int readState(Request read, byte[] body, int offset, int length) {
@@ -209,7 +241,11 @@ final class ReadStage implements Stage {
         } catch (MalformedRecordException e) {
             return ErrorCode.MARSHALLING_ERROR;
         } catch (RecordTooLargeException e) {
-            connection.logRefusal(Refusal.ANSWER_SIZE, "the response is too large for this server: " + e.getMessage());
+            if (KeeperClients.canSlice(read)) {
+                read.plan = state.plan(KeeperClients.opcodeOf(read), read.body());
+            } else {
+                logTooLarge(read, e);
+            }
             return ErrorCode.MARSHALLING_ERROR;
         }
     }

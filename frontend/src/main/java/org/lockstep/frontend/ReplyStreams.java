@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.connection.Request;
 import org.lockstep.state.Turn;
 import org.lockstep.state.requests.StreamedReply;
 import org.lockstep.wire.ErrorCode;
@@ -18,7 +19,8 @@ import org.lockstep.wire.door.Refusal;
 
 /**
  * Sends {@linkplain StreamedReply streamed replies}, one chunk per time slice and no faster than their clients read.
- * The oldest reply that can go on gets the slice. A connection's later output is held until its reply is complete.
+ * The oldest reply that can go on gets the slice, except that sliced reads rotate. A connection's later output is held
+ * until its reply is complete.
  */
 @NullMarked
 final class ReplyStreams implements BackgroundTasks.Task {
@@ -43,7 +45,8 @@ final class ReplyStreams implements BackgroundTasks.Task {
     }
 
     /** Takes over {@code reply}. If it returns false, the read is to be repeated when the connection is resumed. */
-    boolean send(Connection connection, int xid, long zxid, StreamedReply reply) {
+    boolean send(Request read, long zxid, StreamedReply reply) {
+        Connection connection = read.connection;
         if (streams.size() >= OPEN_MAX && connection.queue.writesInFlight() == 0) {
             reply.close();
             waiting.add(connection);
@@ -55,7 +58,8 @@ final class ReplyStreams implements BackgroundTasks.Task {
             return false;
         }
         waiting.remove(connection);
-        streams.add(new Stream(connection, xid, zxid, reply));
+        streams.add(new Stream(read, zxid, reply));
+        connection.channel.stats().lastReplyBytes = 0; // the stream counts its size once that is known
         wake();
         return true;
     }
@@ -73,6 +77,8 @@ final class ReplyStreams implements BackgroundTasks.Task {
         try {
             if (stream.advance(turn)) {
                 remove(stream);
+            } else if (stream.reply.isSlicedRead() && streams.remove(stream)) {
+                streams.add(stream); // it can take seconds, which the others should not wait for
             }
         } catch (RuntimeException e) {
             remove(stream);
@@ -87,7 +93,9 @@ final class ReplyStreams implements BackgroundTasks.Task {
 
     private void remove(Stream stream) {
         stream.reply.close();
-        streams.remove(stream);
+        if (streams.remove(stream)) {
+            stream.connection.channel.countKeptRequest(-stream.requestBytes);
+        }
         resumeWaiting();
     }
 
@@ -124,17 +132,22 @@ final class ReplyStreams implements BackgroundTasks.Task {
         private final int xid;
         private final long zxid;
         private final StreamedReply reply;
+        /** The size of the request, if the reply needs it until the end. */
+        private final int requestBytes;
+
         private final int mark;
         private boolean measured;
         private boolean headerSent;
         private long writableMillis = clock.nowMillis();
 
-        Stream(Connection connection, int xid, long zxid, StreamedReply reply) {
-            this.connection = connection;
-            this.xid = xid;
+        Stream(Request read, long zxid, StreamedReply reply) {
+            this.connection = read.connection;
+            this.xid = read.xid();
             this.zxid = zxid;
             this.reply = reply;
+            this.requestBytes = reply.isSlicedRead() ? read.length() : 0;
             this.mark = connection.holdForStream(ReplyStreams.this::wake);
+            connection.channel.countKeptRequest(requestBytes);
         }
 
         boolean isReady() {
@@ -164,13 +177,19 @@ final class ReplyStreams implements BackgroundTasks.Task {
             headerSent = true;
             boolean fits = HEADER_BYTES + reply.length() <= Integer.MAX_VALUE;
             if (!fits) {
-                connection.logRefusal(Refusal.ANSWER_SIZE, "the response exceeds the protocol's limit of 2 GiB");
+                connection.logRefusal(
+                        Refusal.ANSWER_SIZE,
+                        "the response exceeds the protocol's limit of 2 GiB; read fewer znodes at once"
+                                + " (in ClickHouse, lower max_block_size)");
             }
-            int frameBytes = HEADER_BYTES + (fits ? (int) reply.length() : 0);
-            chunk.writeInt(frameBytes).writeInt(xid).writeLong(zxid);
-            chunk.writeInt(fits ? ErrorCode.OK : ErrorCode.MARSHALLING_ERROR);
+            if (reply.hasRefusedWatch()) {
+                connection.logRefusal(Refusal.WATCHES, ReadStage.NO_ROOM_FOR_WATCHES);
+            }
+            int error = fits ? reply.error() : ErrorCode.MARSHALLING_ERROR;
+            int frameBytes = HEADER_BYTES + (error == ErrorCode.OK ? (int) reply.length() : 0);
+            chunk.writeInt(frameBytes).writeInt(xid).writeLong(zxid).writeInt(error);
             connection.countStreamed(frameBytes);
-            return fits;
+            return error == ErrorCode.OK;
         }
 
         void closeIfStuck(long nowMillis) {

@@ -110,6 +110,29 @@ class ClickHouseTest {
         assertTrue(seen.containsAll(List.of(opcodes)), "only these have arrived: " + seen);
     }
 
+    /** A scan reads a whole block of rows with one multiRead. Inserts must stay below jute.maxbuffer. */
+    @Test
+    void scansTablesThatExceedTheLimitsOfZooKeepersMultiRead() throws Exception {
+        ClickHouseProcess clickHouse = start(ENSEMBLE.processes().addresses(), "");
+        clickHouse.query(ClickHouseWorkload.SETUP);
+        fill(clickHouse, "many", 60_000, 1, 5000);
+        fill(clickHouse, "wide", 4000, 10_000, 50);
+        String scan =
+                "SELECT count(), sum(k), sum(length(v)) FROM d.%s SETTINGS keeper_max_retries = 0, max_threads = 1";
+        assertEquals("60000,1799970000,60000", clickHouse.query(scan.formatted("many")));
+        assertEquals("4000,7998000,40000000", clickHouse.query(scan.formatted("wide")));
+    }
+
+    private static void fill(ClickHouseProcess clickHouse, String table, int rows, int rowBytes, int rowsPerInsert)
+            throws IOException {
+        clickHouse.query(
+                "CREATE TABLE d.%s (k UInt64, v String) ENGINE = KeeperMap('/%1$s') PRIMARY KEY k".formatted(table));
+        for (int first = 0; first < rows; first += rowsPerInsert) {
+            clickHouse.query("INSERT INTO d.%s SELECT number, repeat('x', %s) FROM numbers(%s, %s)"
+                    .formatted(table, rowBytes, first, rowsPerInsert));
+        }
+    }
+
     @Test
     void fallsBackFromCompression() throws Exception {
         ClickHouseProcess clickHouse =

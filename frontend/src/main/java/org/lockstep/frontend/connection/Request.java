@@ -9,6 +9,7 @@ import org.lockstep.replica.FreshReads;
 import org.lockstep.replica.Pending;
 import org.lockstep.state.acl.AclDecisions;
 import org.lockstep.state.acl.Identities;
+import org.lockstep.state.requests.ReadPlan;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.RequestType;
@@ -57,6 +58,8 @@ public final class Request implements Pending {
     public FreshReads.@Nullable Wait awaited;
     /** Whether this read may need other threads or several time slices. No later write is submitted meanwhile. */
     public boolean asynchronous;
+    /** Set for a read that is to be answered in time slices. */
+    public @Nullable ReadPlan plan;
     /** Whether pings are answered while this request waits, as its reply may take longer than a session timeout. */
     public boolean letsPingsPass;
     /** Whether it gets no reply, because the server itself made it to restore a kept connection's watches. */
@@ -95,6 +98,7 @@ public final class Request implements Pending {
         dispatched = false;
         stage = 0;
         awaited = null;
+        plan = null;
         asynchronous = false;
         removableZnodes = 0;
     }

@@ -23,6 +23,8 @@ public final class BroadAnswers {
     private final Map<String, SubtreeCount> counts = new LinkedHashMap<>();
     /** Replaced instead of changed, because a stream may be closed while they follow a change. */
     private List<ChildStream> streams = List.of();
+    /** Replaced instead of changed, as {@link #streams} is. */
+    private List<TreeSnapshot> snapshots = List.of();
     private long listingBytes;
 
     BroadAnswers(Overlay overlay, long listingBytesMax) {
@@ -118,6 +120,23 @@ public final class BroadAnswers {
 
     void removeStream(ChildStream stream) {
         streams = streams.stream().filter(other -> other != stream).toList();
+    }
+
+    void addSnapshot(TreeSnapshot snapshot) {
+        snapshots = Stream.concat(snapshots.stream(), Stream.of(snapshot)).toList();
+    }
+
+    void removeSnapshot(TreeSnapshot snapshot) {
+        snapshots = snapshots.stream().filter(other -> other != snapshot).toList();
+    }
+
+    /** {@code entry} is about to get the node {@code next}, or to lose its node if that is null. */
+    void beforeChange(Entry entry, Node next) {
+        if (!snapshots.isEmpty()) {
+            for (TreeSnapshot snapshot : snapshots) {
+                snapshot.follow(entry, next);
+            }
+        }
     }
 
     /** {@code child} has come or gone. */

@@ -39,6 +39,13 @@ public final class ChildStream implements ReplyPart {
 
     /** @param costChanged called after a write has changed {@link #costBytes}; may close this stream */
     public ChildStream(Overlay overlay, Entry parent, Runnable costChanged) {
+        this(overlay, parent, Map.of(), costChanged);
+    }
+
+    /** For a read whose moment has passed. {@code changedSince} is what {@link #changed} would hold by now. */
+    ChildStream(Overlay overlay, Entry parent, Map<String, Boolean> changedSince, Runnable costChanged) {
+        changed.putAll(changedSince);
+        changedSince.keySet().forEach(name -> changedBytes += ChildNames.costBytes(name));
         this.overlay = overlay;
         this.path = parent.path;
         this.count = parent.node().childCount;
@@ -72,9 +79,6 @@ public final class ChildStream implements ReplyPart {
         if (!continuePass(turn, name -> {})) {
             return false;
         }
-        if (passCount != count) {
-            throw overlay.wrongChildCount(path, count, passCount);
-        }
         length = passBytes;
         return true;
     }
@@ -98,7 +102,8 @@ public final class ChildStream implements ReplyPart {
         return done;
     }
 
-    private boolean continuePass(Turn turn, Consumer<byte[]> visitor) {
+    /** Hands out further names, in UTF-8. Returns true after the last one; the next call then begins again. */
+    public boolean continuePass(Turn turn, Consumer<byte[]> visitor) {
         if (!inPass) {
             beginPass();
         }
@@ -114,6 +119,9 @@ public final class ChildStream implements ReplyPart {
             if (turn.isOver(1 + name.length() / Turn.BYTES_PER_STEP)) {
                 return false;
             }
+        }
+        if (passCount != count) {
+            throw overlay.wrongChildCount(path, count, passCount);
         }
         inPass = false;
         return true;

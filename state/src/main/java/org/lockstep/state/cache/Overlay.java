@@ -256,6 +256,7 @@ public final class Overlay {
 
     /** Changes a node in the current generation. */
     public void set(Entry entry, Node node) {
+        answers.beforeChange(entry, node);
         content.nodeChanged(entry.path, entry.node(), node);
         if (node == null) {
             dropNames(entry);

@@ -34,9 +34,11 @@ import org.lockstep.state.requests.MembershipWrites;
 import org.lockstep.state.requests.OrderedRequests;
 import org.lockstep.state.requests.PathDecoder;
 import org.lockstep.state.requests.Preparation;
+import org.lockstep.state.requests.ReadPlan;
 import org.lockstep.state.requests.Reads;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.state.requests.RequestLimits;
+import org.lockstep.state.requests.StreamedReply;
 import org.lockstep.state.requests.WriteQuestions;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.sessions.SessionListener;
@@ -356,6 +358,25 @@ public final class StateMachine {
                 large.discard();
             }
         }
+    }
+
+    /**
+     * Begins to plan a read for {@link #readInSlices}.
+     *
+     * @param opcode that of a filtered list, or of a multiRead in Keeper's form
+     * @param record kept
+     */
+    public ReadPlan plan(int opcode, byte[] record) {
+        return reads.plan(opcode, record);
+    }
+
+    /**
+     * Answers a read of any size as of now, and sets its watches. Keeper's extensions must be active, no half-applied request may be
+     * {@linkplain #isInTheWayOf in its way}, and the identities must need no authentication provider.
+     */
+    public StreamedReply readInSlices(ReadPlan plan, Identities identities, Watcher watcher, LargeReplies large)
+            throws MalformedRecordException {
+        return reads.readInSlices(plan, identities, watcher, large);
     }
 
     /** Whether so many znodes have been in use that {@link #prefetch} pays. */

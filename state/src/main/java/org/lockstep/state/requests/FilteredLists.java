@@ -22,7 +22,7 @@ import org.lockstep.wire.RecordTooLargeException;
 /** Lists only the ephemeral children of a znode, or only the others. That needs READ on every child. */
 @NullMarked
 final class FilteredLists {
-    /** Children that do not fit the cache are read one by one, while every other request waits. */
+    /** Children that do not fit the cache are read one by one in one step. More need a {@link SlicedRead}. */
     static final int MAX_UNCACHED_CHILDREN = 2000;
 
     private final Overlay overlay;

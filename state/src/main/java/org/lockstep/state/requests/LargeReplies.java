@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.cache.ChildStream;
@@ -121,6 +122,15 @@ public final class LargeReplies {
         reply.add(new ReplyPart.Bytes(inline, start, inline.length));
         insertions.clear();
         building = null;
+        open.add(reply);
+        reply.updateCost();
+        return reply;
+    }
+
+    /** Opens a reply that is one sliced read. {@code begin} gets what the read must call when its cost changes. */
+    StreamedReply open(Function<Runnable, SlicedRead> begin) {
+        StreamedReply reply = new StreamedReply(this);
+        reply.setSlicedRead(begin.apply(reply::updateCost));
         open.add(reply);
         reply.updateCost();
         return reply;

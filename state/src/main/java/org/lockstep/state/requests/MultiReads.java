@@ -9,10 +9,12 @@ import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RecordTooLargeException;
 
 /**
  * Answers a multiRead, in ZooKeeper's form or in ClickHouse Keeper's. Keeper's form allows more kinds of parts, sets
- * their watches, and reports a failed part differently.
+ * their watches, and reports a failed part differently. This class answers in one step; see {@link SlicedRead}
+ * for Keeper's large requests.
  */
 @NullMarked
 final class MultiReads {
@@ -43,10 +45,7 @@ final class MultiReads {
             throws MalformedRecordException {
         int start = out.length();
         long examinedBefore = filteredLists.examinedChildren();
-        for (int number = 0; part.decodePart(in); number++) {
-            if (!isAllowed(part.opcode, keeperForm)) {
-                throw new MalformedRecordException("request type " + part.opcode + " in a multiRead");
-            }
+        for (int number = 0; decodePart(part, in, keeperForm); number++) {
             plugged.beginPart(number);
             part.watch &= keeperForm;
             int partStart = out.length();
@@ -58,11 +57,29 @@ final class MultiReads {
             }
             long examined = filteredLists.examinedChildren() - examinedBefore;
             if (out.length() - start + (number == 0 ? 0 : examined * BYTES_PER_EXAMINED_CHILD) > MAX_REPLY_BYTES) {
-                throw new MalformedRecordException("the response to a multiRead exceeds " + MAX_REPLY_BYTES + " bytes");
+                throw new RecordTooLargeException(
+                        "a multiRead may return " + MAX_REPLY_BYTES + " bytes; read fewer znodes with each");
             }
         }
-        MultiWrites.writeHeader(out, OpCode.ERROR, true, -1);
+        writeEnd(out);
         return ErrorCode.OK;
+    }
+
+    /** Decodes the next part into {@code part}. Returns false at the end of the multiRead. */
+    static boolean decodePart(ReadRequest part, JuteReader in, boolean keeperForm) throws MalformedRecordException {
+        boolean found = part.decodePart(in);
+        if (found && !isAllowed(part.opcode, keeperForm)) {
+            throw new MalformedRecordException("request type " + part.opcode + " in a multiRead");
+        }
+        return found;
+    }
+
+    static void writeKeeperHeader(JuteWriter out, ReadRequest part, int error) {
+        MultiWrites.writeHeader(out, resultType(part.opcode), false, error);
+    }
+
+    static void writeEnd(JuteWriter out) {
+        MultiWrites.writeHeader(out, OpCode.ERROR, true, -1);
     }
 
     private static boolean isAllowed(int opcode, boolean keeperForm) {
@@ -79,7 +96,7 @@ final class MultiReads {
 
     private void writeFailure(boolean keeperForm, int error, JuteWriter out) {
         if (keeperForm) {
-            MultiWrites.writeHeader(out, resultType(part.opcode), false, error);
+            writeKeeperHeader(out, part, error);
         } else {
             MultiWrites.writeHeader(out, OpCode.ERROR, false, error);
             out.writeInt(error);

@@ -70,7 +70,7 @@ public final class Reads {
     }
 
     /** What a client is shown of a node: itself, but for {@code /zookeeper/config} as long as no request gave it data. */
-    private Node shown(Entry entry) {
+    Node shown(Entry entry) {
         Node node = entry.node();
         if (membership == null || node.dataLength() > 0 || !entry.path.equals(Opening.CONFIG_PATH)) {
             return node;
@@ -106,8 +106,29 @@ public final class Reads {
     }
 
     /** {@code stored}, or else the server's own node at that path, if there is one. */
-    private Entry orKeeperNode(Entry stored, String path) {
+    Entry orKeeperNode(Entry stored, String path) {
         return stored == null && keeper.reserves(path) ? KeeperNodes.find(path) : stored;
+    }
+
+    boolean isKeeperNode(String path) {
+        return keeper.reserves(path);
+    }
+
+    /** As {@code StateMachine.plan}. */
+    public ReadPlan plan(int opcode, byte[] record) {
+        return new ReadPlan(opcode, record, newRequest());
+    }
+
+    /** As {@code StateMachine.readInSlices}. */
+    public StreamedReply readInSlices(ReadPlan plan, Identities identities, Watcher watcher, LargeReplies large)
+            throws MalformedRecordException {
+        plan.finish();
+        return large.open(costChanged -> new SlicedRead(this, store.overlay, watches, plan, identities, watcher, costChanged));
+    }
+
+    /** For a client whose identities need no authentication provider. */
+    boolean mayRead(Node node, Identities identities) {
+        return access.allows(node.acl, Perms.READ, identities, null, null);
     }
 
     /** The node that a client would find at {@code path}, or null; it is not kept in the heap. */

@@ -3,8 +3,10 @@ package org.lockstep.state.requests;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.state.Turn;
 import org.lockstep.state.cache.ReplyPart;
+import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 
 /**
@@ -15,6 +17,7 @@ import org.lockstep.wire.JuteWriter;
 public final class StreamedReply {
     private final LargeReplies owner;
     private final List<ReplyPart> parts = new ArrayList<>();
+    private @Nullable SlicedRead slicedRead;
     private int measured;
     private int written;
     private long length;
@@ -27,6 +30,26 @@ public final class StreamedReply {
 
     void add(ReplyPart part) {
         parts.add(part);
+    }
+
+    void setSlicedRead(SlicedRead read) {
+        slicedRead = read;
+        add(read);
+    }
+
+    /** Whether it is a {@link SlicedRead}, which needs its request until it is closed. */
+    public boolean isSlicedRead() {
+        return slicedRead != null;
+    }
+
+    /** Known once the reply is measured. Nothing is to be written after an error. */
+    public int error() {
+        return slicedRead == null ? ErrorCode.OK : slicedRead.error();
+    }
+
+    /** Whether a watch has been refused for lack of memory since the read began. */
+    public boolean hasRefusedWatch() {
+        return slicedRead != null && slicedRead.hasRefusedWatch();
     }
 
     /** Returns true once {@link #length} is known. */
@@ -75,6 +98,7 @@ public final class StreamedReply {
         closed = true;
         parts.forEach(ReplyPart::close);
         parts.clear();
+        slicedRead = null;
         owner.remove(this);
         updateCost();
     }

@@ -30,6 +30,9 @@ public final class TouchedPaths {
     /** Tells all that is below a path from the path itself. */
     private static final int SUBTREE = 0x27d4eb2f;
 
+    /** Hashing the paths of a longer multiRead would block the event loop for milliseconds. */
+    private static final int MAX_EXAMINED_READ_BYTES = 1 << 20;
+
     private final BatchReader batch = new BatchReader();
     private final WriteRecord write = new WriteRecord();
     private final Command command = new Command();
@@ -135,7 +138,9 @@ public final class TouchedPaths {
     public void ofRead(int opcode, byte[] record, int offset, int length, Visitor touched) {
         try {
             in.wrap(record, offset, length);
-            if (opcode == OpCode.MULTI_READ) {
+            if (length > MAX_EXAMINED_READ_BYTES) {
+                touched.everything();
+            } else if (opcode == OpCode.MULTI_READ) {
                 for (int type = in.readInt(); !in.readBoolean(); type = in.readInt()) {
                     in.readInt();
                     ofSingleRead(type, touched);

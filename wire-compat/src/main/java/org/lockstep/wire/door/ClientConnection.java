@@ -1,6 +1,7 @@
 package org.lockstep.wire.door;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -24,6 +25,7 @@ import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
+import org.lockstep.wire.OpCode;
 import org.lockstep.wire.RequestType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private static final int REQUEST_HEADER_BYTES = 8;
     /** How long {@link #closeGracefully()} waits for the client to close its end. */
     private static final int LINGER_MILLIS = 500;
+    /** See {@link #allowLargeMultiReads}. */
+    private static final int LARGE_MULTI_READ_BYTES_MAX = (int) Math.min(InputBudget.bytesMaxOfThisJvm(), 256 << 20);
 
     /** Reasons for not reading; reading goes on when none is left. */
     public enum Pause {
@@ -97,6 +101,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** Whether a handover has paused the input, so that requests must outlast the client's hang-up. */
     private boolean keepsInput;
     private boolean inputEnded;
+    private boolean allowsLargeMultiReads;
     private boolean knowsReadOnly = true;
     private Object attachment;
     private List<Id> identities = List.of();
@@ -147,9 +152,17 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
      */
     @SuppressWarnings("deprecation")
     void joinFromIoThread(ChannelPipeline pipeline, EventLoop main) {
-        splitter = new FrameSplitter(options.frameBytesMax(), pipeline.channel().alloc());
+        splitter = newSplitter(pipeline.channel().alloc());
         ioReader = new IoThreadReader(splitter, new ReadSwitch(pipeline.channel(), budget));
         pipeline.addLast(ioReader).addLast(main, this);
+    }
+
+    private FrameSplitter newSplitter(ByteBufAllocator allocator) {
+        FrameSplitter created = new FrameSplitter(options.frameBytesMax(), allocator);
+        if (onAdopted != null) { // its carried input is split before the reception can say what it allows
+            created.raiseLimit(LARGE_MULTI_READ_BYTES_MAX);
+        }
+        return created;
     }
 
     public ConnectionStats stats() {
@@ -347,6 +360,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     /** Sends a copy of {@code bytes} ahead of the held output. For a frame that is streamed at a mark, once {@link #isSentUpTo} it. */
     public void sendAhead(JuteWriter bytes) {
+        input.countStreamed(bytes.length());
         output.sendAhead(bytes);
     }
 
@@ -502,6 +516,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     // ---- input
 
+    /** From now on a multiRead may exceed {@code jute.maxbuffer}, up to the size of the {@link InputBudget}. */
+    public void allowLargeMultiReads() {
+        allowsLargeMultiReads = true;
+        splitter.raiseLimit(LARGE_MULTI_READ_BYTES_MAX);
+    }
+
     /** How often bytes have come. While it stays the same, every request that is handed over had come before. */
     public long arrivalCount() {
         return input.arrivalCount();
@@ -528,7 +548,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         if (ioReader == null) {
-            splitter = new FrameSplitter(options.frameBytesMax(), ctx.alloc());
+            splitter = newSplitter(ctx.alloc());
         }
         input = new ConnectionInput(this, reception, scratch, slices, budget, splitter, ioReader);
         output = new ConnectionOutput(ctx, stats, () -> pauseReading(Pause.HELD_OUTPUT));
@@ -565,8 +585,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     void onInvalidLength(int length) {
         if (phase != Phase.FIRST_BYTES || !answeredFourLetterWord(length)) {
             LOG.warn(refused(Refusal.FRAME_SIZE),
-                    "Closing {}: the request length of {} bytes is out of range, jute.maxbuffer is {}", remoteAddress(), length,
-                    options.frameBytesMax());
+                    "Closing {}: the request length of {} bytes is out of range, jute.maxbuffer is {}{}", remoteAddress(), length,
+                    options.frameBytesMax(), allowsLargeMultiReads ? ", and ClickHouse's multiRead may take "
+                            + LARGE_MULTI_READ_BYTES_MAX + " bytes; lower ClickHouse's max_block_size and max_insert_block_size,"
+                            + " or raise jute.maxbuffer for writes and the heap for reads" : "");
             close();
         }
     }
@@ -622,6 +644,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         try {
             int xid = frame.readInt();
             int opcode = frame.readInt();
+            if (length > options.frameBytesMax() && !(allowsLargeMultiReads && opcode == OpCode.MULTI_READ)) {
+                onInvalidLength(length);
+                return false;
+            }
             reception.onRequest(this, xid, opcode, frame.buffer(), frame.position(), frame.remaining());
             return RequestType.of(opcode).isQuick(Math.max(length, stats.lastReplyBytes));
         } catch (MalformedRecordException e) {

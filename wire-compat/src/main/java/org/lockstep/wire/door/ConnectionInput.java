@@ -66,6 +66,10 @@ final class ConnectionInput {
         account.countRequest(bytes);
     }
 
+    void countStreamed(int bytes) {
+        account.countStreamed(bytes);
+    }
+
     // ---- pauses
 
     boolean isPaused(Pause reason) {

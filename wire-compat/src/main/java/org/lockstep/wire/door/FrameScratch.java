@@ -7,6 +7,7 @@ import org.lockstep.wire.JuteWriter;
 /** Memory that the connections of one event loop share, one frame at a time. */
 final class FrameScratch {
     private static final int BYTES_INITIAL = 4096;
+    private static final int RETAINED_BYTES_MAX = 4 << 20;
     private static final int NOTIFICATION_XID = -1;
 
     final PathPreview preview = new PathPreview();
@@ -19,6 +20,9 @@ final class FrameScratch {
 
     /** An array of at least {@code length} bytes, valid until the next call. */
     byte[] ofLength(int length) {
+        if (length > RETAINED_BYTES_MAX) {
+            return new byte[length];
+        }
         if (bytes.length < length) {
             bytes = new byte[Math.max(length, Math.min(2 * bytes.length, 1 << 20))];
         }

@@ -15,13 +15,18 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class FrameSplitter {
-    private final int frameBytesMax;
     private final PartialFrame partial;
+    private volatile int frameBytesMax;
     private boolean closed;
 
     FrameSplitter(int frameBytesMax, ByteBufAllocator allocator) {
         this.frameBytesMax = frameBytesMax;
         this.partial = new PartialFrame(allocator);
+    }
+
+    /** Accepts frames of this size from now on, if it is above the present limit. May be called on any thread. */
+    void raiseLimit(int bytes) {
+        frameBytesMax = Math.max(frameBytesMax, bytes);
     }
 
     /** Adds the frames that {@code input} completes to {@code frames}. Takes ownership of {@code input}. */

@@ -34,9 +34,14 @@ final class InputAccount {
         return connection;
     }
 
-    /** Grows with the bytes that arrive, and with those of the requests that are answered. */
+    /** Grows with the bytes that arrive, with those of the requests that are answered, and with streamed replies. */
     long progress() {
         return progress;
+    }
+
+    /** A reply is being streamed, which may be what keeps a request in memory. */
+    void countStreamed(int bytes) {
+        progress += bytes;
     }
 
     /** Whether only the client can make this connection give its memory back. */
