@@ -68,7 +68,7 @@ class SettingsFilesTest {
         | Audit log queue | 1% | Entries are dropped and counted |
         | Admin responses | 3%, and 6% of direct memory | Long lists are streamed; the longest idle connection is closed |
 
-        [Recursive removals](clickhouse.md#requests) can exceed the share of changes until the next checkpoint: those in flight on all servers
+        [Recursive removals](clickhouse.md#recursive-removals) can exceed the share of changes until the next checkpoint: those in flight on all servers
         may take about a third of the heap.
 
         Waiting requests are served in order of arrival, and other clients' pings and small requests pass them. Their sessions do not
@@ -86,6 +86,9 @@ class SettingsFilesTest {
         | Unsent watch events of one client | 64 MiB | It is disconnected |
         | A listing or a znode's data | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
         | Events of one replay | 50,000 | The oldest are [skipped](compatibility.md#persistent-watches-after-a-reconnect) |
+        | The response to a `multiRead` | 16 MiB, not counting streamed listings | MARSHALLINGERROR, logged |
+        | [ClickHouse's](clickhouse.md#limits) `multiRead` | A request of 5% of the heap, at most 256 MiB; a response of 2 GiB | It is disconnected; MARSHALLINGERROR. Both are logged |
+        | A recursive removal | 125,000 znodes | NOTEMPTY, logged |
         | Open files | `ulimit -n`, less [a reserve](monitoring.md#open-files) | New clients are refused |
         | Concurrent streamed responses | 64 | Further ones wait |
         | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |
