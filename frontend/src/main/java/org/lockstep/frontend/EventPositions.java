@@ -17,9 +17,9 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientConnection;
 
 /**
- * Advances the replicated event position of each session with persistent watches, as its client reads events. A client's
- * own zxid advances only with replies, so one that only listens would otherwise get its whole past at every reconnect.
- * {@link EventReceipts} judges the evidence.
+ * Advances the replicated event position of each session with persistent watches, as its client reads events. A
+ * client's own zxid advances only with replies, so one that only listens would otherwise get its whole past at every
+ * reconnect. {@link EventReceipts} judges the evidence.
  */
 @NullMarked
 final class EventPositions {

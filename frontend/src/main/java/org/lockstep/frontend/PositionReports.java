@@ -16,7 +16,9 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
-/** Collects new event positions, and writes them to the log together: once a second, unless one has an earlier deadline. */
+/**
+ * Collects new event positions, and writes them to the log together: once a second, unless one has an earlier deadline.
+ */
 @NullMarked
 final class PositionReports {
     private static final int INTERVAL_MILLIS = 1000;
@@ -94,8 +96,8 @@ final class PositionReports {
     }
 
     /**
-     * Runs a task once reports reach the log without delay, or at once if this server cannot write. A server that has just
-     * left the view must first find a member to forward to.
+     * Runs a task once reports reach the log without delay, or at once if this server cannot write. A server that has
+     * just left the view must first find a member to forward to.
      */
     void whenPrompt(Runnable task) {
         if (probe == null) {
@@ -106,7 +108,8 @@ final class PositionReports {
 
     private CompletableFuture<Boolean> sendProbe() {
         CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-        order.submit(reply -> inTime.complete(true), OpCode.MARKER, 0, 0, 0, Identities.NONE.encoded(), new byte[0], 0, 0);
+        order.submit(
+                reply -> inTime.complete(true), OpCode.MARKER, 0, 0, 0, Identities.NONE.encoded(), new byte[0], 0, 0);
         runIn(STOP_WAIT_MILLIS, () -> inTime.complete(false));
         return inTime;
     }

@@ -16,8 +16,8 @@ import org.lockstep.compat.clients.ReconnectProgram.Write;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
- * Runs a {@link ReconnectProgram} on one service. Each round has two stretches, before and after its disruption, and the
- * result lists what was heard in each.
+ * Runs a {@link ReconnectProgram} on one service. Each round has two stretches, before and after its disruption, and
+ * the result lists what was heard in each.
  */
 final class ReconnectRun {
     /**
@@ -147,7 +147,9 @@ final class ReconnectRun {
         heard.all().add(all.drain());
     }
 
-    /** Waits without a request from the clients, whose reply would advance their zxids. ZooKeeper drops early fences. */
+    /**
+     * Waits without a request from the clients, whose reply would advance their zxids. ZooKeeper drops early fences.
+     */
     private void fence() throws Exception {
         List<String> fences = new ArrayList<>();
         Await.until("all clients hear a fence", () -> {

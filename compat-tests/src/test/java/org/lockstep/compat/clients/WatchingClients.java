@@ -15,7 +15,9 @@ import org.apache.zookeeper.ZooKeeper;
 import org.lockstep.compat.clients.ReconnectProgram.Watch;
 import org.lockstep.compat.clients.ReconnectProgram.WatchKind;
 
-/** The clients of a {@link ReconnectProgram}, and what each of their watches has heard. They send nothing but watches. */
+/**
+ * The clients of a {@link ReconnectProgram}, and what each of their watches has heard. They send nothing but watches.
+ */
 final class WatchingClients {
     private final List<CuratorFramework> curators = new ArrayList<>();
     private final List<ZooKeeper> plain = new ArrayList<>();

@@ -35,7 +35,9 @@ final class LocalSession implements ClientSession {
     boolean isOrphan;
     /** For an orphan, whether its owner has reported a sign of life since this server last regained the majority. */
     boolean isReportedAlive;
-    /** Whether it was an orphan when this server joined the view, and has been silent since. See {@link SilenceReports}. */
+    /**
+     * Whether it was an orphan when this server joined the view, and has been silent since. See {@link SilenceReports}.
+     */
     boolean takesSilence;
     /** Whether it is in the {@link ExpiryQueue}, or was taken from there and is being checked. */
     boolean scheduled;

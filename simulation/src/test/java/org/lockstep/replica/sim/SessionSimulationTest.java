@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Listeners get only recent events again, and dead sessions expire on time. {@code -Dsession.seeds=N} runs more seeds. */
+/**
+ * Listeners get only recent events again, and dead sessions expire on time. {@code -Dsession.seeds=N} runs more seeds.
+ */
 @Tag("slow")
 class SessionSimulationTest {
     private static final int SEEDS = 12;

@@ -61,7 +61,9 @@ final class RestoredWatches {
         }
     }
 
-    /** Sets the persistent watches, then finds the one-shot watches that they cover. Returns whether it has finished. */
+    /**
+     * Sets the persistent watches, then finds the one-shot watches that they cover. Returns whether it has finished.
+     */
     boolean set(Turn turn) {
         for (int list = RECURSIVE_LIST; list >= 0; list--) {
             while (left[list] > 0) {

@@ -29,6 +29,7 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.KeeperRequests.Failure;
 import org.lockstep.state.requests.KeeperRequests.Part;
+import org.lockstep.state.watches.EventReplay;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.EventType;
@@ -272,7 +273,7 @@ class KeeperExtensionsTest {
                 .writeStrings(List.of())
                 .writeStrings(List.of("/a")));
         Recorder watcher = new Recorder();
-        assertTrue(rig.machine.replay(setWatches2, watcher).advance(steps -> false));
+        assertTrue(rig.machine.replay(setWatches2, watcher, EventReplay.Scope.WHOLE).advance(steps -> false));
         assertEquals(
                 Stream.of("/a/d", "/a/b/c", "/a/b", "/a")
                         .map(path -> EventType.NODE_DELETED + " " + path + " " + rig.reply.zxid)
