@@ -273,7 +273,9 @@ class KeeperExtensionsTest {
                 .writeStrings(List.of())
                 .writeStrings(List.of("/a")));
         Recorder watcher = new Recorder();
-        assertTrue(rig.machine.replay(setWatches2, watcher, EventReplay.Scope.WHOLE).advance(steps -> false));
+        assertTrue(rig.machine
+                .replay(setWatches2, watcher, EventReplay.Scope.WHOLE)
+                .advance(steps -> false));
         assertEquals(
                 Stream.of("/a/d", "/a/b/c", "/a/b", "/a")
                         .map(path -> EventType.NODE_DELETED + " " + path + " " + rig.reply.zxid)
