@@ -207,6 +207,9 @@ final class ReadStage implements Stage {
     }
 
     private boolean readInSlices(Request read, ReadPlan plan) {
+        if (streams.waitsForHugeRead(read)) {
+            return false;
+        }
         long zxid = state.lastZxid();
         try {
             if (!streams.send(read, zxid, state.readInSlices(plan, read.identities, read.connection, large))) {

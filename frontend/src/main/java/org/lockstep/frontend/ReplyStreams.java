@@ -30,6 +30,15 @@ final class ReplyStreams implements BackgroundTasks.Task {
     /** A read cannot wait if its connection has a later write in flight. */
     private static final int OPEN_MAX_BEFORE_WRITES = 4 * OPEN_MAX;
 
+    /**
+     * Sliced reads with requests of this size run one after the other. They share one thread anyway, and side by side
+     * each would be open for longer, and keep more old versions.
+     */
+    private static final int HUGE_REQUEST_BYTES = 512 << 10;
+
+    /** After this long a huge read begins anyway, because ClickHouse waits only ten seconds. */
+    private static final long HUGE_WAIT_NANOS = 6_000_000_000L;
+
     private static final int CHUNK_BYTES = 256 << 10;
     private static final int HEADER_BYTES = 2 * Integer.BYTES + Long.BYTES;
 
@@ -64,6 +73,18 @@ final class ReplyStreams implements BackgroundTasks.Task {
         return true;
     }
 
+    /** To be asked before a sliced read is opened. If it must wait, its connection will be resumed. */
+    boolean waitsForHugeRead(Request read) {
+        boolean waits = read.length() >= HUGE_REQUEST_BYTES
+                && read.connection.queue.writesInFlight() == 0
+                && clock.exactNanos() - read.receivedNanos() < HUGE_WAIT_NANOS
+                && streams.stream().anyMatch(stream -> stream.requestBytes >= HUGE_REQUEST_BYTES);
+        if (waits) {
+            waiting.add(read.connection);
+        }
+        return waits;
+    }
+
     private void wake() {
         tasks.add(this);
     }
@@ -76,7 +97,8 @@ final class ReplyStreams implements BackgroundTasks.Task {
         }
         try {
             if (stream.advance(turn)) {
-                remove(stream);
+                remove(stream); // first, so that the waiting reads go ahead of this connection's next one
+                stream.connection.releaseStream(stream.mark);
             } else if (stream.reply.isSlicedRead() && streams.remove(stream)) {
                 streams.add(stream); // it can take seconds, which the others should not wait for
             }
@@ -166,9 +188,6 @@ final class ReplyStreams implements BackgroundTasks.Task {
             boolean done = !headerSent && !writeHeader() || reply.write(chunk, CHUNK_BYTES, turn);
             writableMillis = clock.nowMillis();
             connection.channel.sendAhead(chunk);
-            if (done) {
-                connection.releaseStream(mark);
-            }
             return done;
         }
 
@@ -196,7 +215,8 @@ final class ReplyStreams implements BackgroundTasks.Task {
             if (reply.isClosed()) {
                 connection.close(
                         Refusal.UNREAD_OUTPUT,
-                        "large responses have reached their memory limit, and its own held the most; raise the heap");
+                        "large responses have reached their memory limit, and its own held the most; raise the heap,"
+                                + " or lower ClickHouse's max_block_size");
             } else if (connection.channel.isWritable()) {
                 writableMillis = nowMillis;
             } else if (nowMillis - writableMillis > connection.session().timeoutMillis()) {

@@ -88,18 +88,27 @@ class LargeMultiReadTest {
     }
 
     private void awaitInput(RawClient client) throws InterruptedException {
-        FrontendRig.await(() -> rig.on(client::hasInput));
+        FrontendRig.await(() -> hasInput(client));
+    }
+
+    private boolean hasInput(RawClient client) {
+        return rig.on(client::hasInput);
     }
 
     @Test
     void severalClientsSendMoreThanJuteMaxbuffer() throws Exception {
         List<RawClient> readers = List.of(connectClickHouse(), connectClickHouse(), connectClickHouse());
+        List<RawClient> unanswered = new ArrayList<>(readers);
         for (RawClient reader : readers) {
             reader.ask(OpCode.MULTI_READ, reads(MANY, false));
         }
-        for (RawClient reader : readers) {
+        while (!unanswered.isEmpty()) { // they are answered one at a time, in any order
+            FrontendRig.await(() -> unanswered.stream().anyMatch(this::hasInput));
+            RawClient reader =
+                    unanswered.stream().filter(this::hasInput).findFirst().orElseThrow();
             assertAllAre("d", MANY, reader.answer());
             assertEquals(ErrorCode.OK, reader.ping());
+            unanswered.remove(reader);
         }
         assertEquals(0, server.frontend.inputBudget().usedBytes());
     }
@@ -115,6 +124,42 @@ class LargeMultiReadTest {
 
         assertAllAre(LARGE, 80, clickHouse.answer());
         assertEquals(RawClient.EVENT_XID, clickHouse.answer().xid());
+    }
+
+    @Test
+    void aHugeReadBeginsWhenTheOneBeforeItHasEnded() throws Exception {
+        String data = "x".repeat(300);
+        ordinary.call(OpCode.SET_DATA, setBody("/a", data));
+        RawClient first = connectClickHouse();
+        RawClient second = connectClickHouse();
+        first.ask(OpCode.MULTI_READ, reads(MANY, false));
+        awaitInput(first);
+        second.ask(OpCode.MULTI_READ, reads(MANY, false));
+        server.awaitQueued(second, 1);
+        for (int i = 0; i < 200; i++) { // gives the second read the time slices to be planned
+            ordinary.ping();
+        }
+
+        ordinary.call(OpCode.SET_DATA, setBody("/a", "later"));
+
+        assertAllAre(data, MANY, first.answer());
+        assertAllAre("later", MANY, second.answer());
+    }
+
+    @Test
+    void aRequestThatFillsHalfOfTheInputBudgetHoldsUpNoLargeWrite() throws Exception {
+        String path = "/" + "p".repeat(10_000);
+        String data = "x".repeat(5000);
+        ordinary.create(path, 0);
+        ordinary.call(OpCode.SET_DATA, setBody(path, data));
+        int count = (int) (server.frontend.inputBudget().bytesMax() / 2 / path.length()) + 10;
+        RawClient clickHouse = connectClickHouse();
+        clickHouse.ask(OpCode.MULTI_READ, repeated(count, OpCode.GET_DATA, getBody(path, false)));
+        awaitInput(clickHouse);
+
+        assertEquals(ErrorCode.OK, ordinary.call(OpCode.SET_DATA, setBody("/a", LARGE)));
+
+        assertAllAre(data, count, clickHouse.answer());
     }
 
     @Test

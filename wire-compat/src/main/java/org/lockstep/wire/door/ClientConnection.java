@@ -192,6 +192,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return phase == Phase.CLOSING || phase == Phase.DETACHED;
     }
 
+    int frameBytesMax() {
+        return options.frameBytesMax();
+    }
+
     boolean isClosing() {
         return phase == Phase.CLOSING;
     }
@@ -693,6 +697,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             reception.onClosed(this);
         }
     }
+
+    /** Not passed on, because the pipeline's tail may belong to an I/O thread that has stopped. */
+    @Override
+    public void channelUnregistered(ChannelHandlerContext ctx) {}
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {

@@ -63,7 +63,7 @@ final class InputAccount {
         if (bytes >= COUNTED_REQUEST_BYTES_MIN) {
             progress += Math.max(-change, 0);
             budget.add(change);
-            budget.laneFor(bytes).add(this, change);
+            laneFor(bytes).add(this, change);
         }
     }
 
@@ -77,11 +77,15 @@ final class InputAccount {
             return;
         }
         wantedBytes = input.incompleteFrameBytes();
-        if (budget.laneFor(wantedBytes).tryEnter(this)) {
+        if (laneFor(wantedBytes).tryEnter(this)) {
             reserve();
         } else {
             connection.pauseReading(Pause.MEMORY);
         }
+    }
+
+    private FrameLane laneFor(int frameBytes) {
+        return budget.laneFor(frameBytes, (long) Integer.BYTES + connection.frameBytesMax());
     }
 
     /** The frame's turn has come. */
@@ -93,7 +97,7 @@ final class InputAccount {
     private void reserve() {
         reservedBytes = wantedBytes;
         wantedBytes = 0;
-        budget.laneFor(reservedBytes).addReserved(this, reservedBytes);
+        laneFor(reservedBytes).addReserved(this, reservedBytes);
         readSizes.setCredit(reservedBytes - input.bytes());
     }
 
@@ -109,12 +113,12 @@ final class InputAccount {
     /** The next frame has been handed over, or never will be. */
     void release() {
         if (wantedBytes > 0) {
-            budget.laneFor(wantedBytes).stopWaiting(this);
+            laneFor(wantedBytes).stopWaiting(this);
             wantedBytes = 0;
         }
         if (reservedBytes > 0) {
             readSizes.setCredit(0);
-            budget.laneFor(reservedBytes).addReserved(this, -reservedBytes);
+            laneFor(reservedBytes).addReserved(this, -reservedBytes);
             reservedBytes = 0;
         }
     }

@@ -14,7 +14,8 @@ import org.lockstep.wire.MemoryShare;
  * frame is not read further until a {@link FrameLane} has reserved memory for all of it.
  *
  * <p>The lanes share the other half, and do not count the input that arrived without a reservation. Incomplete frames
- * therefore cannot block each other, however many there are. Runs on the main event loop, except where noted.
+ * therefore cannot block each other, however many there are. ClickHouse's oversized multiReads have a lane on top of
+ * that. Runs on the main event loop, except where noted.
  */
 @NullMarked
 public final class InputBudget {
@@ -28,11 +29,14 @@ public final class InputBudget {
     private final AtomicLong usedBytes = new AtomicLong();
     private final FrameLane medium;
     private final FrameLane large;
+    /** For multiReads above {@code jute.maxbuffer}, which are kept for as long as their replies take. */
+    private final FrameLane oversized;
 
     public InputBudget(EventLoop loop, long bytesMax) {
         this.bytesMax = bytesMax;
         this.medium = new FrameLane(loop, bytesMax / 8, this::isTight);
         this.large = new FrameLane(loop, bytesMax / 8 * 3, this::isTight);
+        this.oversized = new FrameLane(loop, bytesMax / 8 * 3, this::isTight);
     }
 
     /** The limit that suits this JVM. */
@@ -52,7 +56,7 @@ public final class InputBudget {
 
     /** How many connections wait for a reservation. May be called on any thread. */
     public int waitingCount() {
-        return medium.waitingCount() + large.waitingCount();
+        return medium.waitingCount() + large.waitingCount() + oversized.waitingCount();
     }
 
     /** May be called on any thread. */
@@ -67,7 +71,11 @@ public final class InputBudget {
         }
     }
 
-    FrameLane laneFor(int frameBytes) {
+    /** @param ordinaryBytesMax the size of the largest frame that any client may send */
+    FrameLane laneFor(int frameBytes, long ordinaryBytesMax) {
+        if (frameBytes > ordinaryBytesMax) {
+            return oversized;
+        }
         return frameBytes <= MEDIUM_BYTES_MAX ? medium : large;
     }
 }
