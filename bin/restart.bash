@@ -255,6 +255,7 @@ launch_successor() {
 await_handover() {
     local began=$SECONDS leaving=$NEW_PID beat='' last_beat='' silent_tenths=0
     RESULT='' DETAIL="the new process exited without giving a reason"
+    echo 2>/dev/null >"$STATUS_FILE.probe"
     until [[ -s $STATUS_FILE ]] || has_ended "$NEW_PID"; do
         if [[ ! -e $STATUS_FILE.begun ]] && ((SECONDS - began > WARM_UP_SECONDS)); then
             kill -KILL "$NEW_PID"
@@ -262,7 +263,9 @@ await_handover() {
         fi
         # A frozen process keeps its clients' sockets open. Counting rounds ignores a pause of the whole machine.
         read -r beat 2>/dev/null <"$STATUS_FILE.begun"
-        [[ -n $beat && $beat == "$last_beat" ]] || last_beat=$beat silent_tenths=0
+        # The script overwrites a file too, so that a disk that stalls or refuses the heartbeat also stops its count.
+        [[ -n $beat && $beat == "$last_beat" ]] && echo 2>/dev/null 1<>"$STATUS_FILE.probe" || silent_tenths=0
+        last_beat=$beat
         if ((++silent_tenths == FROZEN_TENTHS)); then
             kill -KILL "$NEW_PID"
             DETAIL="the new process stopped responding, and was killed"
@@ -281,7 +284,7 @@ await_handover() {
         if has_ended "$OLD_PID"; then RESULT=aborted; else RESULT=failed; fi
     fi
     [[ $RESULT != aborted ]] || await_exit "$OLD_PID"
-    rm -f "$STATUS_FILE" "$STATUS_FILE.begun"
+    rm -f "$STATUS_FILE" "$STATUS_FILE.begun" "$STATUS_FILE.probe"
 }
 
 # Waits as long as stop would.

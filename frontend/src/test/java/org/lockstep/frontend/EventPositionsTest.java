@@ -78,9 +78,9 @@ class EventPositionsTest {
     @Test
     void anEventIsReadOnceItsClientSendsAfterItsReadTimeout() throws Exception {
         long zxid = receiveEvent();
-        pingFor(2 * TIMEOUT_MILLIS / 3);
+        pingFor(2 * TIMEOUT_MILLIS / 3 - TICK_MILLIS); // a real timer can mark the event a tick early
         assertEquals(createdZxid, position());
-        pingFor(TICK_MILLIS);
+        pingFor(2 * TICK_MILLIS);
         awaitPosition(zxid);
 
         rig.run(server.submitted::clear);
@@ -94,9 +94,9 @@ class EventPositionsTest {
         long zxid = receiveEvent();
         pingFor(2 * TIMEOUT_MILLIS);
         unacknowledgedBytes = 0;
-        pingFor(2 * TIMEOUT_MILLIS / 3);
+        pingFor(2 * TIMEOUT_MILLIS / 3 - TICK_MILLIS); // a real timer can mark the event a tick early
         assertEquals(createdZxid, position());
-        pingFor(TICK_MILLIS);
+        pingFor(2 * TICK_MILLIS);
         awaitPosition(zxid);
     }
 

@@ -137,7 +137,7 @@ public final class ConnectionExport {
         if (connection.saslExchange != null) {
             connection.channel.resumeReading(Pause.DRAIN);
         } else {
-            connection.channel.pauseReading(Pause.DRAIN);
+            connection.channel.awaitDetach();
         }
         return false;
     }
