@@ -254,9 +254,9 @@
       <properties><test.hugePages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.hugePages></properties>
     </profile>
     <profile>
-      <!-- The slow tier alone. It needs root and system packages, which .ci/slow installs. -->
+      <!-- The slow tier alone. It needs root and system packages, which .ci/slow installs. -Dtest.tags=slow adds the release tier's tests. -->
       <id>slow</id>
-      <properties><test.tags>slow</test.tags></properties>
+      <properties><test.tags>slow &amp; !release</test.tags></properties>
     </profile>
     <profile>
       <!-- Tests that -Dtest names run whatever their tier. -->

@@ -76,6 +76,7 @@ class EnsembleUpgradeTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aRollingUpgradeAndTheWayBackLoseNothingAndActivationShutsTheOldReleaseOut() throws Exception {
         start(Release.lastOfLevel1());
@@ -109,6 +110,7 @@ class EnsembleUpgradeTest {
         assertOldReleaseIsShutOut(2);
     }
 
+    @Tag("release")
     @Test
     void aRollingUpgradeAtLevel2TheWayBackAndTheMigrationLoseNothing() throws Exception {
         start(Release.lastOfLevel2());
@@ -174,6 +176,7 @@ class EnsembleUpgradeTest {
     }
 
     /** The releases feed a session's end into the rolling digest in different orders, and server 1 applies it late. */
+    @Tag("release")
     @Test
     void aServerThatMissedTheEndOfASessionSurvivesTheFullStopUpgradeFromTheFirstRelease() throws Exception {
         start(Release.first());

@@ -179,6 +179,7 @@ class RecoverScriptTest {
         return List.of(Release.first(), Release.lastOfLevel1());
     }
 
+    @Tag("release")
     @ParameterizedTest
     @MethodSource("releases")
     void theDirectoryOfAnEarlierReleaseKeepsItsFeatureLevel(Release release) throws Exception {

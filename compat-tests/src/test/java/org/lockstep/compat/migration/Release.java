@@ -22,23 +22,28 @@ import org.lockstep.files.FeatureLevelMark;
 /** An earlier release that docs/upgrading.md names, built from the git history into {@code home}. */
 public record Release(String commit, Path home) {
     private static final int EXIT_DATA_DIRECTORY = 3;
-    private static List<Release> built;
 
-    /** All releases, oldest first. The first call builds those that are missing. */
-    static synchronized List<Release> all() throws IOException, InterruptedException {
-        if (built == null) {
-            Process build = new ProcessBuilder("../.ci/build-releases")
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertEquals(0, build.waitFor(), output);
-            built = output.lines()
-                    .filter(line -> line.matches("[0-9a-f]+ /.*"))
-                    .map(line -> line.split(" ", 2))
-                    .map(words -> new Release(words[0], Path.of(words[1])))
-                    .toList();
-        }
-        return built;
+    /** All releases, oldest first. Only tests that are tagged {@code release} may use those before the last. */
+    static List<Release> all() throws IOException, InterruptedException {
+        return build("../.ci/build-releases");
+    }
+
+    /** Builds the releases that are missing. */
+    private static List<Release> build(String... command) throws IOException, InterruptedException {
+        Process build = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, build.waitFor(), output);
+        return output.lines()
+                .filter(line -> line.matches("[0-9a-f]+ /.*"))
+                .map(line -> line.split(" ", 2))
+                .map(words -> new Release(words[0], Path.of(words[1])))
+                .toList();
+    }
+
+    /** All but the last, oldest first. */
+    static List<Release> older() throws IOException, InterruptedException {
+        List<Release> all = all();
+        return all.subList(0, all.size() - 1);
     }
 
     static Release first() throws IOException, InterruptedException {
@@ -56,7 +61,7 @@ public record Release(String commit, Path home) {
     }
 
     public static Release latest() throws IOException, InterruptedException {
-        return all().get(all().size() - 1);
+        return build("../.ci/build-releases", "--last").get(0);
     }
 
     /** Makes the next start of a server run this release. */

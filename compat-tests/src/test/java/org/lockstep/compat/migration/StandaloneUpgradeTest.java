@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -48,9 +49,9 @@ class StandaloneUpgradeTest {
     private ZooKeeper client;
 
     static Stream<Arguments> releasesAndPolicies() throws Exception {
-        Stream<Arguments> everyRelease = Release.all().stream()
+        Stream<Arguments> everyRelease = Release.older().stream()
                 .flatMap(release -> Stream.of(Arguments.of(release, "durable"), Arguments.of(release, "no-sync")));
-        return Stream.concat(everyRelease, Stream.of(Arguments.of(Release.latest(), "write-barrier")));
+        return Stream.concat(everyRelease, Stream.of(Arguments.of(Release.lastOfLevel2(), "write-barrier")));
     }
 
     private ServerOptions options(String name) throws IOException {
@@ -77,17 +78,28 @@ class StandaloneUpgradeTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
+    void dataAndSessionsSurviveKillAndUpgradeFromTheLastRelease(String policy) throws Exception {
+        checkKillAndUpgrade(Release.latest(), policy, false);
+    }
+
+    @Tag("release")
+    @ParameterizedTest
     @MethodSource("releasesAndPolicies")
     void dataAndSessionsSurviveKillAndUpgrade(Release release, String policy) throws Exception {
+        checkKillAndUpgrade(release, policy, release.equals(Release.first()));
+    }
+
+    private void checkKillAndUpgrade(Release release, String policy, boolean isFirstRelease) throws Exception {
         ServerOptions given = release.install(options("server")).set("fsyncPolicy", policy);
-        if (release.equals(Release.first())) {
+        if (isFirstRelease) {
             addLinesThatTheFirstReleaseIgnored(given);
         }
         start(given);
         EveryKind.make(client, "/checkpointed", true);
         TwoEnsembles.until("the large znode is in a checkpoint", () -> stateBytes() > 300_000);
         EveryKind.make(client, "/logged", true);
-        if (release.equals(Release.first())) {
+        if (isFirstRelease) {
             createWithLongAcl("/old-acl");
         }
 
@@ -143,6 +155,7 @@ class StandaloneUpgradeTest {
         assertEquals(acl, client.getACL(path, null));
     }
 
+    @Tag("release")
     @Test
     void aServerCanGoBackUntilTheNewFeatureLevelIsActive() throws Exception {
         Release old = Release.lastOfLevel1();
@@ -166,6 +179,7 @@ class StandaloneUpgradeTest {
         old.assertRefusesDirectory(server, options);
     }
 
+    @Tag("release")
     @Test
     void segmentsAndLargeValuesSurviveKillsInBothDirectionsAndTheMigration() throws Exception {
         Release old = Release.lastOfLevel2();
@@ -239,9 +253,15 @@ class StandaloneUpgradeTest {
     }
 
     static Stream<Release> releasesWithBackups() throws Exception {
-        return Release.all().stream().skip(1);
+        return Release.older().stream().skip(1);
     }
 
+    @Test
+    void backupsOfTheLastReleaseAreRestored() throws Exception {
+        backupsAreRestored(Release.latest());
+    }
+
+    @Tag("release")
     @ParameterizedTest
     @MethodSource("releasesWithBackups")
     void backupsAreRestored(Release old) throws Exception {
@@ -298,6 +318,7 @@ class StandaloneUpgradeTest {
         return ServerProcess.HOST + ":" + adminPort;
     }
 
+    @Tag("release")
     @Test
     void anOlderReleaseRestoresABackupOfLevel3UpToItsFirstViewChange() throws Exception {
         Release old = Release.lastOfLevel2();
