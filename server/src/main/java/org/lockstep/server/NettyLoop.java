@@ -10,7 +10,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.lockstep.files.QuietThread;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.wire.door.SpinBeforeSleep;
 
@@ -67,12 +66,8 @@ record NettyLoop(EventLoop loop, SpinBeforeSleep idling) implements MainLoop {
     public ExecutorService newWorker(String threadName, boolean inBackground) {
         BlockingQueue<Runnable> tasks = inBackground ? new LinkedBlockingQueue<>() : new WatchedQueue(idling);
         return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, tasks, task -> {
-            Thread made = new Thread(() -> {
-                if (inBackground) {
-                    QuietThread.lowerCaller();
-                }
-                task.run();
-            }, threadName);
+            // Never at a low priority: writes wait once checkpoints fall behind, as they would beside any busy process.
+            Thread made = new Thread(task, threadName);
             made.setDaemon(true);
             return made;
         });

@@ -54,7 +54,7 @@ public interface MainLoop extends Executor {
      * A thread of its own, which does one thing after the other. What it is used for: {@code execute}, {@code shutdown} and
      * {@code awaitTermination}.
      *
-     * @param inBackground whether no client ever waits for it
+     * @param inBackground whether clients wait for it only when it falls behind
      */
     ExecutorService newWorker(String threadName, boolean inBackground);
 }
