@@ -1,5 +1,6 @@
 package org.lockstep.state.migration;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.lockstep.state.Command;
 import org.lockstep.state.Node;
@@ -12,6 +13,7 @@ import org.lockstep.state.sessions.SessionListener;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.state.tables.MigrationStatus.Phase;
+import org.lockstep.state.tables.OptionsInForce;
 import org.lockstep.state.tree.NodeStore;
 import org.lockstep.state.tree.Opening;
 import org.lockstep.state.tree.SourceDigest;
@@ -34,9 +36,11 @@ public final class Migration {
     private static final int SPARE_EPOCHS = 1024;
     /** Leaves half of all views for the time after. */
     private static final long EPOCH_MAX = 1L << 30;
+    private static final int RESTORE_LEVEL = 4;
 
     private final Tree tree;
     private final NodeStore store;
+    private final OptionsInForce options;
     private final SourceTree source;
     private final Transactions transactions;
     private final NodeCodec codec = new NodeCodec();
@@ -53,9 +57,12 @@ public final class Migration {
     private long viewOffset;
     private long currentMillis;
     private boolean toTakeOver;
+    /** The highest zxid that the last request has restored. */
+    private long restoredZxid;
 
-    public Migration(Tree tree) {
+    public Migration(Tree tree, OptionsInForce options) {
         this.tree = tree;
+        this.options = options;
         this.store = tree.store;
         this.source = new SourceTree(tree);
         this.transactions = new Transactions(source);
@@ -122,11 +129,12 @@ public final class Migration {
      *
      * @param nowMillis of the request
      */
-    public int execute(Identities caller, long nowMillis, JuteReader in, JuteWriter out) throws MalformedRecordException {
+    public int execute(Identities caller, long requestZxid, long nowMillis, JuteReader in, JuteWriter out) throws MalformedRecordException {
         if (!caller.contains(DigestAuth.SUPER)) {
             return ErrorCode.NO_AUTH;
         }
         source.commandBegins();
+        restoredZxid = 0;
         int err = switch (in.readInt()) {
             case MigrationRequest.STATUS -> heard(nowMillis, in);
             case MigrationRequest.BEGIN -> begin(in.readLong(), in.readString());
@@ -136,6 +144,8 @@ public final class Migration {
             case MigrationRequest.APPLY -> apply(in);
             case MigrationRequest.CANCEL -> cancel();
             case MigrationRequest.TAKE_OVER -> mayTakeOver(in.readLong());
+            case MigrationRequest.RESTORE_STATS ->
+                    options.featureLevel() < RESTORE_LEVEL ? ErrorCode.UNIMPLEMENTED : restoreStats(requestZxid, in);
             default -> ErrorCode.UNIMPLEMENTED;
         };
         if (err == ErrorCode.OK) {
@@ -310,6 +320,33 @@ public final class Migration {
         }
         toTakeOver = epoch <= EPOCH_MAX;
         return toTakeOver ? ErrorCode.OK : ErrorCode.BAD_ARGUMENTS;
+    }
+
+    private int restoreStats(long requestZxid, JuteReader in) throws MalformedRecordException {
+        if (phase.isFollower()) {
+            return ErrorCode.NOT_READ_ONLY;
+        }
+        List<RestoredStat> stats = new ArrayList<>();
+        for (int left = in.readCount(Integer.BYTES); left > 0; left--) {
+            stats.add(RestoredStat.read(in));
+        }
+        long highest = stats.stream().mapToLong(RestoredStat::highestZxid).max().orElse(0);
+        if (highest >>> Integer.SIZE > EPOCH_MAX) {
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        restoredZxid = highest;
+        stats.forEach(stat -> stat.applyTo(tree, requestZxid));
+        return ErrorCode.OK;
+    }
+
+    /** The zxid to go on from after a successful request: no znode may have a higher one. */
+    public long passRestoredZxids(long lastZxid) {
+        if (restoredZxid < lastZxid) {
+            return lastZxid;
+        }
+        long nextEpoch = (restoredZxid >>> Integer.SIZE) + 1;
+        viewOffset += nextEpoch - (lastZxid >>> Integer.SIZE);
+        return (nextEpoch << Integer.SIZE) + 1;
     }
 
     /** Whether the last request was the one to take over. */

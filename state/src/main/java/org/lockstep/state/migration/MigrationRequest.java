@@ -18,17 +18,23 @@ public final class MigrationRequest {
     static final int STATUS = 0;
     static final int BEGIN = 1;
     static final int CLEAR = 2;
-    public static final int LOAD = 3;
+    static final int LOAD = 3;
     static final int LOADED = 4;
     static final int APPLY = 5;
     static final int CANCEL = 6;
     static final int TAKE_OVER = 7;
+    static final int RESTORE_STATS = 8;
 
     private final NodeCodec codec = new NodeCodec();
     private final JuteWriter node = new JuteWriter();
     private final JuteWriter out = new JuteWriter();
     private int countAt;
     private int count;
+
+    /** Whether a request of this type is one to refuse while a disk is nearly full. */
+    public static boolean writesZnodes(int type) {
+        return type == LOAD || type == RESTORE_STATS;
+    }
 
     /** Asks how far the migration is. */
     public byte[] status() {
@@ -92,6 +98,13 @@ public final class MigrationRequest {
     public byte[] apply(long epoch, List<byte[]> transactions) {
         out.reset().writeInt(APPLY).writeLong(epoch).writeInt(transactions.size());
         transactions.forEach(out::writeBuffer);
+        return out.toByteArray();
+    }
+
+    /** For a restore into a running ensemble, not for a migration. UNIMPLEMENTED below feature level 4. */
+    public byte[] restoreStats(List<RestoredStat> stats) {
+        out.reset().writeInt(RESTORE_STATS).writeInt(stats.size());
+        stats.forEach(stat -> stat.writeTo(out));
         return out.toByteArray();
     }
 

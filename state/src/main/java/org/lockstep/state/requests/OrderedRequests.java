@@ -54,7 +54,7 @@ public final class OrderedRequests {
         writes = new Writes(tree, access, options, caller, keeper);
         multi = new MultiWrites(tree, access, writes, request, caller, keeper);
         sessionWrites = new SessionWrites(tree);
-        migration = new Migration(tree);
+        migration = new Migration(tree, options);
         membership = new MembershipWrites(tree, access);
     }
 
@@ -226,7 +226,8 @@ public final class OrderedRequests {
         if (migration.isFollower()) {
             store.overlay.answers.dropCounts();
         }
-        err = err != ErrorCode.OK ? err : migration.execute(caller.identities(), timeMillis, in, out);
+        err = err != ErrorCode.OK ? err : migration.execute(caller.identities(), lastZxid, timeMillis, in, out);
+        lastZxid = err == ErrorCode.OK ? migration.passRestoredZxids(lastZxid) : lastZxid;
         if (err == ErrorCode.OK && migration.isToTakeOver()) {
             lastZxid = migration.takeOver(lastZxid, timeMillis, sessionWrites.listener());
             migration.status().writeTo(out.reset());

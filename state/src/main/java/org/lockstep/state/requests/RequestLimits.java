@@ -126,7 +126,7 @@ public final class RequestLimits {
         try {
             int err = switch (opcode) {
                 case OpCode.MULTI -> multi();
-                case OpCode.MIGRATE -> growthRefused && in.readInt() == MigrationRequest.LOAD ? refuseGrowth() : ErrorCode.OK;
+                case OpCode.MIGRATE -> growthRefused && MigrationRequest.writesZnodes(in.readInt()) ? refuseGrowth() : ErrorCode.OK;
                 default -> WriteOperation.of(opcode) == null ? ErrorCode.OK : single(opcode);
             };
             if (err == ErrorCode.OK && overwrittenBytes > 0) {

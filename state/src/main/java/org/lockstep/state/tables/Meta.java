@@ -24,7 +24,7 @@ public record Meta(long lastZxid, long nodeCount, long dataBytes, long digest, M
         sink.entry(StateBase.Table.META, COUNTERS.getBytes(StandardCharsets.US_ASCII), value);
         sink.entry(StateBase.Table.META, MARK.getBytes(StandardCharsets.US_ASCII), mark);
         sink.entry(StateBase.Table.META, MIGRATION.getBytes(StandardCharsets.US_ASCII),
-                migration.copyId() == 0 ? null : migration.writeTo(new JuteWriter()).toByteArray());
+                migration.copyId() == 0 && migration.viewOffset() == 0 ? null : migration.writeTo(new JuteWriter()).toByteArray());
         sink.entry(StateBase.Table.META, MEMBERSHIP.getBytes(StandardCharsets.US_ASCII),
                 membership.isEmpty() ? null : membership.encode());
         sink.entry(StateBase.Table.META, OPTIONS.getBytes(StandardCharsets.US_ASCII), options);

@@ -15,7 +15,6 @@ import org.lockstep.state.collections.LongMap;
 import org.lockstep.state.collections.PathPrefixes;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.tables.TableChanges;
-import org.lockstep.wire.Paths;
 
 /**
  * The nodes and everything that follows from them: counts, ephemerals by session, what the reaper looks after, which paths
@@ -69,7 +68,7 @@ public final class NodeStore {
         return entry;
     }
 
-    /** Changes a node that stays: {@code next} has the same owner. */
+    /** Changes a node that stays: if either version is ephemeral, both have the same owner. */
     public void replace(Entry entry, Node next) {
         change(entry, next, null);
     }
@@ -103,6 +102,9 @@ public final class NodeStore {
                 overlay.touch(parent, entry);
             }
             index(entry.path, from == null ? to.owner : from.owner, delta > 0);
+        } else if (from.owner != to.owner) {
+            index(entry.path, from.owner, false);
+            index(entry.path, to.owner, true);
         }
     }
 
