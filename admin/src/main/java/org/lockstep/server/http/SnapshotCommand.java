@@ -37,10 +37,6 @@ final class SnapshotCommand implements Command.Work {
         if (!enabled) {
             return failed(503, "snapshots are disabled: admin.snapshot.enabled=false");
         }
-        if ("false".equalsIgnoreCase(query.parameters().get("streaming"))) {
-            return failed(503, "this server writes no snapshot files, because its state on disk is always up to date: omit "
-                    + "streaming=false to download a snapshot");
-        }
         String reader = query.parameters().getOrDefault("reader", ""); // continuous backups say who they are
         String place = query.parameters().get("after");
         Position after = place == null ? null : KeptOrder.place(place);
@@ -58,11 +54,22 @@ final class SnapshotCommand implements Command.Work {
         if (!query.parameters().getOrDefault("ensemble", ensemble).equals(ensemble)) {
             return failed(410, "this server belongs to another ensemble than the backup");
         }
+        if ("false".equalsIgnoreCase(query.parameters().get("streaming"))) {
+            return checkpoint(facts);
+        }
         if (after == null) {
             return alone(() -> "state".equals(query.parameters().get("form")) ? takeState(facts, access, reader) : takeSnapshot(facts, access));
         }
         Map<String, Object> part = new OrderPart(facts, access, readable, reader).answer(after, query.parameters().containsKey("hold"));
         return part != null ? part : alone(() -> checkTree(facts, access, reader));
+    }
+
+    /** ZooKeeper writes a snapshot file on the server for this. Here the checkpoint is what a restart begins with. */
+    private Map<String, Object> checkpoint(Facts facts) {
+        return alone(() -> {
+            OutgoingCopy copy = take(facts, (source, zxid) -> LiveSnapshot.of(source.state(), zxid));
+            return copy == null ? null : new CheckpointReceipt(copy, () -> busy.set(false));
+        });
     }
 
     /** @param taker returns null when the state on the disk is behind */

@@ -113,7 +113,7 @@ class AdminServerShapeTest {
             assertEquals("Auth info is missing for the command", AdminHttp.JSON.readTree(refused.body()).get("error").textValue());
         }
         assertEquals(401, get(1, "/commands/snapshot", "Authorization", "digest nobody").statusCode());
-        assertEquals(503, get(1, "/commands/snapshot?streaming=false", "Authorization", "digest a:b").statusCode());
+        assertEquals(401, get(1, "/commands/snapshot?streaming=false").statusCode());
     }
 
     @Test
