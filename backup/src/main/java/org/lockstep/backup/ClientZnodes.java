@@ -1,24 +1,81 @@
 package org.lockstep.backup;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import org.apache.jute.InputArchive;
+import org.apache.jute.OutputArchive;
+import org.apache.jute.Record;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.ClientInfo;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.proto.RequestHeader;
+import org.lockstep.state.acl.DigestAuth;
+import org.lockstep.state.migration.MigrationRequest;
+import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.wire.Acl;
+import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
+import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /** By ZooKeeper's own client, which speaks TLS and SASL as it is told to, and finds another server when one fails. */
 final class ClientZnodes implements Znodes {
-    private final ZooKeeper client;
+    private static final int SESSION_TIMEOUT_MILLIS = 30_000;
 
-    ClientZnodes(ZooKeeper client) {
-        this.client = client;
+    private final String server;
+    private final String user;
+    private final Client client;
+
+    /** ZooKeeper's client, which can also send a request that only Lockstep knows. */
+    @SuppressWarnings("try") // ZooKeeper.close() throws InterruptedException
+    private static final class Client extends ZooKeeper {
+        Client(String server) throws IOException {
+            super(server, SESSION_TIMEOUT_MILLIS, event -> { });
+        }
+
+        int restoreStats(List<RestoredStat> stats) throws InterruptedException {
+            byte[] body = new MigrationRequest().restoreStats(stats);
+            Record request = new Record() {
+                @Override
+                public void serialize(OutputArchive archive, String tag) throws IOException {
+                    for (byte each : body) {
+                        archive.writeByte(each, tag);
+                    }
+                }
+
+                @Override
+                public void deserialize(InputArchive archive, String tag) {
+                    throw new UnsupportedOperationException("a client does not read requests");
+                }
+            };
+            return cnxn.submitRequest(new RequestHeader(0, OpCode.MIGRATE), request, null, null).getErr();
+        }
+    }
+
+    /**
+     * @param server a ZooKeeper connect string
+     * @param user a name and a password, with a colon between them; null for none
+     */
+    ClientZnodes(String server, String user) throws IOException {
+        this.server = server;
+        this.user = user;
+        try {
+            client = new Client(server);
+        } catch (IllegalArgumentException e) {
+            throw new ZooKeeperDataException("invalid connect string '" + server + "': " + e.getMessage(), e);
+        }
+        if (user != null) {
+            client.addAuthInfo("digest", user.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     private interface Request<T> {
@@ -42,7 +99,8 @@ final class ClientZnodes implements Znodes {
             try {
                 Stat stat = new Stat();
                 byte[] data = client.getData(path, false, stat);
-                return new Found(data, stat.getVersion(), stat.getAversion(), stat.getEphemeralOwner() != 0);
+                return new Found(data, stat.getVersion(), stat.getCversion(), stat.getAversion(), stat.getEphemeralOwner() != 0,
+                        stat.getNumChildren());
             } catch (KeeperException.NoNodeException e) {
                 return null;
             }
@@ -50,8 +108,8 @@ final class ClientZnodes implements Znodes {
     }
 
     @Override
-    public List<String> children(String path) {
-        return ask(() -> client.getChildren(path, false));
+    public void forEachChild(String path, Consumer<String> names) {
+        ask(() -> client.getChildren(path, false)).forEach(names);
     }
 
     @Override
@@ -102,6 +160,34 @@ final class ClientZnodes implements Znodes {
     @Override
     public void setAcl(String path, List<Acl> acl, int aversion) {
         ask(() -> client.setACL(path, toClient(acl), aversion));
+    }
+
+    /** The paths of stats are the server's own, so a chroot rules them out. */
+    @Override
+    public boolean acceptsStats() {
+        if (new ConnectStringParser(server).getChrootPath() != null) {
+            return false;
+        }
+        try (ClientZnodes probe = new ClientZnodes(server, user)) { // Apache ZooKeeper hangs up after an unknown request
+            // Even a refused request enters the log, where it would end a continuous backup that is subject to ACLs.
+            List<ClientInfo> identities = ask(probe.client::whoAmI);
+            boolean mayBeSuper = identities == null
+                    || identities.stream().anyMatch(each -> DigestAuth.SUPER.scheme().equals(each.getAuthScheme()));
+            return mayBeSuper && ask(() -> probe.client.restoreStats(List.of())) == ErrorCode.OK;
+        } catch (IOException e) {
+            throw new FailedException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void restoreStats(List<RestoredStat> stats) {
+        ask(() -> {
+            int error = client.restoreStats(stats);
+            if (error != ErrorCode.OK) {
+                throw KeeperException.create(KeeperException.Code.get(error), stats.get(0).path());
+            }
+            return null;
+        });
     }
 
     @Override

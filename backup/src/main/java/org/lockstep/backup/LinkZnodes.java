@@ -3,6 +3,9 @@ package org.lockstep.backup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Consumer;
+import org.lockstep.state.migration.MigrationRequest;
+import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -73,16 +76,26 @@ final class LinkZnodes implements Znodes {
                 in.readLong(); // who made and changed it, and when
             }
             int version = in.readInt();
-            in.readInt();
+            int cversion = in.readInt();
             int aversion = in.readInt();
-            return new Found(data, version, aversion, in.readLong() != 0);
+            boolean isEphemeral = in.readLong() != 0;
+            in.readInt(); // the length of the data
+            return new Found(data, version, cversion, aversion, isEphemeral, in.readInt());
         });
     }
 
     @Override
-    public List<String> children(String path) {
+    public void forEachChild(String path, Consumer<String> names) {
         out.reset().writeString(path).writeBoolean(false);
-        return require(ask(OpCode.GET_CHILDREN, path, JuteReader::readStrings), path);
+        try {
+            link.send(OpCode.GET_CHILDREN, out.toByteArray());
+            int error = link.receiveNames(names);
+            if (error != ErrorCode.OK) {
+                throw failed(error, path);
+            }
+        } catch (IOException e) {
+            throw new FailedException("no response for " + path + ": " + e.getMessage(), e);
+        }
     }
 
     @Override
@@ -133,6 +146,24 @@ final class LinkZnodes implements Znodes {
     public void setAcl(String path, List<Acl> acl, int aversion) {
         out.reset().writeString(path).writeAcls(acl).writeInt(aversion);
         require(ask(OpCode.SET_ACL, path, in -> true), path);
+    }
+
+    @Override
+    public boolean acceptsStats() {
+        try {
+            link.send(OpCode.MIGRATE, new MigrationRequest().restoreStats(List.of()));
+            int error = link.receive().error();
+            return error != ErrorCode.UNIMPLEMENTED && error != ErrorCode.NO_AUTH;
+        } catch (IOException e) {
+            throw new FailedException("no response: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void restoreStats(List<RestoredStat> stats) {
+        byte[] request = new MigrationRequest().restoreStats(stats);
+        out.reset().writeRaw(request, 0, request.length);
+        ask(OpCode.MIGRATE, stats.get(0).path(), in -> true);
     }
 
     @Override

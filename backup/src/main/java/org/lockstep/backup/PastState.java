@@ -4,7 +4,6 @@ import com.codahale.metrics.MetricRegistry;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -33,10 +32,11 @@ import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateTransferException;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
-import org.lockstep.zkfiles.SnapshotWriter;
+import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.StoredTree;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.io.CountedInput;
 import org.lockstep.zkfiles.io.Progress;
 
 /**
@@ -50,6 +50,7 @@ final class PastState {
     private final Path state;
     private final Path order;
     private final Until until;
+    private final Progress progress;
     private final BatchReader batch = new BatchReader();
     private final Command command = new Command();
     private final Reply reply = new Reply();
@@ -85,10 +86,11 @@ final class PastState {
         T of(BackupReport report) throws IOException;
     }
 
-    private PastState(Path state, Until until) {
+    private PastState(Path state, Until until, Progress progress) {
         this.state = state;
         this.order = BackupFiles.orderOf(state);
         this.until = until;
+        this.progress = progress;
         comparable.set(0);
     }
 
@@ -109,8 +111,8 @@ final class PastState {
      * @throws ZooKeeperDataException when that moment was not kept
      * @throws IOException when a part that leads to it is missing or damaged
      */
-    static Path snapshot(Path state, Until until, Path work, Consumer<String> remarks) throws IOException {
-        PastState past = new PastState(state, until);
+    static Path snapshot(Path state, Until until, Path work, Progress progress, Consumer<String> remarks) throws IOException {
+        PastState past = new PastState(state, until, progress);
         return past.replay(work, report -> {
             past.requireReached(report);
             report.remarks().forEach(remarks);
@@ -119,12 +121,16 @@ final class PastState {
     }
 
     /** Replays everything, and reads every znode of the outcome. */
-    static BackupReport verify(Path state, Path work) throws IOException {
-        PastState past = new PastState(state, Until.END);
+    static BackupReport verify(Path state, Path work, Progress progress) throws IOException {
+        PastState past = new PastState(state, Until.END, progress);
         try {
             return past.replay(work, report -> {
                 try (StoredTree tree = new StoredTree(past.stored.snapshot(Long.MAX_VALUE))) {
-                    tree.forEachNode((path, node) -> { });
+                    progress.begin("reading znodes", tree.nodeCount());
+                    tree.forEachNode((path, node) -> progress.add(1));
+                    Verification.requireLowEpoch(tree.lastZxid());
+                } catch (IOException e) {
+                    throw new UnusableException(state, e);
                 }
                 return report;
             });
@@ -176,9 +182,10 @@ final class PastState {
         return isReached || last.zxid() >= until.zxid() || last.timeMillis() >= until.timeMillis();
     }
 
-    private static KeptState.Head load(Path state, DataDirectory directory) throws IOException {
+    private KeptState.Head load(Path state, DataDirectory directory) throws IOException {
         ReceivedState[] into = new ReceivedState[1];
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(state), BUFFER_BYTES)) {
+        try (InputStream in = new BufferedInputStream(new CountedInput(Files.newInputStream(state), progress::add), BUFFER_BYTES)) {
+            progress.begin("loading " + state, Files.size(state));
             KeptState.Head head = KeptState.read(in, chunk -> {
                 if (into[0] == null) {
                     into[0] = StateFiles.receive(directory, StorageOptions.DEFAULT, chunk);
@@ -213,6 +220,7 @@ final class PastState {
         }
         try (OrderReader in = new OrderReader(order)) {
             in.readHeader(KeptState.checksumOf(state));
+            progress.begin("replaying " + order, Files.size(order));
             for (KeptOrder part = in.next(); part != null; part = in.next()) {
                 apply(part);
                 if (isDone()) {
@@ -231,6 +239,8 @@ final class PastState {
             return Verification.unreadable(order, e);
         } catch (IOException e) {
             return e.getMessage();
+        } finally {
+            progress.end();
         }
     }
 
@@ -293,6 +303,7 @@ final class PastState {
             throw new ZooKeeperDataException("slot " + slot.position() + " was written by another release: " + e.getMessage());
         }
         at = slot.position();
+        progress.add(slot.payload().length);
         if (machine.changedBytes() > CHANGED_BYTES_MAX) { // a small slot can remove a large subtree
             write();
         }
@@ -318,9 +329,7 @@ final class PastState {
     private Path write(Path work) throws IOException {
         try (StoredTree tree = new StoredTree(stored.snapshot(Long.MAX_VALUE))) {
             Path file = work.resolve("snapshot." + Long.toHexString(tree.lastZxid()));
-            try (OutputStream out = Files.newOutputStream(file)) {
-                new SnapshotWriter(tree).write(out, Progress.lines(line -> { }));
-            }
+            Exporter.writeSnapshot(tree, file, progress);
             return file;
         }
     }

@@ -1,13 +1,15 @@
 package org.lockstep.backup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
-import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DurableFiles;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.DirectoryReplacement;
 import org.lockstep.zkfiles.SnapshotCheck;
@@ -23,16 +25,15 @@ import org.lockstep.zkfiles.io.Progress;
  */
 @NullMarked
 public final class Restore {
-    private static final int SESSION_TIMEOUT_MILLIS = 30_000;
-
     /**
      * Clients may have seen zxids from after the backup, and refuse a server whose zxids are lower. The restored
      * ensemble therefore skips more epochs than a server uses in years. There is room for 32,000 such steps.
      */
-    private static final long SKIPPED_EPOCHS = 1 << 16;
+    static final long SKIPPED_EPOCHS = 1 << 16;
 
     private final Path backup;
     private final Point point;
+    private final Progress progress;
     private final Verification verification;
     private final Consumer<String> remarks;
 
@@ -46,6 +47,7 @@ public final class Restore {
     public Restore(Path backup, Point point, Progress progress, Consumer<String> remarks) {
         this.backup = BackupFiles.startOf(backup);
         this.point = point;
+        this.progress = progress;
         this.verification = new Verification(progress);
         this.remarks = remarks;
     }
@@ -75,10 +77,14 @@ public final class Restore {
     public void toServer(String server, String path, boolean dryRun, boolean deletes, Consumer<String> out)
             throws IOException {
         Path work = isContinuous() ? Files.createTempDirectory("zkRestore") : null;
-        try {
+        try (SubtreeRestore restore = new SubtreeRestore(path, dryRun, deletes, progress, out)) {
             Path snapshot = work == null ? backup : replay(work);
-            verify(snapshot);
-            new SubtreeRestore(snapshot, path, dryRun, deletes, out).run(() -> connect(server));
+            try {
+                restore.load(verification.open(snapshot));
+            } catch (IOException e) {
+                throw damaged(snapshot, e);
+            }
+            restore.run(() -> new ClientZnodes(server, System.getenv("ZK_AUTH")));
         } catch (Znodes.FailedException e) {
             throw new ZooKeeperDataException(
                     "a request to " + server + " failed: " + e.getMessage()
@@ -107,36 +113,29 @@ public final class Restore {
 
     private Path replay(Path work) throws IOException {
         try {
-            return PastState.snapshot(backup, new PastState.Until(point.zxid(), point.timeMillis()), work, remarks);
+            return PastState.snapshot(
+                    backup, new PastState.Until(point.zxid(), point.timeMillis()), work, progress, remarks);
         } catch (PastState.UnusableException e) {
             throw unusable(e.getMessage(), e);
         }
     }
 
-    private SnapshotCheck verify(Path snapshot) throws IOException {
+    private SnapshotCheck verify(Path snapshot, Path scratch) throws IOException {
         try {
-            return verification.checkSnapshot(snapshot);
+            return verification.checkSnapshot(snapshot, scratch);
+        } catch (DataDirectoryException e) {
+            throw new IOException(e.getMessage(), e); // like any other failure to write the new directory
         } catch (IOException e) {
-            throw snapshot.equals(backup) ? unusable(Verification.unreadable(backup, e), e) : e;
+            throw damaged(snapshot, e);
         }
+    }
+
+    private IOException damaged(Path snapshot, IOException e) {
+        return snapshot.equals(backup) ? unusable(Verification.unreadable(backup, e), e) : e;
     }
 
     private IOException unusable(@Nullable String problem, IOException cause) {
         return new IOException(problem + ". " + verification.adviceWithout(backup), cause);
-    }
-
-    private static Znodes connect(String server) throws IOException {
-        ZooKeeper client;
-        try {
-            client = new ZooKeeper(server, SESSION_TIMEOUT_MILLIS, event -> {});
-        } catch (IllegalArgumentException e) {
-            throw new ZooKeeperDataException("invalid connect string '" + server + "': " + e.getMessage(), e);
-        }
-        String user = System.getenv("ZK_AUTH");
-        if (user != null) {
-            client.addAuthInfo("digest", user.getBytes(StandardCharsets.UTF_8));
-        }
-        return new ClientZnodes(client);
     }
 
     private static void requireEmpty(Path dataDir) {
@@ -147,17 +146,25 @@ public final class Restore {
 
     /** Writes ZooKeeper's own layout, from which a standalone server or an ensemble starts with a new ensemble id. */
     private SnapshotCheck createDirectory(Path snapshot, Path dataDir) throws IOException {
-        SnapshotCheck contents = verify(snapshot);
+        SnapshotCheck contents = verify(snapshot, dataDir);
         Path directory = Files.createDirectories(dataDir.resolve("version-2"));
         long epoch = contents.zxid() >>> Integer.SIZE;
-        Files.writeString(directory.resolve("acceptedEpoch"), Long.toString(epoch + SKIPPED_EPOCHS));
-        Files.writeString(directory.resolve("currentEpoch"), Long.toString(epoch));
+        DurableFiles.write(directory.resolve("acceptedEpoch"), Long.toString(epoch + SKIPPED_EPOCHS));
+        DurableFiles.write(directory.resolve("currentEpoch"), Long.toString(epoch));
         String name = snapshot.toString();
         String compression = name.endsWith(".gz") ? ".gz" : name.endsWith(".snappy") ? ".snappy" : "";
         Path draft = directory.resolve("restore.new");
         Files.deleteIfExists(draft);
-        Files.copy(snapshot, draft);
+        copy(snapshot, draft);
         Files.move(draft, directory.resolve("snapshot." + Long.toHexString(contents.zxid()) + compression));
+        DurableFiles.syncDirectory(directory);
         return contents;
+    }
+
+    private static void copy(Path snapshot, Path draft) throws IOException {
+        Files.copy(snapshot, draft);
+        try (FileChannel written = FileChannel.open(draft, StandardOpenOption.READ)) {
+            written.force(true);
+        }
     }
 }

@@ -18,11 +18,13 @@ import org.lockstep.zkfiles.io.ThrottledInput;
 public final class SnapshotBackup implements AutoCloseable {
     private final InputStream body;
     private final InputStream snapshot;
+    private final Progress progress;
 
     private SnapshotBackup(HttpResponse<InputStream> response, long bytesPerSecond, Progress progress) {
         progress.begin(
                 "receiving",
                 response.headers().firstValueAsLong("Content-Length").orElse(1));
+        this.progress = progress;
         body = response.body();
         snapshot = new ThrottledInput(new CountedInput(body, progress::add), bytesPerSecond);
     }
@@ -53,7 +55,8 @@ public final class SnapshotBackup implements AutoCloseable {
         try (DraftFile draft = new DraftFile(directory)) {
             snapshot.transferTo(draft);
             draft.sync();
-            SnapshotCheck contents = SnapshotCheck.of(draft.path(), bytes -> {});
+            progress.begin("checking the snapshot", Files.size(draft.path()));
+            SnapshotCheck contents = SnapshotCheck.of(draft.path(), progress::add);
             draft.publish(fileIn(directory, contents));
             return contents;
         }

@@ -1,104 +1,84 @@
 package org.lockstep.backup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.io.InputStream;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.lockstep.state.Node;
+import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.OpCode;
-import org.lockstep.zkfiles.SnapshotFile;
+import org.lockstep.wire.Paths;
+import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.TreeNode;
 import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.ZooKeeperTree;
+import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.io.ScratchFile;
 
 /**
- * Makes a subtree of a running server what it is in a backup, as a client: data, ACLs and kinds of nodes, not their Stats. Ephemeral
- * nodes are left alone on both sides. What others change meanwhile is not written over. The backup is read twice, and little of it
- * is on the heap at a time.
+ * Makes a subtree of a running server what it is in a backup. Ordinary writes restore data and ACLs. Then the stats follow, or
+ * only the sequence counters if the server does not accept more. Ephemeral nodes are left alone on both sides. What others change
+ * meanwhile is not written over. The subtree is kept in {@code java.io.tmpdir}.
  */
-final class SubtreeRestore {
-    private static final int BATCH_OPERATIONS_MAX = 100;
-    private static final int BATCH_BYTES_MAX = 256 << 10;
-    private static final String SYSTEM = "/zookeeper";
+final class SubtreeRestore implements AutoCloseable {
+    static final String SYSTEM = "/zookeeper";
     private static final int ANY_VERSION = -1;
+    private static final String NEW_STATS = "; versions and times were not restored, which needs the super user and feature level 4";
+    private static final Pattern SEQUENTIAL = Pattern.compile(".*[0-9]{10}");
 
-    private final Path backup;
     private final String top;
     private final boolean isDryRun;
     private final boolean deletes;
+    private final Progress progress;
     private final Consumer<String> out;
-    private final PathSet wanted = new PathSet();
-    private final List<Znodes.Change> batch = new ArrayList<>();
-    /** For nodes that are there. They come last: who may not change one may still write the rest. */
-    private final Map<String, AclChange> acls = new LinkedHashMap<>();
+    private final ZooKeeperTree backup;
+    private final Batch<Znodes.Change> changes = new Batch<>(this::send);
+    /** The highest znode above {@link #top} that was missing, or else {@link #top}. */
+    private String restoredFrom;
     private Znodes znodes;
-    private int batchBytes;
-    private int differenceCount;
-    private int extraCount;
-
-    private record AclChange(List<Acl> acl, int version) {}
+    private long differenceCount;
+    private long extraCount;
+    private boolean hasNewStats;
 
     /** Connects to the server when the backup was found to be of use. */
     interface Connecting {
         Znodes connect() throws IOException;
     }
 
-    /** What is done with one node of the backup. */
-    private interface Visitor {
-        void visit(String path, TreeNode node);
-    }
-
-    /**
-     * Prepares it.
-     *
-     * @param backup a snapshot that was found to be whole
-     * @param out is told each difference, and in the end how many there were
-     */
-    SubtreeRestore(Path backup, String top, boolean isDryRun, boolean deletes, Consumer<String> out) {
-        this.backup = backup;
+    /** @param out is told each difference, and in the end how many there were */
+    SubtreeRestore(String top, boolean isDryRun, boolean deletes, Progress progress, Consumer<String> out) {
         this.top = top;
         this.isDryRun = isDryRun;
         this.deletes = deletes;
+        this.progress = progress;
         this.out = out;
+        restoredFrom = top;
+        backup = new ZooKeeperTree(ScratchFile.defaultDirectory(), progress);
+    }
+
+    /** @throws IOException when the snapshot is damaged */
+    SnapshotCheck load(InputStream snapshot) throws IOException {
+        return SnapshotCheck.load(snapshot, backup, (path, node) -> (isBelow(path, top) || isBelow(top, path))
+                && !isBelow(path, SYSTEM) && !Node.isSessionOwner(node.owner));
     }
 
     /** @throws Znodes.FailedException when something cannot be written: what was stays, and the same again goes on from there */
     void run(Connecting connecting) throws IOException {
-        boolean[] isThere = new boolean[1];
-        read((path, node) -> {
-            wanted.add(path);
-            isThere[0] |= path.equals(top);
-        });
-        if (!isThere[0]) {
+        if (backup.nodes.get(top) == null) {
             throw new ZooKeeperDataException("the backup has no znode " + top + " that can be restored");
         }
-        wanted.complete();
-        try (Znodes connected = connecting.connect()) {
+        try (Znodes connected = connecting.connect(); ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory())) {
             znodes = connected;
-            restore();
+            restore(lists);
         }
-    }
-
-    private void read(Visitor visitor) throws IOException {
-        SnapshotFile.read(backup, new SnapshotFile.Sink() {
-            @Override
-            public void session(long id, int timeoutMillis) {
-                // It is not for a client to bring back others' sessions.
-            }
-
-            @Override
-            public void node(String path, TreeNode node) {
-                if ((isBelow(path, top) || isBelow(top, path)) && !isBelow(path, SYSTEM) && !Node.isSessionOwner(node.owner)) {
-                    visitor.visit(path, node);
-                }
-            }
-        }, bytes -> { });
+        out.accept(differenceCount + (isDryRun ? " znodes differ below " : " znodes differed below ") + top
+                + (isDryRun ? "; nothing was written" : extraCount > 0 && !deletes ? "; " + extraCount + " of them stay" : "")
+                + (hasNewStats && top.equals(ZooKeeperTree.ROOT) ? NEW_STATS : ""));
     }
 
     /** Whether {@code path} is {@code top}, or below it. */
@@ -106,62 +86,59 @@ final class SubtreeRestore {
         return top.length() == 1 || path.startsWith(top) && (path.length() == top.length() || path.charAt(top.length()) == '/');
     }
 
-    private void restore() throws IOException {
-        List<String> extra = new ArrayList<>();
-        if (znodes.find(top) != null) {
-            findExtra(top, extra);
+    private void restore(ScratchFile lists) {
+        boolean isIntoEmptyTree = top.equals(ZooKeeperTree.ROOT) && znodes.find(top).childCount() == 1;
+        progress.begin("looking for surplus znodes", backup.nodes.count());
+        backup.nodes.walk(top, new SurplusZnodes(backup.nodes, znodes, lists, progress, this::removeSurplus));
+        progress.end();
+        PathList otherAcls = new PathList(lists); // they come last: who may not change one may still write the rest
+        forEach(isDryRun ? "comparing znodes" : "restoring znodes", (path, node) -> compare(path, backup.nodes.load(node), otherAcls));
+        changes.send();
+        if (isDryRun) {
+            return;
         }
-        for (int i = extra.size() - 1; i >= 0; i--) { // children first
-            differ("-", extra.get(i), deletes ? "" : " (stays without --delete)");
-            extraCount++;
-            if (deletes) {
-                add(new Znodes.Change(OpCode.DELETE, extra.get(i), null, null, 0, ANY_VERSION), 0);
-            }
-        }
-        read(this::compare);
-        send();
-        if (!isDryRun) {
-            acls.forEach((path, change) -> znodes.setAcl(path, change.acl(), change.version()));
-        }
-        out.accept(differenceCount + (isDryRun ? " znodes differ below " : " znodes differed below ") + top
-                + (isDryRun ? "; nothing was written" : extraCount > 0 && !deletes ? "; " + extraCount + " of them stay" : ""));
-    }
-
-    /** Returns whether somebody's ephemeral node stays below {@code path}: then {@code path} has to stay, too. */
-    private boolean findExtra(String path, List<String> extra) {
-        boolean stays = false;
-        for (String name : znodes.children(path)) {
-            String child = path.length() == 1 ? path + name : path + "/" + name;
-            if (isBelow(child, SYSTEM)) {
-                continue;
-            }
-            int place = extra.size();
-            boolean isExtra = !wanted.contains(child);
-            if (isExtra) {
-                Znodes.Found found = znodes.find(child);
-                if (found == null || found.isEphemeral()) {
-                    stays |= found != null;
-                    continue;
+        if (znodes.acceptsStats()) {
+            setAcls(otherAcls);
+            restoreStats(isIntoEmptyTree ? RestoredStat.Scope.ZXIDS : RestoredStat.Scope.VERSIONS);
+        } else {
+            hasNewStats = true;
+            SequenceCounters counters = new SequenceCounters(znodes);
+            forEach("raising sequence counters", (path, node) -> {
+                if (needsCounter(path)) {
+                    counters.raise(path, node.sequenceCounter());
                 }
-                extra.add(child);
-            }
-            if (findExtra(child, extra) && isExtra) {
-                extra.remove(place);
-                stays = true;
-            }
+            });
+            setAcls(otherAcls);
+            counters.finish();
         }
-        return stays;
     }
 
-    private void compare(String path, TreeNode node) {
+    private void forEach(String activity, BiConsumer<String, TreeNode> visitor) {
+        progress.begin(activity, backup.nodes.count());
+        backup.nodes.walk(ZooKeeperTree.ROOT, (path, node) -> {
+            visitor.accept(path, node);
+            progress.add(1);
+            return true;
+        });
+    }
+
+    private void removeSurplus(String path) {
+        differ("-", path, deletes ? "" : " (stays without --delete)");
+        extraCount++;
+        if (deletes) {
+            changes.add(List.of(new Znodes.Change(OpCode.DELETE, path, null, null, 0, ANY_VERSION)), path.length());
+        }
+    }
+
+    private void compare(String path, Node node, PathList otherAcls) {
         List<Acl> acl = node.acl.entries();
-        int bytes = path.length() + (node.data == null ? 0 : node.data.length);
         Znodes.Found found = znodes.find(path);
         if (found == null) {
             differ("+", path, "");
+            restoredFrom = isBelow(restoredFrom, path) ? path : restoredFrom;
             long ttlMillis = Node.ttlMillis(node.owner);
             int kind = ttlMillis > 0 ? OpCode.CREATE_TTL : node.owner == 0 ? OpCode.CREATE : OpCode.CREATE_CONTAINER;
-            add(new Znodes.Change(kind, path, node.data, acl, ttlMillis, 0), bytes);
+            changes.add(List.of(new Znodes.Change(kind, path, node.data, acl, ttlMillis, 0)), bytesOf(path, node));
             return;
         }
         if (!isBelow(path, top) || found.isEphemeral()) {
@@ -174,11 +151,42 @@ final class SubtreeRestore {
         }
         differ("~", path, sameData ? " (ACL)" : sameAcl ? " (data)" : " (data, ACL)");
         if (!sameData) {
-            add(new Znodes.Change(OpCode.SET_DATA, path, node.data, null, 0, found.version()), bytes);
+            changes.add(List.of(new Znodes.Change(OpCode.SET_DATA, path, node.data, null, 0, found.version())), bytesOf(path, node));
         }
         if (!sameAcl) {
-            acls.put(path, new AclChange(acl, found.aversion()));
+            otherAcls.add(found.aversion() + path);
         }
+    }
+
+    private static int bytesOf(String path, Node node) {
+        return path.length() + node.dataLength() + node.acl.encoded().length;
+    }
+
+    /** @param otherAcls each path is preceded by the aversion to replace */
+    private void setAcls(PathList otherAcls) {
+        while (!otherAcls.isEmpty()) {
+            String entry = otherAcls.remove();
+            int start = entry.indexOf('/');
+            String path = entry.substring(start);
+            znodes.setAcl(path, backup.nodes.aclOf(backup.nodes.get(path)).entries(), Integer.parseInt(entry.substring(0, start)));
+        }
+    }
+
+    /** A znode above the restored ones keeps its counter, unless its restored child may have a sequence number. */
+    private boolean needsCounter(String path) {
+        return isBelow(path, restoredFrom) || path.equals(Paths.parentOf(restoredFrom)) && SEQUENTIAL.matcher(restoredFrom).matches();
+    }
+
+    private void restoreStats(RestoredStat.Scope scope) {
+        Batch<RestoredStat> stats = new Batch<>(znodes::restoreStats);
+        forEach("restoring stats", (path, stored) -> {
+            if (needsCounter(path)) {
+                Node node = backup.nodes.load(stored);
+                stats.add(List.of(RestoredStat.of(path, isBelow(path, restoredFrom) ? scope : RestoredStat.Scope.COUNTER, node)),
+                        bytesOf(path, node));
+            }
+        });
+        stats.send();
     }
 
     private static boolean isSame(List<Acl> seen, List<Acl> wanted) {
@@ -198,52 +206,14 @@ final class SubtreeRestore {
         out.accept(sign + " " + path + how);
     }
 
-    private void add(Znodes.Change change, int bytes) {
-        if (batch.size() == BATCH_OPERATIONS_MAX || batchBytes + bytes > BATCH_BYTES_MAX) {
-            send();
+    private void send(List<Znodes.Change> batch) {
+        if (!isDryRun) {
+            znodes.change(batch);
         }
-        batch.add(change);
-        batchBytes += bytes;
     }
 
-    private void send() {
-        if (!isDryRun && !batch.isEmpty()) {
-            znodes.change(List.copyOf(batch));
-        }
-        batch.clear();
-        batchBytes = 0;
-    }
-
-    /** Paths by 64 bits of each: two that are taken for one cost no more than a node that is not deleted. */
-    static final class PathSet {
-        private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
-        private long[] hashes = new long[1024];
-        private int size;
-
-        private static long hash(String path) {
-            long hash = path.length();
-            for (byte each : path.getBytes(StandardCharsets.UTF_8)) {
-                hash = (hash ^ each) * MULTIPLIER;
-                hash ^= hash >>> 29;
-            }
-            return hash;
-        }
-
-        void add(String path) {
-            if (size == hashes.length) {
-                hashes = Arrays.copyOf(hashes, 2 * size);
-            }
-            hashes[size++] = hash(path);
-        }
-
-        /** To be called between the last {@link #add} and the first question. */
-        void complete() {
-            hashes = Arrays.copyOf(hashes, size);
-            Arrays.sort(hashes);
-        }
-
-        boolean contains(String path) {
-            return Arrays.binarySearch(hashes, hash(path)) >= 0;
-        }
+    @Override
+    public void close() {
+        backup.close();
     }
 }

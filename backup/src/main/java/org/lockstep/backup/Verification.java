@@ -2,6 +2,7 @@ package org.lockstep.backup;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,13 +14,20 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.DataDirectoryException;
 import org.lockstep.log.DirectoryReplacement;
+import org.lockstep.zkfiles.Importer;
 import org.lockstep.zkfiles.SnapshotCheck;
+import org.lockstep.zkfiles.SnapshotFile;
+import org.lockstep.zkfiles.ZooKeeperData;
+import org.lockstep.zkfiles.ZooKeeperTree;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.io.ScratchFile;
 
 /**
- * Reads backups to their end and reports what can be restored. It needs no server and changes no backup. A continuous
- * backup is replayed in {@code java.io.tmpdir}, because only that shows whether it leads to the servers' digests.
+ * Reads backups to their end and reports what can be restored. It needs no server and changes no backup. It builds a
+ * snapshot's tree in {@code java.io.tmpdir} as a server would, and replays a continuous backup there, because only that
+ * shows whether it leads to the servers' digests.
  */
 @NullMarked
 public final class Verification {
@@ -109,6 +117,8 @@ public final class Verification {
             }
         } catch (IOException e) {
             return nothing + ", and the other backups in " + directory + " cannot be checked: " + reason(e);
+        } catch (DataDirectoryException e) {
+            return nothing + ", and the other backups in " + directory + " cannot be checked: " + e.getMessage();
         }
         return latest == null
                 ? nothing + ", nor from any other file in " + directory
@@ -118,7 +128,8 @@ public final class Verification {
     private BackupReport check(Path file) throws IOException {
         try {
             if (!PastState.isKept(file)) {
-                Moment moment = new Moment(checkSnapshot(file).zxid(), 0);
+                Moment moment = new Moment(
+                        checkSnapshot(file, ScratchFile.defaultDirectory()).zxid(), 0);
                 return new BackupReport(file, new BackupReport.Range(moment, moment), null, List.of(), null);
             }
         } catch (IOException e) {
@@ -126,15 +137,32 @@ public final class Verification {
         }
         Path work = Files.createTempDirectory("zkVerify");
         try {
-            return PastState.verify(file, work);
+            return PastState.verify(file, work, progress);
         } finally {
             DirectoryReplacement.deleteTree(work);
         }
     }
 
-    SnapshotCheck checkSnapshot(Path snapshot) throws IOException {
+    /** Checks everything that a server needs to start from the snapshot. */
+    SnapshotCheck checkSnapshot(Path snapshot, Path scratch) throws IOException {
+        try (InputStream in = open(snapshot);
+                ZooKeeperTree tree = ZooKeeperTree.withoutData(scratch, progress)) {
+            SnapshotCheck contents = SnapshotCheck.load(in, tree, (path, node) -> true);
+            requireLowEpoch(contents.zxid());
+            return contents;
+        }
+    }
+
+    static void requireLowEpoch(long zxid) throws IOException {
+        if (!Importer.canImport((zxid >>> Integer.SIZE) + Restore.SKIPPED_EPOCHS)) {
+            throw new IOException("zxid " + ZooKeeperData.hex(zxid)
+                    + " is too high for a new ensemble; restore into a running one with --subtree");
+        }
+    }
+
+    InputStream open(Path snapshot) throws IOException {
         progress.begin("checking " + snapshot, Files.size(snapshot));
-        return SnapshotCheck.of(snapshot, progress::add);
+        return SnapshotFile.open(snapshot, progress::add);
     }
 
     /** Describes why a snapshot or a state file cannot be used. */

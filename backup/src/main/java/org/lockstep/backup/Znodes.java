@@ -1,6 +1,8 @@
 package org.lockstep.backup;
 
 import java.util.List;
+import java.util.function.Consumer;
+import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.wire.Acl;
 
 /** The znodes of a running server, read and written with the rights of one client. One thread. */
@@ -11,7 +13,12 @@ interface Znodes extends AutoCloseable {
      * @param version that the next {@link Change#set} must name
      * @param aversion the same for {@link #setAcl}
      */
-    record Found(byte[] data, int version, int aversion, boolean isEphemeral) {}
+    record Found(byte[] data, int version, int cversion, int aversion, boolean isEphemeral, int childCount) {
+        /** The number of the next sequential child. The cversion that clients see counts deletions too. */
+        int sequenceCounter() {
+            return cversion + childCount >>> 1;
+        }
+    }
 
     /**
      * One of several changes that are made together or not at all.
@@ -38,13 +45,18 @@ interface Znodes extends AutoCloseable {
     /** Null when there is no such node. */
     Found find(String path);
 
-    List<String> children(String path);
+    void forEachChild(String path, Consumer<String> names);
 
     List<Acl> acl(String path);
 
     void change(List<Change> changes);
 
     void setAcl(String path, List<Acl> acl, int aversion);
+
+    /** Whether {@link #restoreStats} works: it needs the super user and feature level 4. */
+    boolean acceptsStats();
+
+    void restoreStats(List<RestoredStat> stats);
 
     @Override
     void close();

@@ -12,6 +12,7 @@ import org.lockstep.zkfiles.Importer;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.io.ScratchFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -70,13 +71,12 @@ final class ImportCommand extends Tool {
                     + " to " + SharedSettings.LEVEL_MAX + ".");
         }
         long start = System.nanoTime();
-        Progress progress = Progress.ofTerminal();
-        try {
-            ZooKeeperData data = read(progress);
+        Path dataDir = target == null ? source : target;
+        try (ZooKeeperData data = read(checkOnly ? ScratchFile.defaultDirectory() : dataDir)) {
+            check(data);
             if (!checkOnly) {
-                Path dataDir = target == null ? source : target;
                 // The server's first view replaces all settings but the level with those of its zoo.cfg.
-                new Importer(data, SharedSettings.of(featureLevel, FsyncPolicy.DURABLE), progress)
+                new Importer(data, SharedSettings.of(featureLevel, FsyncPolicy.DURABLE))
                         .importAlone(dataDir, dataDir, ServerIds.internal(serverId), new SecureRandom());
                 double seconds = (System.nanoTime() - start) / 1e9;
                 out().printf("Imported and verified %d znodes in %s (%.1f s)%n", data.nodeCount(), dataDir, seconds);
@@ -87,18 +87,20 @@ final class ImportCommand extends Tool {
         }
     }
 
-    private ZooKeeperData read(Progress progress) {
+    private ZooKeeperData read(Path scratch) {
         Path logs = logDir == null ? source : logDir;
         if (!checkOnly) {
             ZooKeeperData.requireStopped(source, logs);
         }
-        ZooKeeperData data = ZooKeeperData.read(source, logs, trustEmptySnapshot, progress);
+        return ZooKeeperData.read(source, logs, trustEmptySnapshot, scratch, Progress.ofTerminal());
+    }
+
+    private void check(ZooKeeperData data) {
         out().println("Read " + data.source());
         out().println(data.nodeCount() + " znodes, " + data.sessionCount() + " sessions");
         if (data.hasDigest()) {
             data.requireDigestEqual(source);
             out().println("The tree matches the digest that ZooKeeper recorded");
         }
-        return data;
     }
 }

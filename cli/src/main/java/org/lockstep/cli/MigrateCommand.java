@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.DataDirectoryException;
 import org.lockstep.migration.Addresses;
 import org.lockstep.migration.CutOver;
 import org.lockstep.migration.CutOver.Risk;
@@ -138,7 +139,7 @@ final class MigrateCommand extends Tool {
                     yield 0;
                 }
             };
-        } catch (ZooKeeperDataException | MigrationRefusedException e) {
+        } catch (ZooKeeperDataException | MigrationRefusedException | DataDirectoryException e) {
             throw new CommandFailure(FAILED, e);
         } catch (IOException e) {
             throw new CommandFailure(FAILED, CommandFailure.reason(e));

@@ -73,11 +73,20 @@ public final class LmdbEnv implements AutoCloseable {
         return openChecked(file, mapBytes);
     }
 
+    /** Creates an environment in an empty file, for one thread. It has no lock file and is never fsynced. */
+    public static LmdbEnv createTemporary(Path file, long mapBytes) {
+        return openChecked(file, mapBytes, EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOLOCK, EnvFlags.MDB_NOSYNC);
+    }
+
     private static LmdbEnv openChecked(Path file, long mapBytes) {
+        return openChecked(file, mapBytes, EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOTLS);
+    }
+
+    private static LmdbEnv openChecked(Path file, long mapBytes, EnvFlags... flags) {
         NativeLibrary.load(file.toAbsolutePath().getParent());
         try {
             Env<ByteBuffer> env = Env.create().setMapSize(mapBytes).setMaxDbs(TABLES_MAX).setMaxReaders(READERS_MAX)
-                    .open(file.toFile(), EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOTLS);
+                    .open(file.toFile(), flags);
             return new LmdbEnv(file, env, mapBytes);
         } catch (LmdbException e) {
             throw unusable(file, e);

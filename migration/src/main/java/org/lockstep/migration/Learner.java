@@ -20,6 +20,8 @@ import org.lockstep.zkfiles.SnapshotFile;
 import org.lockstep.zkfiles.ZooKeeperTree;
 import org.lockstep.zkfiles.io.JuteInput;
 import org.lockstep.zkfiles.io.Pace;
+import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.io.ScratchFile;
 import org.lockstep.zkfiles.io.ThrottledInput;
 
 /**
@@ -87,6 +89,9 @@ final class Learner implements Closeable {
             return learner;
         } catch (IOException | RuntimeException e) {
             learner.close();
+            if (learner.tree != null) {
+                learner.tree.close();
+            }
             throw e;
         }
     }
@@ -113,7 +118,7 @@ final class Learner implements Closeable {
     private void synchronize() throws IOException {
         QuorumPacket start = QuorumPacket.read(in);
         if (start.type() == QuorumPacket.SNAP) {
-            tree = new ZooKeeperTree();
+            tree = new ZooKeeperTree(ScratchFile.defaultDirectory(), Progress.silent());
             fuzzy = new Transactions(tree);
             SnapshotFile.readBody(in, tree);
             if (!SNAPSHOT_END.equals(in.readString())) {
@@ -204,7 +209,7 @@ final class Learner implements Closeable {
         }
     }
 
-    /** The tree as it was behind {@link #zxid}; null when only what was missing has come. Only to be asked once: it is large. */
+    /** The tree as it was behind {@link #zxid}; null when only what was missing has come. The caller closes it. */
     ZooKeeperTree takeTree() {
         ZooKeeperTree taken = tree;
         tree = null;

@@ -13,7 +13,6 @@ import org.lockstep.state.migration.Transactions;
 import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.state.tables.MigrationStatus.Phase;
 import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.Paths;
 import org.lockstep.zkfiles.Importer;
 import org.lockstep.zkfiles.TreeNode;
 import org.lockstep.zkfiles.ZooKeeperData;
@@ -88,7 +87,9 @@ final class LiveCopy implements Runnable {
                 truncations = 0;
                 ZooKeeperTree tree = joined.takeTree();
                 if (tree != null) {
-                    load(tree, joined);
+                    try (tree) {
+                        load(tree, joined);
+                    }
                 }
                 whole = true;
                 follow(joined, tree == null ? status.zxid() : joined.zxidOfTree());
@@ -181,8 +182,8 @@ final class LiveCopy implements Runnable {
         }
         link.call(requests.clear(copyId, CLEARED_AT_ONCE)); // the sessions
         new Loading(tree).run();
-        status = link.call(requests.loaded(copyId, from.zxidOfTree(), from.epoch(), tree.nodes.size()));
-        out.accept(String.format("Copied %d znodes and %d sessions in %.1f s, up to zxid %s", tree.nodes.size(),
+        status = link.call(requests.loaded(copyId, from.zxidOfTree(), from.epoch(), tree.nodes.count()));
+        out.accept(String.format("Copied %d znodes and %d sessions in %.1f s, up to zxid %s", tree.nodes.count(),
                 tree.sessions.size(),
                 (System.nanoTime() - begunNanos) / 1e9, ZooKeeperData.hex(status.zxid())));
     }
@@ -210,31 +211,21 @@ final class LiveCopy implements Runnable {
             });
             requests.startLoad(copyId, batch, sessions);
             started = true;
-            tree.nodes.forEach(this::add);
+            tree.nodes.walk(ZooKeeperTree.ROOT, this::add);
             if (started) {
                 send();
             }
         }
 
-        private void add(String path, TreeNode node) {
-            if (node.sent) {
-                return;
-            }
-            if (!path.equals(ZooKeeperTree.ROOT)) {
-                String parent = Paths.parentOf(path);
-                TreeNode above = tree.nodes.get(parent);
-                if (!above.sent) {
-                    add(parent, above); // it was made anew while the snapshot was written, and came to stand behind this one
-                }
-            }
-            node.sent = true;
+        private boolean add(String path, TreeNode node) {
             if (!started) {
                 requests.startLoad(copyId, batch, Map.of());
                 started = true;
             }
-            if (requests.add(path, node.toNode()) > BATCH_BYTES) {
+            if (requests.add(path, tree.nodes.load(node)) > BATCH_BYTES) {
                 send();
             }
+            return true;
         }
 
         private void send() {

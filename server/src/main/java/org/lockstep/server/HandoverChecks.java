@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DirectoryLock;
@@ -41,6 +42,10 @@ final class HandoverChecks {
             DirectoryFormat.refuseOthers(config.dataDir());
             try {
                 DirectoryFormat.read(config.dataDir().resolve(DirectoryFormat.NAME));
+                Optional<String> refusal = new LeftoverZooKeeperFiles(config).refusal();
+                if (refusal.isPresent()) {
+                    throw HandoverException.failed(refusal.get());
+                }
             } catch (IOException e) {
                 throw HandoverException.failed("dataDir " + config.dataDir() + " cannot be read: " + e);
             }

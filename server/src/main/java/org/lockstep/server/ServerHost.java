@@ -152,7 +152,7 @@ final class ServerHost implements Host, AutoCloseable {
     public Platform open(Closer closer) {
         metrics.removeMatching(MetricFilter.ALL);
         try {
-            ServerPlatform opened = new ServerPlatform(this, closer);
+            ServerPlatform opened = new ServerPlatform(this, closer, platform == null);
             platform = opened;
             return opened;
         } catch (StartException e) {

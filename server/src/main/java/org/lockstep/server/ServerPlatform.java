@@ -33,6 +33,7 @@ final class ServerPlatform implements Platform {
     private final ServerHost host;
     private final ServerConfig config;
     private final Closer closer;
+    private final boolean isFirstOpening;
     private final Credentials credentials;
     private final MainThread main;
     private final SecureRandom random = new SecureRandom();
@@ -42,10 +43,11 @@ final class ServerPlatform implements Platform {
     private boolean serving;
     private volatile boolean closing;
 
-    ServerPlatform(ServerHost host, Closer closer) throws StartException, ConfigException {
+    ServerPlatform(ServerHost host, Closer closer, boolean isFirstOpening) throws StartException, ConfigException {
         this.host = host;
         this.config = host.config();
         this.closer = closer;
+        this.isFirstOpening = isFirstOpening;
         if (!config.dataDirAutocreate() && !Files.isDirectory(config.dataDir())) {
             throw new StartException(
                     ExitCode.UNABLE_TO_ACCESS_DATADIR,
@@ -54,7 +56,7 @@ final class ServerPlatform implements Platform {
                     null);
         }
         credentials = new Credentials(config, host::ask, closer);
-        ZooKeeperTakeover.run(config);
+        ZooKeeperTakeover.run(config, isFirstOpening);
         main = closer.add(new MainThread(config, this::loopFailed));
     }
 
@@ -130,6 +132,9 @@ final class ServerPlatform implements Platform {
     public Storage openStorage(boolean hasPeers) {
         LmdbStorage opened = new LmdbStorage(host::config, hasPeers, metrics(), closer);
         storage = opened;
+        if (isFirstOpening) {
+            new LeftoverZooKeeperFiles(config).rememberAndWarn();
+        }
         return opened;
     }
 

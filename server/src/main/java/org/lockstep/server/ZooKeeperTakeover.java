@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.files.StorageOptions;
@@ -37,8 +38,15 @@ final class ZooKeeperTakeover {
         this.dataLogDir = config.dataLogDir();
     }
 
-    /** Makes the data directory of what ZooKeeper has left, if there is none and there is something. */
-    static void run(ServerConfig config) throws StartException {
+    /**
+     * Makes the data directory of what ZooKeeper has left, if there is none and there is something.
+     *
+     * @param isFirstOpening false if a running member reopens its data, which a change to version-2 must not prevent
+     */
+    static void run(ServerConfig config, boolean isFirstOpening) throws StartException {
+        if (!isFirstOpening && DataDirectory.exists(config.dataDir())) {
+            return;
+        }
         try {
             if (ZooKeeperData.isIn(config.dataDir(), config.dataLogDir())) {
                 // After a takeover, ZooKeeper's files in one directory alone would look damaged, or be imported again.
@@ -56,31 +64,37 @@ final class ZooKeeperTakeover {
     private void run() throws IOException, StartException {
         TakeoverNote note = TakeoverNote.read(dataDir);
         if (DataDirectory.exists(dataDir)) {
-            if (note != null) {
-                goOn(note);
-            }
+            goOn(note);
         } else if (config.ensemble().size() == 1) {
-            ZooKeeperData data = read();
-            int level = config.featureLevel().highest();
-            new TakeoverNote(newestFile(), null, level, false).write(dataDir);
-            importer(data, level).importAlone(dataDir, dataLogDir, config.serverId(), random);
-            tell(data);
+            try (ZooKeeperData data = read()) {
+                checkDigest(data);
+                int level = config.featureLevel().highest();
+                new TakeoverNote(newestFile(), null, level, false).write(dataDir);
+                importer(data, level).importAlone(dataDir, dataLogDir, config.serverId(), random);
+                tell(data);
+            }
         } else if (note != null && note.done() || config.ensemble().isObserver()) {
             DataDirectory.found(dataDir, dataLogDir, StorageOptions.DEFAULT, Founding.joining(UUID.randomUUID()));
             LOG.info("This server starts with an empty data directory and copies the data from the other servers");
+            if (note != null && newestFile() != note.newestFile()) {
+                LOG.warn("version-2 has changed since the takeover, and is ignored. To start the ensemble from it, stop all servers and move "
+                        + "lockstep-3 and {} away on each", TakeoverNote.FILE);
+            }
         } else {
-            together(note);
+            try (ZooKeeperData data = read()) {
+                checkDigest(data);
+                together(note, data);
+            }
         }
     }
 
     /** A later start: neither history may be lost in silence, if there are two by now. */
     private void goOn(TakeoverNote note) throws IOException, StartException {
-        if (newestFile() > note.newestFile()) {
-            throw new StartException(ExitCode.UNABLE_TO_ACCESS_DATADIR, "ZooKeeper has run in " + dataDir + " since its data was "
-                    + "taken over: to take over its current data, move lockstep-3 and " + TakeoverNote.FILE
-                    + " away on all servers; to continue without it, move version-2 away", null);
+        Optional<String> refusal = new LeftoverZooKeeperFiles(config).refusal();
+        if (refusal.isPresent()) {
+            throw new StartException(ExitCode.UNABLE_TO_ACCESS_DATADIR, refusal.get(), null);
         }
-        if (!note.done()) {
+        if (note != null && !note.done()) {
             note.asDone().write(dataDir);
         }
     }
@@ -91,17 +105,19 @@ final class ZooKeeperTakeover {
 
     private ZooKeeperData read() {
         ZooKeeperData.requireStopped(dataDir, dataLogDir);
-        ZooKeeperData data = ZooKeeperData.read(dataDir, dataLogDir, config.trustsEmptySnapshot(), Progress.lines(LOG::info));
+        return ZooKeeperData.read(dataDir, dataLogDir, config.trustsEmptySnapshot(), dataDir, Progress.lines(LOG::info));
+    }
+
+    private static void checkDigest(ZooKeeperData data) {
         // ZooKeeper itself would start all the same, with the same tree.
         if (data.hasDigest() && !data.isDigestEqual()) {
             LOG.warn("The digest of ZooKeeper's data tree does not match the digest that ZooKeeper recorded: its "
                     + "servers may have diverged");
         }
-        return data;
     }
 
     private Importer importer(ZooKeeperData data, int featureLevel) {
-        return new Importer(data, config.sharedSettings().withFeatureLevel(featureLevel), Progress.lines(LOG::info));
+        return new Importer(data, config.sharedSettings().withFeatureLevel(featureLevel));
     }
 
     private static void tell(ZooKeeperData data) {
@@ -110,10 +126,9 @@ final class ZooKeeperTakeover {
     }
 
     /** With the other voters of the ensemble, all of which begin here. */
-    private void together(TakeoverNote note) throws IOException, StartException {
+    private void together(TakeoverNote note, ZooKeeperData data) throws IOException, StartException {
         EnsembleConfig ensemble = config.ensemble();
         int self = ensemble.myId();
-        ZooKeeperData data = read();
         Legacy own = new Legacy(self, data.currentEpoch(), data.lastZxid(), data.epoch(), random.nextLong());
         Legacy noted = note == null || note.servers() == null ? null : note.servers().byServer().get(self);
         long newestFile = newestFile();

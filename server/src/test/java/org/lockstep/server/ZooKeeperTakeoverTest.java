@@ -10,6 +10,8 @@ import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.zkfiles.Exporter;
@@ -52,6 +54,54 @@ class ZooKeeperTakeoverTest {
         assertTrue(why.getMessage().startsWith("ZooKeeper has run in " + dataDir + " since"), why.getMessage());
         Files.delete(newer);
         start(dataDir).close();
+    }
+
+    private static void assertRefusesAndNamesTheRestoreCommand(Path dataDir) {
+        StartException why = assertThrows(StartException.class, () -> start(dataDir));
+        assertEquals(ExitCode.UNABLE_TO_ACCESS_DATADIR, why.exitCode());
+        assertTrue(why.getMessage().contains("run lockstep restore SNAPSHOT NEW_DATADIR"), why.getMessage());
+    }
+
+    /** The saved snapshot is an older one, the very one that was taken over, or a later one. */
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 1})
+    void aSnapshotInAnEmptiedVersion2IsNotIgnored(int zxidChange) throws Exception {
+        start(dataDir).close();
+        Path saved = Files.move(dataDir.resolve("version-2"), directory.resolve("saved"));
+        Path copy = Files.createDirectory(dataDir.resolve("version-2")).resolve("snapshot." + Long.toHexString(zxid + zxidChange));
+        Files.copy(saved.resolve("snapshot." + Long.toHexString(zxid)), copy);
+        assertRefusesAndNamesTheRestoreCommand(dataDir);
+        Files.delete(copy);
+        start(dataDir).close();
+    }
+
+    @Test
+    void aSnapshotIsNotIgnoredWhereZooKeeperNeverRan() throws Exception {
+        Path source = directory.resolve("source");
+        Files.move(dataDir.resolve("version-2"), source.resolve("version-2"));
+        assertRefusesAndNamesTheRestoreCommand(source);
+    }
+
+    @Test
+    void aPurgeOfOlderFilesOrAnExportInPlaceIsNoRestore() throws Exception {
+        Path older = Files.createFile(dataDir.resolve("version-2/snapshot.1"));
+        start(dataDir).close();
+        Files.delete(older);
+        start(dataDir).close();
+        Path source = directory.resolve("source");
+        Exporter.write(source, source, source, Progress.silent());
+        start(source).close();
+    }
+
+    @Test
+    void aTakeoverByAnEarlierReleaseIsCheckedAgainstItsNote() throws Exception {
+        Path record = dataDir.resolve("lockstep-3/ZOOKEEPER-FILES");
+        start(dataDir).close();
+        Files.delete(record);
+        start(dataDir).close();
+        Files.delete(record);
+        Files.move(dataDir.resolve("version-2/snapshot." + Long.toHexString(zxid)), dataDir.resolve("version-2/snapshot.1"));
+        assertRefusesAndNamesTheRestoreCommand(dataDir);
     }
 
     @Test

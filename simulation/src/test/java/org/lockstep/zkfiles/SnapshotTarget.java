@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.lockstep.fuzz.Target;
+import org.lockstep.fuzz.Trial;
 import org.lockstep.state.Node;
 import org.lockstep.zkfiles.io.JuteInput;
 import org.lockstep.zkfiles.io.Progress;
@@ -15,7 +16,17 @@ import org.lockstep.zkfiles.io.Progress;
  * found by trying.
  */
 public final class SnapshotTarget implements Target {
-    private static final long HEAP_BYTES = 64 << 20;
+    private static final SnapshotFile.Sink DISCARD = new SnapshotFile.Sink() {
+        @Override
+        public void session(long id, int timeoutMillis) {
+            // isBody covers what a tree does with it
+        }
+
+        @Override
+        public void node(String path, TreeNode node, byte[] data) {
+            // likewise
+        }
+    };
 
     /** The tree that was read, for who writes it down again. */
     private record Written(ZooKeeperTree tree) implements WholeTree {
@@ -31,7 +42,7 @@ public final class SnapshotTarget implements Target {
 
         @Override
         public void forEachNode(BiConsumer<String, Node> visitor) {
-            tree.nodes.forEach((path, node) -> visitor.accept(path, node.toNode()));
+            tree.nodes.forEach((path, node) -> visitor.accept(path, tree.nodes.load(node)));
         }
     }
 
@@ -40,13 +51,17 @@ public final class SnapshotTarget implements Target {
         return isWhole(input) || isBody(input);
     }
 
+    private static ZooKeeperTree newTree() {
+        return new ZooKeeperTree(Trial.directory(), Progress.silent());
+    }
+
     private static boolean isWhole(byte[] input) {
         try {
-            SnapshotFile.read(new ByteArrayInputStream(input), new ZooKeeperTree(HEAP_BYTES));
+            SnapshotFile.read(new ByteArrayInputStream(input), DISCARD);
             return true;
         } catch (IOException e) {
             try {
-                SnapshotFile.read(new SnappyInput(new ByteArrayInputStream(input)), new ZooKeeperTree(HEAP_BYTES));
+                SnapshotFile.read(new SnappyInput(new ByteArrayInputStream(input)), DISCARD);
                 return true;
             } catch (IOException otherwise) {
                 return false;
@@ -55,21 +70,27 @@ public final class SnapshotTarget implements Target {
     }
 
     private static boolean isBody(byte[] input) throws IOException {
-        ZooKeeperTree tree = new ZooKeeperTree(HEAP_BYTES);
-        try (JuteInput in = new JuteInput(new ByteArrayInputStream(input))) {
-            SnapshotFile.readBody(in, tree);
-            tree.finish();
-        } catch (IOException | ZooKeeperDataException e) {
-            return false;
+        try (ZooKeeperTree tree = newTree()) {
+            try (JuteInput in = new JuteInput(new ByteArrayInputStream(input))) {
+                SnapshotFile.readBody(in, tree);
+                tree.finish();
+            } catch (IOException | ZooKeeperDataException e) {
+                return false;
+            }
+            tree.dropOwnerless(1);
+            requireSameWhenWritten(tree);
+            return true;
         }
-        tree.dropOwnerless(1);
+    }
+
+    private static void requireSameWhenWritten(ZooKeeperTree tree) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new SnapshotWriter(new Written(tree)).write(out, Progress.lines(line -> { }));
-        ZooKeeperTree again = new ZooKeeperTree(HEAP_BYTES);
-        SnapshotFile.read(new ByteArrayInputStream(out.toByteArray()), again);
-        if (again.digest() != tree.digest() || !again.sessions.equals(tree.sessions)) {
-            throw new AssertionError("a tree changes when it is written and read again");
+        new SnapshotWriter(new Written(tree)).write(out, Progress.silent());
+        try (ZooKeeperTree again = newTree()) {
+            SnapshotFile.read(new ByteArrayInputStream(out.toByteArray()), again);
+            if (again.digest() != tree.digest() || !again.sessions.equals(tree.sessions)) {
+                throw new AssertionError("a tree changes when it is written and read again");
+            }
         }
-        return true;
     }
 }

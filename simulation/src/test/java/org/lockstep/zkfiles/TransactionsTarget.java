@@ -52,9 +52,8 @@ public final class TransactionsTarget implements Target {
         }
         follow(transactions);
         Files.createDirectories(directory);
-        try {
-            write(transactions);
-            ZooKeeperData data = ZooKeeperData.read(directory, directory, Progress.lines(line -> { }));
+        write(transactions);
+        try (ZooKeeperData data = ZooKeeperData.read(directory, directory, false, directory, Progress.silent())) {
             data.tree().dropOwnerless(data.lastZxid());
             return true;
         } catch (ZooKeeperDataException e) {

@@ -1,13 +1,9 @@
 package org.lockstep.store;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.Checkpoint;
@@ -25,8 +21,6 @@ import org.lockstep.store.common.StateLoader;
  */
 @NullMarked
 public final class StateBuild implements AutoCloseable {
-    private static final int PROGRESS_NODES = 1 << 16;
-
     private final StateLoader loader;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
@@ -37,58 +31,10 @@ public final class StateBuild implements AutoCloseable {
         records = new NodeRecords(directory);
     }
 
-    /**
-     * Writes every node of a tree.
-     *
-     * @param tree by path; quickest where children stand together
-     * @param toNode makes the node to be written of what {@code tree} holds
-     * @param progress told now and then how many were written since the last time
-     */
-    public <T> void writeNodes(Map<String, T> tree, Function<T, Node> toNode, LongConsumer progress) {
-        List<Map.Entry<String, T>> order = inOrderOfKeys(tree);
-        for (int from = 0; from < order.size(); from += PROGRESS_NODES) {
-            List<Map.Entry<String, T>> part = order.subList(from, Math.min(order.size(), from + PROGRESS_NODES));
-            for (Map.Entry<String, T> entry : part) {
-                byte[] key = keyOf(entry.getKey());
-                loader.add(EntrySink.ZNODES, key, records.encode(keys, toNode.apply(entry.getValue()), null));
-            }
-            progress.accept(part.size());
-        }
-    }
-
-    private byte[] keyOf(String path) {
-        return Arrays.copyOf(keys.set(path).bytes(), keys.length());
-    }
-
-    /**
-     * Keys are led by the parent's hash, but for the root's: parents are sorted by it, then each one's children among
-     * themselves.
-     */
-    private <T> List<Map.Entry<String, T>> inOrderOfKeys(Map<String, T> tree) {
-        List<Map.Entry<String, T>> order = new ArrayList<>(tree.size());
-        Map<byte[], List<Map.Entry<String, T>>> byParent = new TreeMap<>(Arrays::compareUnsigned);
-        String parent = null;
-        List<Map.Entry<String, T>> siblings = new ArrayList<>();
-        for (Map.Entry<String, T> entry : tree.entrySet()) {
-            String path = entry.getKey();
-            int end = path.lastIndexOf('/');
-            if (path.length() == 1) {
-                order.add(entry);
-                continue;
-            }
-            if (parent == null || end != parent.length() || !path.startsWith(parent)) {
-                parent = path.substring(0, end);
-                byte[] hash = Arrays.copyOf(keys.set(path).bytes(), NodeKeys.HASH_BYTES);
-                siblings = byParent.computeIfAbsent(hash, key -> new ArrayList<>());
-            }
-            siblings.add(entry);
-        }
-        byParent.values().forEach(each -> {
-            Map<byte[], Map.Entry<String, T>> byKey = new TreeMap<>(Arrays::compareUnsigned);
-            each.forEach(entry -> byKey.put(keyOf(entry.getKey()), entry));
-            order.addAll(byKey.values());
-        });
-        return order;
+    /** Writes one znode. They must come in the order of their {@link NodeKeys}. */
+    public void add(String path, Node node) {
+        byte[] key = Arrays.copyOf(keys.set(path).bytes(), keys.length());
+        loader.add(EntrySink.ZNODES, key, records.encode(keys, node, null));
     }
 
     /** Writes {@code rest}, the small tables of the tree, and with it the mark that the whole state stands for. */

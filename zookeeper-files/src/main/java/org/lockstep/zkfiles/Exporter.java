@@ -48,6 +48,15 @@ public final class Exporter {
      */
     public static Result write(Path dataDir, Path dataLogDir, Path target, Supplier<Survivor.Settings> settings, Progress progress)
             throws IOException {
+        Result result = export(dataDir, dataLogDir, target, settings, progress);
+        if (Files.isSameFile(target, dataDir)) { // or the server would take the export for an attempt to restore
+            new ZooKeeperFilesRecord(dataDir, dataLogDir).update();
+        }
+        return result;
+    }
+
+    private static Result export(Path dataDir, Path dataLogDir, Path target, Supplier<Survivor.Settings> settings, Progress progress)
+            throws IOException {
         if (!DataDirectory.exists(dataDir)) {
             throw new ZooKeeperDataException(dataDir + " contains no Lockstep data; use the dataDir from the server's zoo.cfg");
         }
@@ -90,17 +99,23 @@ public final class Exporter {
         }
     }
 
+    /** Writes {@code tree} to {@code file}, and returns the number of znodes. */
+    public static long writeSnapshot(StoredTree tree, Path file, Progress progress) throws IOException {
+        progress.begin("reading znodes", tree.nodeCount());
+        SnapshotWriter writer = new SnapshotWriter(tree, progress);
+        progress.begin("writing the snapshot", tree.nodeCount() * writer.passes());
+        try (OutputStream out = Files.newOutputStream(file)) {
+            return writer.write(out, progress);
+        }
+    }
+
     private static Result write(StoredTree tree, Path target, Findings replayed, Progress progress) throws IOException {
         Path directory = Files.createDirectories(target.resolve("version-2"));
         long zxid = tree.lastZxid();
         Path file = directory.resolve("snapshot." + Long.toHexString(zxid));
         Path draft = directory.resolve("export.new");
         Files.deleteIfExists(draft);
-        progress.begin("writing " + file, tree.nodeCount());
-        long count;
-        try (OutputStream out = Files.newOutputStream(draft)) {
-            count = new SnapshotWriter(tree).write(out, progress);
-        }
+        long count = writeSnapshot(tree, draft, progress);
         // ZooKeeper refuses to start when the epochs are behind its data.
         String epoch = Long.toString(zxid >>> Integer.SIZE);
         Files.writeString(directory.resolve("acceptedEpoch"), epoch);

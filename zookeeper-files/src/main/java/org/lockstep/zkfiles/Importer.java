@@ -16,13 +16,13 @@ import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Founding;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.AclList;
+import org.lockstep.state.Node;
 import org.lockstep.state.migration.WholeState;
 import org.lockstep.store.StateBuild;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.Paths;
 import org.lockstep.wire.Perms;
-import org.lockstep.zkfiles.io.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,15 +40,13 @@ public final class Importer {
 
     private final ZooKeeperData data;
     private final SharedSettings settings;
-    private final Progress progress;
     private int ownerless;
     private long epoch;
 
     /** @param settings those of the first view; their feature level decides the format of the files */
-    public Importer(ZooKeeperData data, SharedSettings settings, Progress progress) {
+    public Importer(ZooKeeperData data, SharedSettings settings) {
         this.data = data;
         this.settings = settings;
-        this.progress = progress;
         this.epoch = data.epoch();
     }
 
@@ -56,6 +54,11 @@ public final class Importer {
     public Importer above(long otherEpoch) {
         epoch = Math.max(epoch, otherEpoch);
         return this;
+    }
+
+    /** Whether there are views left above this epoch. */
+    public static boolean canImport(long epoch) {
+        return epoch + 1 < ViewRecord.VIEW_ID_MAX;
     }
 
     /** Into a directory for a server alone. */
@@ -73,7 +76,7 @@ public final class Importer {
      * @throws ZooKeeperDataException when what was written is not what was read
      */
     public void importInto(Path dataDir, Path dataLogDir, MemberId self, List<Voter> voters, UUID ensembleId) {
-        if (epoch + 1 >= ViewRecord.VIEW_ID_MAX) {
+        if (!canImport(epoch)) {
             throw new ZooKeeperDataException("the data has epoch " + epoch + ", which is too high to import; copy the znodes"
                     + " with a client instead");
         }
@@ -97,13 +100,15 @@ public final class Importer {
         WholeState rest = new WholeState(Math.max(data.lastZxid(), epoch << Integer.SIZE),
                 Positions.toMark(Founding.place(view)));
         tree.sessions.forEach(rest::addSession);
-        progress.begin("writing znodes", tree.nodes.size());
-        build.writeNodes(tree.nodes, TreeNode::toNode, progress::add);
-        tree.nodes.forEach((path, node) -> rest.addNode(path, node.toNode()));
+        tree.forEach("writing znodes", (path, stored) -> {
+            Node node = tree.nodes.load(stored);
+            build.add(path, node);
+            rest.addNode(path, node);
+        });
         build.finish(rest);
         long written = build.verify();
-        if (written != tree.nodes.size()) {
-            throw new ZooKeeperDataException(tree.nodes.size() + " znodes were imported, but " + written + " were read back; check the disk");
+        if (written != tree.nodes.count()) {
+            throw new ZooKeeperDataException(tree.nodes.count() + " znodes were imported, but " + written + " were read back; check the disk");
         }
     }
 
@@ -112,40 +117,42 @@ public final class Importer {
         complete(tree, "/zookeeper", AclList.OPEN, 0);
         complete(tree, "/zookeeper/quota", AclList.OPEN, 0);
         complete(tree, CONFIG, AclList.of(List.of(new Acl(Perms.READ, new Id("world", "anyone")))), -1);
-        tree.nodes.get(CONFIG).data = NO_DATA;
+        tree.change(CONFIG, node -> tree.nodes.setData(node, NO_DATA));
     }
 
     private static void complete(ZooKeeperTree tree, String path, AclList acl, int aversion) {
-        if (!tree.nodes.containsKey(path)) {
-            TreeNode made = TreeNode.created(0, 0, 0, acl, NO_DATA);
+        if (tree.nodes.get(path) == null) {
+            TreeNode made = TreeNode.created(0, 0, 0, tree.nodes.numberOf(acl));
             made.aversion = aversion;
-            tree.nodes.put(path, made);
-            tree.nodes.get(Paths.parentOf(path)).childCount++;
+            tree.node(path, made, NO_DATA);
+            tree.change(Paths.parentOf(path), parent -> parent.childCount++);
         }
     }
 
     /** ZooKeeper counts anew what is below a quota whenever it starts: what its files say need not be true. */
     public static void countQuotas(ZooKeeperTree tree) {
         Map<String, long[]> sums = new HashMap<>();
-        for (String path : tree.nodes.keySet()) {
+        tree.nodes.walk("/zookeeper/quota", (path, node) -> {
             String quotaPath = WholeState.quotaPathOf(path);
-            if (quotaPath != null && tree.nodes.containsKey(WholeState.statisticsPathOf(quotaPath))) {
+            if (quotaPath != null && tree.nodes.get(WholeState.statisticsPathOf(quotaPath)) != null) {
                 sums.put(quotaPath, new long[2]);
             }
-        }
+            return true;
+        });
         if (sums.isEmpty()) {
             return;
         }
-        tree.nodes.forEach((path, node) -> {
+        tree.forEach("counting quotas", (path, node) -> {
             for (int end = path.length(); end > 0; end = path.lastIndexOf('/', end - 1)) {
                 long[] sum = sums.get(path.substring(0, end));
                 if (sum != null) {
                     sum[0]++;
-                    sum[1] += node.data == null ? 0 : node.data.length;
+                    sum[1] += Math.max(0, node.dataLength);
                 }
             }
         });
-        sums.forEach((path, sum) -> tree.nodes.get(WholeState.statisticsPathOf(path)).data = WholeState.statistics(sum[0], sum[1]));
+        sums.forEach((path, sum) -> tree.change(WholeState.statisticsPathOf(path),
+                node -> tree.nodes.setData(node, WholeState.statistics(sum[0], sum[1]))));
     }
 
     /** How many ephemeral nodes were left out, since their sessions are unknown. */

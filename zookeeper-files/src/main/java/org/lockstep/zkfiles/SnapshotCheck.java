@@ -3,7 +3,9 @@ package org.lockstep.zkfiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
+import org.lockstep.state.AclList;
 import org.lockstep.state.migration.TreeDigest;
 import org.lockstep.state.tree.NodeDigest;
 
@@ -15,8 +17,7 @@ import org.lockstep.state.tree.NodeDigest;
 public record SnapshotCheck(long zxid, long nodeCount, long sessionCount) {
     /** @throws IOException when it cannot be read, is not whole, or is not of one moment; the message does not name the file */
     public static SnapshotCheck of(Path file, LongConsumer progress) throws IOException {
-        Sums sums = new Sums();
-        return sums.compare(SnapshotFile.read(file, sums, progress));
+        return of(SnapshotFile.open(file, progress));
     }
 
     /** As above, of a stream up to its end. */
@@ -25,7 +26,63 @@ public record SnapshotCheck(long zxid, long nodeCount, long sessionCount) {
         return sums.compare(SnapshotFile.read(in, sums));
     }
 
-    private static final class Sums implements SnapshotFile.Sink {
+    /**
+     * Also loads the {@code wanted} znodes into {@code tree}, and checks that they form one: a server that imported the snapshot
+     * would have them all.
+     */
+    public static SnapshotCheck load(InputStream in, ZooKeeperTree tree, BiPredicate<String, TreeNode> wanted) throws IOException {
+        Loading loading = new Loading(tree, wanted);
+        SnapshotCheck found = loading.compare(SnapshotFile.read(in, loading));
+        try {
+            tree.finish();
+        } catch (ZooKeeperDataException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        long lost = loading.lostCount();
+        if (lost != 0) {
+            throw new IOException(lost + " znodes of the snapshot have no parent, or appear twice");
+        }
+        return found;
+    }
+
+    /** Passes a snapshot on to a tree, and sums it up on the way. */
+    static final class Loading extends Sums {
+        private final ZooKeeperTree tree;
+        private final BiPredicate<String, TreeNode> wanted;
+        private long loadedCount;
+
+        Loading(ZooKeeperTree tree, BiPredicate<String, TreeNode> wanted) {
+            this.tree = tree;
+            this.wanted = wanted;
+        }
+
+        /** How many znodes the tree has dropped. */
+        long lostCount() {
+            return loadedCount - tree.nodes.count();
+        }
+
+        @Override
+        public void session(long id, int timeoutMillis) {
+            super.session(id, timeoutMillis);
+            tree.session(id, timeoutMillis);
+        }
+
+        @Override
+        public void acl(long number, AclList acl) {
+            tree.acl(number, acl);
+        }
+
+        @Override
+        public void node(String path, TreeNode node, byte[] data) {
+            super.node(path, node, data);
+            if (wanted.test(path, node)) {
+                tree.node(path, node, data);
+                loadedCount++;
+            }
+        }
+    }
+
+    static class Sums implements SnapshotFile.Sink {
         private final NodeDigest digest = new NodeDigest();
         private long sum;
         private long nodeCount;
@@ -37,9 +94,13 @@ public record SnapshotCheck(long zxid, long nodeCount, long sessionCount) {
         }
 
         @Override
-        public void node(String path, TreeNode node) {
+        public void node(String path, TreeNode node, byte[] data) {
             nodeCount++;
-            sum += digest.of(path.equals(ZooKeeperTree.ROOT) ? "" : path, node.toNode());
+            sum += ZooKeeperTree.digestOf(digest, path, node, data);
+        }
+
+        long digest() {
+            return sum;
         }
 
         /** ZooKeeper writes its own snapshots while changes go on: without its logs, such a tree is of no moment at all. */

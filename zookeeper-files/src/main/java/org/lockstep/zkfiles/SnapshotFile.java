@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
 import org.lockstep.state.AclList;
@@ -30,7 +28,10 @@ public final class SnapshotFile {
     public interface Sink {
         void session(long id, int timeoutMillis);
 
-        void node(String path, TreeNode node);
+        /** An ACL that znodes refer to by its number. */
+        default void acl(long number, AclList acl) {}
+
+        void node(String path, TreeNode node, byte[] data);
     }
 
     private final Sink sink;
@@ -62,7 +63,8 @@ public final class SnapshotFile {
         return snapshot.digest;
     }
 
-    private static InputStream open(Path file, LongConsumer progress) throws IOException {
+    /** Opens a snapshot, and decompresses it if its name says so. */
+    public static InputStream open(Path file, LongConsumer progress) throws IOException {
         InputStream in = new CountedInput(Files.newInputStream(file), progress);
         String name = file.getFileName().toString();
         if (name.endsWith(".gz")) {
@@ -92,22 +94,20 @@ public final class SnapshotFile {
         for (int left = in.readCount(); left > 0; left--) {
             sink.session(in.readLong(), in.readInt());
         }
-        Map<Long, AclList> acls = new HashMap<>();
-        acls.put(OPEN_ACL, AclList.OPEN);
-        for (int left = in.readCount(); left > 0; left--) {
-            acls.put(in.readLong(), AclList.of(in.readAcls()));
+        for (int left = in.readInt(); left > 0; left--) { // there may be one for each znode
+            sink.acl(in.readLong(), AclList.of(in.readAcls()));
         }
-        readNodes(in, sink, acls);
+        readNodes(in, sink);
     }
 
-    private static void readNodes(JuteInput in, Sink sink, Map<Long, AclList> acls) throws IOException {
+    private static void readNodes(JuteInput in, Sink sink) throws IOException {
         for (String path = in.readString(); !ZooKeeperTree.ROOT.equals(path); path = in.readString()) {
             if (path == null || !path.isEmpty() && path.charAt(0) != '/') {
                 throw new IOException("invalid znode path " + path);
             }
             TreeNode node = new TreeNode();
-            node.data = in.readBuffer();
-            node.acl = acls.get(in.readLong());
+            byte[] data = in.readBuffer();
+            node.aclNumber = in.readLong();
             node.czxid = in.readLong();
             node.mzxid = in.readLong();
             node.ctimeMillis = in.readLong();
@@ -117,7 +117,7 @@ public final class SnapshotFile {
             node.aversion = in.readInt();
             node.owner = in.readLong();
             node.pzxid = in.readLong();
-            sink.node(path.isEmpty() ? ZooKeeperTree.ROOT : path, node);
+            sink.node(path.isEmpty() ? ZooKeeperTree.ROOT : path, node, data);
         }
     }
 

@@ -1,6 +1,8 @@
 package org.lockstep.zkfiles;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -12,6 +14,10 @@ import org.lockstep.store.common.StateSnapshot;
 public final class StoredTree implements WholeTree, AutoCloseable {
     /** The server's own reads wait while a part is read: some hundred nodes, a tenth of a millisecond. */
     private static final int PART_BYTES = 32 << 10;
+    /** With this many parents waiting, children are read one at a time, so that each level of the tree adds only two more. */
+    private static final int WAITING_MAX = 50_000;
+    /** A part has the full path of each child, so it shrinks as paths grow beyond this. */
+    private static final int USUAL_PATH_CHARS = 256;
 
     private final StateSnapshot state;
     private final long lastZxid;
@@ -28,7 +34,7 @@ public final class StoredTree implements WholeTree, AutoCloseable {
         return lastZxid;
     }
 
-    long nodeCount() {
+    public long nodeCount() {
         return StateTables.nodeCount(state);
     }
 
@@ -40,25 +46,39 @@ public final class StoredTree implements WholeTree, AutoCloseable {
     @Override
     public void forEachNode(BiConsumer<String, Node> visitor) {
         visitor.accept(ZooKeeperTree.ROOT, state.find(ZooKeeperTree.ROOT));
-        List<String> parents = new ArrayList<>(List.of(ZooKeeperTree.ROOT));
-        while (!parents.isEmpty()) {
-            String parent = parents.remove(parents.size() - 1);
+        StringBuilder path = new StringBuilder();
+        Deque<Listing> waiting = new ArrayDeque<>(List.of(new Listing(0, "", null, -1)));
+        while (!waiting.isEmpty()) {
+            Listing next = waiting.pop();
+            path.setLength(next.prefixLength());
+            String prefix = path.append(next.name()).append('/').toString();
+            String parent = prefix.length() == 1 ? prefix : prefix.substring(0, prefix.length() - 1);
+            int partBytes = waiting.size() >= WAITING_MAX ? 1 : 1 + PART_BYTES / (1 + prefix.length() / USUAL_PATH_CHARS);
+            Map<String, Node> part = state.children(parent, next.after() == null ? null : prefix + next.after(), partBytes);
+            List<Listing> parents = new ArrayList<>();
             String last = null;
-            for (Map<String, Node> part = read(parent, null); !part.isEmpty(); part = read(parent, last)) {
-                for (Map.Entry<String, Node> child : part.entrySet()) {
-                    last = child.getKey();
-                    visitor.accept(last, child.getValue());
-                    if (child.getValue().childCount > 0) {
-                        parents.add(last);
-                    }
+            for (Map.Entry<String, Node> child : part.entrySet()) {
+                last = child.getKey();
+                visitor.accept(last, child.getValue());
+                if (child.getValue().childCount > 0) {
+                    parents.add(new Listing(prefix.length(), last.substring(prefix.length()), null, child.getValue().childCount));
                 }
             }
+            if (last != null && part.size() != next.childCount()) {
+                waiting.push(new Listing(next.prefixLength(), next.name(), last.substring(prefix.length()), -1));
+            }
+            parents.forEach(waiting::push);
         }
     }
 
-    private Map<String, Node> read(String parent, String after) {
-        return state.children(parent, after, PART_BYTES);
-    }
+    /**
+     * Children that are still to be visited. The walk is depth first, so the current path begins with that of their grandparent.
+     *
+     * @param name of their parent, which follows the first {@code prefixLength} characters of the current path
+     * @param after the name of the last child that was visited, or null
+     * @param childCount how many are left; -1 if that is not known
+     */
+    private record Listing(int prefixLength, String name, String after, int childCount) {}
 
     @Override
     public void close() {

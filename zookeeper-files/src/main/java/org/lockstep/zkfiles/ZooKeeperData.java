@@ -10,25 +10,29 @@ import org.lockstep.state.migration.Transactions;
 import org.lockstep.state.migration.TreeDigest;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.io.ScratchFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The state in which a server of ZooKeeper has stopped: its newest whole snapshot, and the transactions of its logs behind that. */
-public final class ZooKeeperData {
+public final class ZooKeeperData implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperData.class);
     private static final long COUNTER_MASK = 0xffff_ffffL;
 
     private final ZooKeeperFiles files;
+    private final Path scratch;
     private final Progress progress;
     private ZooKeeperTree tree;
     private Path snapshot;
+    private SnapshotCheck.Loading loaded;
     private TreeDigest digest;
     private long lastZxid;
     private long transactionCount;
     private boolean torn;
 
-    private ZooKeeperData(ZooKeeperFiles files, Progress progress) {
+    private ZooKeeperData(ZooKeeperFiles files, Path scratch, Progress progress) {
         this.files = files;
+        this.scratch = scratch;
         this.progress = progress;
     }
 
@@ -62,35 +66,56 @@ public final class ZooKeeperData {
     }
 
     /**
-     * Reads everything that is there; nothing is written.
+     * Reads everything that is there into temporary files in {@code java.io.tmpdir}, which last until {@link #close}.
      *
      * @param dataLogDir where the logs are; may be {@code dataDir}
      * @throws ZooKeeperDataException when there is nothing, or something is damaged
      */
     public static ZooKeeperData read(Path dataDir, Path dataLogDir, Progress progress) {
-        return read(dataDir, dataLogDir, false, progress);
+        return read(dataDir, dataLogDir, false, ScratchFile.defaultDirectory(), progress);
     }
 
-    /** @param trustEmpty {@code snapshot.trust.empty}: without a snapshot, the epochs before the first log had no transactions */
-    public static ZooKeeperData read(Path dataDir, Path dataLogDir, boolean trustEmpty, Progress progress) {
+    /**
+     * @param trustEmpty {@code snapshot.trust.empty}: without a snapshot, the epochs before the first log had no transactions
+     * @param scratch the directory for the temporary files
+     */
+    public static ZooKeeperData read(Path dataDir, Path dataLogDir, boolean trustEmpty, Path scratch, Progress progress) {
         ZooKeeperFiles files = ZooKeeperFiles.in(dataDir, dataLogDir);
         if (files.isEmpty()) {
             throw new ZooKeeperDataException(dataDir + " contains no ZooKeeper snapshots or transaction logs in version-2; use"
                     + " the dataDir from ZooKeeper's zoo.cfg");
         }
-        ZooKeeperData data = new ZooKeeperData(files, progress);
-        data.loadSnapshot(trustEmpty);
-        data.replay();
-        data.tree.finish();
-        return data;
+        ZooKeeperData data = new ZooKeeperData(files, scratch, progress);
+        try {
+            data.loadSnapshot(trustEmpty);
+            data.replay();
+            data.tree.finish();
+            return data;
+        } catch (RuntimeException e) {
+            data.close();
+            throw e;
+        }
+    }
+
+    private void startNewTree() {
+        close();
+        tree = new ZooKeeperTree(scratch, progress);
+    }
+
+    @Override
+    public void close() {
+        if (tree != null) {
+            tree.close();
+        }
     }
 
     private void loadSnapshot(boolean trustEmpty) {
         for (ZooKeeperFiles.Named each : files.snapshots()) {
             try {
                 progress.begin("reading " + each.file().getFileName(), Files.size(each.file()));
-                tree = new ZooKeeperTree();
-                digest = SnapshotFile.read(each.file(), tree, progress::add);
+                startNewTree();
+                loaded = new SnapshotCheck.Loading(tree, (path, node) -> true);
+                digest = SnapshotFile.read(each.file(), loaded, progress::add);
                 snapshot = each.file();
                 lastZxid = each.zxid();
                 return;
@@ -99,7 +124,8 @@ public final class ZooKeeperData {
             }
         }
         requireLogsFromTheStart(trustEmpty);
-        tree = ZooKeeperTree.fresh();
+        startNewTree();
+        tree.plant();
     }
 
     /** Version 3.4 writes no snapshot before its logs are long enough for one. */
@@ -202,8 +228,8 @@ public final class ZooKeeperData {
         return Math.max(files.currentEpoch(), lastZxid >>> Integer.SIZE);
     }
 
-    public int nodeCount() {
-        return tree.nodes.size();
+    public long nodeCount() {
+        return tree.nodes.count();
     }
 
     public int sessionCount() {
@@ -217,7 +243,8 @@ public final class ZooKeeperData {
 
     /** Whether the tree has the digest that ZooKeeper has written down; only to be asked if it {@linkplain #hasDigest has} one. */
     public boolean isDigestEqual() {
-        return tree.digest() == digest.value();
+        boolean isAsLoaded = transactionCount == 0 && loaded.lostCount() == 0; // saves reading all data again
+        return (isAsLoaded ? loaded.digest() : tree.digest()) == digest.value();
     }
 
     /** Throws unless {@link #isDigestEqual}. {@code dataDir} is named in the message. */

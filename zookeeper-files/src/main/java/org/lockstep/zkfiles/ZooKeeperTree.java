@@ -1,69 +1,54 @@
 package org.lockstep.zkfiles;
 
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Node;
 import org.lockstep.state.migration.TransactionTarget;
 import org.lockstep.state.tree.NodeDigest;
 import org.lockstep.wire.Paths;
+import org.lockstep.zkfiles.io.Progress;
 
 /**
- * The tree and the sessions that ZooKeeper's files describe, on the heap, where ZooKeeper has it too.
+ * The tree and the sessions that ZooKeeper's files describe, in temporary files. Only the sessions are on the heap.
  *
  * <p>A snapshot is written while transactions go on, so it holds nodes from the future of those that are applied to it. Each change
  * is therefore made whatever it finds: what does not fit yet is made right by a later transaction, up to the last one. What
  * stood below a node that went is found out at the {@link #finish end}: it has no parent, or one that is younger.
  */
-public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget {
+public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget, AutoCloseable {
     public static final String ROOT = "/";
     /** The nodes that every tree has: the root, and those below {@code /zookeeper} that a server makes itself. */
     public static final int SYSTEM_NODES = 4;
-    /** What a node takes on the heap, but for its path and its data. */
-    private static final int NODE_BYTES = 280;
-    private static final int MEBIBYTE = 1 << 20;
 
-    /** In the order in which they came, which is that of a snapshot: children stand together, in memory too. */
-    public final Map<String, TreeNode> nodes = new LinkedHashMap<>(1 << 16);
+    public final ScratchNodes nodes;
     /** Timeouts in milliseconds by session id. */
     public final Map<Long, Integer> sessions = new TreeMap<>();
-    private final Map<Long, Set<String>> ephemerals = new HashMap<>();
-    private final long heapBytes;
-    private long usedBytes;
-    private String lastParentPath = "";
-    private TreeNode lastParent;
+    private final Progress progress;
+    private boolean keepsData = true;
 
-    public ZooKeeperTree() {
-        this(Runtime.getRuntime().maxMemory() / 100 * 85);
+    /** @param directory for the temporary files, which take about as much space as the tree */
+    public ZooKeeperTree(Path directory, Progress progress) {
+        this.nodes = new ScratchNodes(directory);
+        this.progress = progress;
     }
 
-    /** @param heapBytes how large the tree may become: who runs out of heap is killed, and cannot say why */
-    ZooKeeperTree(long heapBytes) {
-        this.heapBytes = heapBytes;
-    }
-
-    /** The tree that a server begins with. */
-    static ZooKeeperTree fresh() {
-        ZooKeeperTree tree = new ZooKeeperTree();
-        for (String path : List.of(ROOT, "/zookeeper", "/zookeeper/quota")) {
-            tree.nodes.put(path, TreeNode.created(0, 0, 0, AclList.OPEN, new byte[0]));
-        }
+    /** A tree that drops the data of a snapshot's znodes, to check its structure in less space. */
+    public static ZooKeeperTree withoutData(Path directory, Progress progress) {
+        ZooKeeperTree tree = new ZooKeeperTree(directory, progress);
+        tree.keepsData = false;
         return tree;
     }
 
-    /** The node above {@code path}, or null; quick for one sibling after the other, while nothing comes or goes. */
-    private TreeNode parentOf(String path) {
-        int end = Math.max(1, path.lastIndexOf('/'));
-        if (end != lastParentPath.length() || !path.startsWith(lastParentPath)) {
-            lastParentPath = path.substring(0, end);
-            lastParent = nodes.get(lastParentPath);
+    /** Makes an empty tree the one that a server begins with. */
+    void plant() {
+        for (String path : List.of(ROOT, "/zookeeper", "/zookeeper/quota")) {
+            node(path, TreeNode.created(0, 0, 0, SnapshotFile.OPEN_ACL), new byte[0]);
         }
-        return lastParent;
     }
 
     @Override
@@ -72,26 +57,22 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
     }
 
     @Override
-    public void node(String path, TreeNode node) {
-        usedBytes += NODE_BYTES + path.length() + (node.data == null ? 0 : node.data.length);
-        if (usedBytes > heapBytes) {
-            throw new ZooKeeperDataException("ZooKeeper's tree does not fit in the available " + heapBytes / MEBIBYTE + " MB of heap; allow as much"
-                    + " as ZooKeeper had, with ZK_SERVER_HEAP=MEGABYTES or, for bin/zkImport.sh, JVMFLAGS=-XmxSIZE");
-        }
-        unindex(path, nodes.put(path, node)); // damaged files may have a path twice
-        index(path, node);
+    public void acl(long number, AclList acl) {
+        nodes.putAcl(number, acl);
     }
 
-    private void index(String path, TreeNode node) {
-        if (Node.isSessionOwner(node.owner) || looksLikeTtl(node.owner)) {
-            ephemerals.computeIfAbsent(node.owner, id -> new HashSet<>()).add(path);
-        }
+    @Override
+    public void node(String path, TreeNode node, byte[] data) {
+        nodes.setData(node, keepsData ? data : null);
+        nodes.put(path, node);
     }
 
-    private void unindex(String path, TreeNode node) {
-        Set<String> paths = node == null ? null : ephemerals.get(node.owner);
-        if (paths != null) {
-            paths.remove(path);
+    /** Changes the znode at {@code path}, if there is one. */
+    void change(String path, Consumer<TreeNode> change) {
+        TreeNode node = nodes.get(path);
+        if (node != null) {
+            change.accept(node);
+            nodes.update(path, node);
         }
     }
 
@@ -110,49 +91,53 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
         if (cversion > parent.cversion) {
             parent.cversion = cversion;
             parent.pzxid = made.czxid;
+            nodes.update(Paths.parentOf(path), parent);
         }
-        TreeNode node = TreeNode.created(made.czxid, made.ctimeMillis, made.owner, made.acl, made.data);
-        unindex(path, nodes.put(path, node));
-        index(path, node);
+        TreeNode node = TreeNode.created(made.czxid, made.ctimeMillis, made.owner, nodes.numberOf(made.acl));
+        node.replayed = true;
+        node(path, node, made.data);
     }
 
     @Override
     public void delete(String path, long zxid) {
-        TreeNode parent = nodes.get(Paths.parentOf(path));
-        if (parent != null) {
-            parent.pzxid = Math.max(parent.pzxid, zxid);
-        }
-        unindex(path, nodes.remove(path));
+        change(Paths.parentOf(path), parent -> parent.pzxid = Math.max(parent.pzxid, zxid));
+        nodes.remove(path);
     }
 
     @Override
     public void setData(String path, byte[] data, int version, long zxid, long timeMillis) {
-        TreeNode node = nodes.get(path);
-        if (node != null) {
-            node.data = data;
+        change(path, node -> {
+            nodes.setData(node, data);
             node.version = version;
             node.mzxid = zxid;
             node.mtimeMillis = timeMillis;
-        }
+        });
     }
 
     @Override
     public void setAcl(String path, AclList acl, int aversion) {
-        TreeNode node = nodes.get(path);
-        if (node != null) {
-            node.acl = acl;
+        change(path, node -> {
+            node.aclNumber = nodes.numberOf(acl);
             node.aversion = aversion;
-        }
+        });
     }
 
     @Override
     public void closeSession(long sessionId, List<String> listed, long zxid) {
         sessions.remove(sessionId);
         listed.forEach(path -> delete(path, zxid));
-        Set<String> rest = ephemerals.remove(sessionId);
-        if (rest != null) {
-            List.copyOf(rest).forEach(path -> delete(path, zxid));
+        if (sessionId != Node.CONTAINER_OWNER) {
+            nodes.forEachOwnedBy(sessionId, path -> delete(path, zxid));
         }
+    }
+
+    /** Visits all znodes in the order of the store's keys, and reports that as the progress of {@code activity}. */
+    void forEach(String activity, BiConsumer<String, TreeNode> visitor) {
+        progress.begin(activity, nodes.count());
+        nodes.forEach((path, node) -> {
+            visitor.accept(path, node);
+            progress.add(1);
+        });
     }
 
     /**
@@ -161,30 +146,57 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
      * @throws ZooKeeperDataException when a node is not whole
      */
     public void finish() {
+        if (nodes.get(ROOT) == null) {
+            throw new ZooKeeperDataException("ZooKeeper's data is damaged: it has no root znode");
+        }
+        long before;
+        Sweep sweep;
         do {
-            lastParentPath = "";
-        } while (nodes.entrySet().removeIf(entry -> !hasParent(entry.getKey(), entry.getValue()))); // and then what stood below it
-        nodes.forEach((path, node) -> {
-            if (node.acl == null) {
-                throw new ZooKeeperDataException("ZooKeeper's data is damaged: znode " + path + " refers to a missing ACL");
-            }
-            if (!path.equals(ROOT)) {
-                parentOf(path).childCount++;
-            }
-        });
+            before = nodes.count();
+            sweep = new Sweep();
+            forEach("checking znodes", sweep::visit);
+            sweep.endSiblings();
+        } while (nodes.count() < before); // and then what stood below it
+        if (sweep.withoutAcl != null) {
+            throw new ZooKeeperDataException("ZooKeeper's data is damaged: znode " + sweep.withoutAcl + " refers to a missing ACL");
+        }
     }
 
-    private boolean hasParent(String path, TreeNode node) {
-        if (path.equals(ROOT)) {
-            return true;
+    /** One pass of {@link #finish}. */
+    private final class Sweep {
+        private String parentPath;
+        private TreeNode parent;
+        private int childCount;
+        private String withoutAcl;
+
+        void visit(String path, TreeNode node) {
+            if (!nodes.hasAcl(node.aclNumber)) {
+                withoutAcl = path;
+            }
+            if (path.equals(ROOT)) {
+                return;
+            }
+            String above = Paths.parentOf(path);
+            if (!above.equals(parentPath)) {
+                endSiblings();
+                parentPath = above;
+                parent = nodes.get(parentPath);
+            }
+            // Below an ephemeral there is nothing but in damaged data, and here nobody could end its session.
+            if (parent == null || parent.replayed && parent.czxid > node.czxid || Node.isSessionOwner(parent.owner)) {
+                nodes.remove(path);
+            } else {
+                childCount++;
+            }
         }
-        TreeNode parent = parentOf(path);
-        // Below an ephemeral there is nothing but in damaged data, and here nobody could end its session.
-        boolean has = parent != null && parent.czxid <= node.czxid && !Node.isSessionOwner(parent.owner);
-        if (!has) {
-            unindex(path, node);
+
+        void endSiblings() {
+            if (parent != null) {
+                parent.childCount = childCount;
+                nodes.update(parentPath, parent);
+            }
+            childCount = 0;
         }
-        return has;
     }
 
     /**
@@ -202,40 +214,50 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
 
     /** Moves a session and its ephemerals to an id that no client knows, so that it expires after its timeout. */
     void disown(long sessionId) {
-        long other = sessionId & Long.MAX_VALUE;
-        while (sessions.containsKey(other)) {
-            other++;
-        }
+        long other = unusedSessionId(sessionId & Long.MAX_VALUE);
         sessions.put(other, sessions.remove(sessionId));
-        for (String path : ephemerals.getOrDefault(sessionId, Set.of())) {
+        nodes.forEachOwnedBy(sessionId, path -> {
             TreeNode node = nodes.get(path);
             node.owner = other;
-            index(path, node);
+            nodes.put(path, node);
+        });
+    }
+
+    private long unusedSessionId(long from) {
+        long id = from;
+        while (sessions.containsKey(id)) {
+            id++;
         }
-        ephemerals.remove(sessionId);
+        return id;
     }
 
     /** Deletes ephemeral nodes of sessions that nobody knows, as ZooKeeper does when it starts; returns how many. */
     int dropOwnerless(long zxid) {
-        List<Long> unknown = ephemerals.keySet().stream().filter(id -> !sessions.containsKey(id) && !looksLikeTtl(id)).toList();
-        int count = 0;
-        for (long sessionId : unknown) {
-            for (String path : List.copyOf(ephemerals.get(sessionId))) {
-                nodes.get(Paths.parentOf(path)).childCount--;
+        long before = nodes.count();
+        nodes.forEachOwned((path, owner) -> {
+            if (Node.isSessionOwner(owner) && !sessions.containsKey(owner)) {
+                change(Paths.parentOf(path), parent -> parent.childCount--);
                 delete(path, zxid);
-                count++;
             }
-        }
-        return count;
+        });
+        return (int) (before - nodes.count());
     }
 
     /** The digest of the whole tree as ZooKeeper 3.6 and later keep it: a sum over all nodes but those of the system. */
     long digest() {
         NodeDigest digest = new NodeDigest();
-        long sum = 0;
-        for (Map.Entry<String, TreeNode> entry : nodes.entrySet()) {
-            sum += digest.of(entry.getKey().equals(ROOT) ? "" : entry.getKey(), entry.getValue().toNode());
-        }
-        return sum;
+        long[] sum = new long[1];
+        forEach("computing the digest", (path, node) -> sum[0] += digestOf(digest, path, node, nodes.dataOf(node)));
+        return sum[0];
+    }
+
+    /** What one znode adds to the digest, which does not cover ACLs. */
+    static long digestOf(NodeDigest digest, String path, TreeNode node, byte[] data) {
+        return digest.of(path.equals(ROOT) ? "" : path, node.toNode(AclList.OPEN, data));
+    }
+
+    @Override
+    public void close() {
+        nodes.close();
     }
 }

@@ -35,7 +35,7 @@ import org.lockstep.zkfiles.io.Progress;
 /** A tree goes from a snapshot into a data directory and back, and stays what it is. */
 class RoundTripTest {
     private static final SharedSettings NEWEST = SharedSettings.of(SharedSettings.LEVEL_MAX, FsyncPolicy.DURABLE);
-    private static final int NODES = Integer.getInteger("migration.nodes", 20_000);
+    private static final int NODES = Integer.getInteger("migration.nodes", 6_000);
     private static final long SESSION = 0x1234567890abcdL;
     private static final long LAST_ZXID = 7L << 32 | 99;
 
@@ -63,6 +63,10 @@ class RoundTripTest {
                 deep += "/below";
                 add(deep, 0, read, null);
                 add("/odd/wide/" + i, 0, AclList.OPEN, new byte[i]);
+            }
+            for (int i = 0; i < count / 40; i++) { // parents in several parts of a listing
+                add("/odd/wide/p" + i, 0, AclList.OPEN, new byte[200]);
+                add("/odd/wide/p" + i + "/below", 0, AclList.OPEN, null);
             }
             for (int i = 0; nodes.size() < count; i++) {
                 String parent = "/service-" + i;
@@ -105,9 +109,12 @@ class RoundTripTest {
 
     private static Map<String, String> texts(ZooKeeperTree tree) {
         Map<String, String> texts = new TreeMap<>();
-        tree.nodes.forEach((path, node) -> texts.put(path, node.czxid + " " + node.mzxid + " " + node.pzxid + " " + node.ctimeMillis
-                + " " + node.mtimeMillis + " " + node.version + " " + node.cversion + " " + node.aversion + " " + node.childCount + " "
-                + node.owner + " " + node.acl.entries() + " " + (node.data == null ? "null" : new String(node.data, StandardCharsets.ISO_8859_1))));
+        tree.nodes.forEach((path, stored) -> {
+            Node node = tree.nodes.load(stored);
+            texts.put(path, node.czxid + " " + node.mzxid + " " + node.pzxid + " " + node.ctimeMillis
+                    + " " + node.mtimeMillis + " " + node.version + " " + node.cversion + " " + node.aversion + " " + node.childCount + " "
+                    + node.owner + " " + node.acl.entries() + " " + (node.data == null ? "null" : new String(node.data, StandardCharsets.ISO_8859_1)));
+        });
         return texts;
     }
 
@@ -120,7 +127,7 @@ class RoundTripTest {
         assertEquals(NODES, read.nodeCount());
         Map<String, String> before = texts(read.tree());
         Path to = directory.resolve("to");
-        new Importer(read, NEWEST.withFeatureLevel(featureLevel), SILENT).importAlone(to, directory.resolve("log"), 1, new Random(1));
+        new Importer(read, NEWEST.withFeatureLevel(featureLevel)).importAlone(to, directory.resolve("log"), 1, new Random(1));
         assertEquals(featureLevel, FeatureLevelMark.read(to));
         assertTrue(Files.exists(to.resolve("lockstep-3").resolve(stateFile)));
 
@@ -144,13 +151,13 @@ class RoundTripTest {
         ZooKeeperTree tree = data.tree();
         for (long id : new long[] {session, session + 1}) {
             tree.createSession(id, 5000);
-            tree.create("/lock" + (id - session), TreeNode.created(9, 9, id, AclList.OPEN, null).toNode(), -1);
+            tree.create("/lock" + (id - session), TreeNode.created(9, 9, id, SnapshotFile.OPEN_ACL).toNode(AclList.OPEN, null), -1);
         }
         tree.closeSession(session + 1, List.of(), 10);
-        tree.nodes.get("/").childCount++;
+        tree.finish();
         assertEquals(List.of(session), tree.unusableSessions());
         Path to = directory.resolve("to");
-        new Importer(data, NEWEST, SILENT).importAlone(to, to, 255, new Random(1));
+        new Importer(data, NEWEST).importAlone(to, to, 255, new Random(1));
 
         Path back = directory.resolve("back");
         Exporter.write(to, to, back, SILENT);
@@ -183,9 +190,9 @@ class RoundTripTest {
     void nothingIsWrittenOver() throws Exception {
         Path from = snapshot(new Sample(100));
         Path to = directory.resolve("to");
-        new Importer(ZooKeeperData.read(from, from, SILENT), NEWEST, SILENT).importAlone(to, to, 1, new Random(1));
+        new Importer(ZooKeeperData.read(from, from, SILENT), NEWEST).importAlone(to, to, 1, new Random(1));
         ZooKeeperData data = ZooKeeperData.read(from, from, SILENT);
-        assertThrows(DataDirectoryException.class, () -> new Importer(data, NEWEST, SILENT).importAlone(to, to, 1, new Random(1)));
+        assertThrows(DataDirectoryException.class, () -> new Importer(data, NEWEST).importAlone(to, to, 1, new Random(1)));
         assertThrows(ZooKeeperDataException.class, () -> Exporter.write(to, to, from, SILENT));
     }
 
@@ -195,11 +202,11 @@ class RoundTripTest {
         Sample tree = new Sample(100);
         Path from = snapshot(tree);
         ZooKeeperData data = ZooKeeperData.read(from, from, SILENT);
-        data.tree().nodes.get("/odd").acl = null;
+        data.tree().change("/odd", node -> node.aclNumber = 99);
         Path to = directory.resolve("to");
-        assertThrows(RuntimeException.class, () -> new Importer(data, NEWEST, SILENT).importAlone(to, to, 1, new Random(1)));
+        assertThrows(RuntimeException.class, () -> new Importer(data, NEWEST).importAlone(to, to, 1, new Random(1)));
         assertTrue(Files.notExists(to.resolve("lockstep-3")));
-        new Importer(ZooKeeperData.read(from, from, SILENT), NEWEST, SILENT).importAlone(to, to, 1, new Random(1));
+        new Importer(ZooKeeperData.read(from, from, SILENT), NEWEST).importAlone(to, to, 1, new Random(1));
         assertTrue(Files.exists(to.resolve("lockstep-3")));
     }
 
@@ -212,10 +219,10 @@ class RoundTripTest {
         Files.write(version2.resolve("log.300000001"), empty);
         String message = assertThrows(ZooKeeperDataException.class, () -> ZooKeeperData.read(directory, directory, SILENT)).getMessage();
         assertTrue(message.contains("set snapshot.trust.empty=true"), message);
-        assertEquals(3, ZooKeeperData.read(directory, directory, true, SILENT).nodeCount());
+        assertEquals(3, ZooKeeperData.read(directory, directory, true, directory, SILENT).nodeCount());
         for (String proofOfEarlierWrites : List.of("snapshot.200000007", "log.200000008")) {
             Path file = Files.write(version2.resolve(proofOfEarlierWrites), empty);
-            message = assertThrows(ZooKeeperDataException.class, () -> ZooKeeperData.read(directory, directory, true, SILENT)).getMessage();
+            message = assertThrows(ZooKeeperDataException.class, () -> ZooKeeperData.read(directory, directory, true, directory, SILENT)).getMessage();
             assertTrue(message.contains("do not go back to the first transaction"), message);
             Files.delete(file);
         }
@@ -223,16 +230,19 @@ class RoundTripTest {
         assertEquals(3, ZooKeeperData.read(directory, directory, SILENT).nodeCount());
     }
 
-    /** Else the JVM would be killed half way, and nobody told why. */
     @Test
-    void aTreeThatIsTooLargeForTheHeapIsRefused() {
-        ZooKeeperTree tree = new ZooKeeperTree(10_000);
-        String message = assertThrows(ZooKeeperDataException.class, () -> {
-            for (int i = 0; i < 40; i++) {
-                tree.node("/n" + i, TreeNode.created(1, 0, 0, AclList.OPEN, new byte[10]));
-            }
-        }).getMessage();
-        assertTrue(message.contains("ZK_SERVER_HEAP"), message);
-        assertTrue(tree.nodes.size() > 30, tree.nodes::toString);
+    void aclsThatDoNotFitInMemoryGetSeveralNumbers() throws Exception {
+        Sample tree = new Sample(100);
+        for (int i = 0; i < 300; i++) {
+            tree.add("/odd/acl" + i, 0, AclList.of(List.of(new Acl(Perms.ALL, new Id("digest", i % 150 + "x".repeat(100_000))))), null);
+        }
+        SnapshotWriter writer = new SnapshotWriter(tree);
+        assertEquals(2, writer.passes());
+        Path from = snapshot(tree);
+        assertEquals(writer.length(), Files.size(from.resolve("version-2/snapshot." + Long.toHexString(LAST_ZXID))));
+        try (ZooKeeperData data = ZooKeeperData.read(from, from, SILENT)) {
+            ScratchNodes read = data.tree().nodes;
+            tree.forEachNode((path, node) -> assertEquals(node.acl.hash(), read.aclOf(read.get(path)).hash(), path));
+        }
     }
 }

@@ -168,7 +168,7 @@ class KeeperBackupTest {
             public void session(long id, int timeoutMillis) {}
 
             @Override
-            public void node(String path, TreeNode node) {
+            public void node(String path, TreeNode node, byte[] data) {
                 paths.add(path);
             }
         };

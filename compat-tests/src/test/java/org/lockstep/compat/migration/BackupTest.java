@@ -433,7 +433,7 @@ class BackupTest {
             String[] restore = {"--subtree", "/app", "--server", server.connectString(), "--delete", backup.toString(), "--dry-run"};
 
             String listed = run("zkRestore.sh", 0, restore);
-            assertTrue(listed.contains("- /app/new\n+ /app/a\n~ /app/c (data)\n~ /app/d (ACL)\n+ /app/a/b\n5 znodes differ"), listed);
+            assertTrue(listed.contains("- /app/new\n+ /app/a\n+ /app/a/b\n~ /app/c (data)\n~ /app/d (ACL)\n5 znodes differ"), listed);
             TreeText.assertSame(changed, TreeText.of(client));
 
             // Nobody may give /app/d another ACL now: what can be written is, and the script says what cannot.
@@ -443,6 +443,11 @@ class BackupTest {
             assertEquals("/app/a/b", new String(client.getData("/app/a/b", false, null), StandardCharsets.UTF_8));
             assertEquals("/app/c", new String(client.getData("/app/c", false, null), StandardCharsets.UTF_8));
             assertEquals(null, client.getData("/other", false, null));
+
+            user = SUPER;
+            run("zkRestore.sh", 0, restore);
+            assertEquals(0, client.exists("/app/c", false).getVersion());
+            assertEquals(0, client.exists("/app/d", false).getAversion());
             client.close();
         }
     }

@@ -25,6 +25,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,13 +80,15 @@ class RestoreCommandTest {
         }
     }
 
-    /** Data and ACL of each node: versions and times are new ones. */
+    /** Data, ACL, versions and times of each node: zxids are new ones. */
     private static Map<String, String> tree(ZooKeeper client) throws Exception {
         client.sync("/", (code, path, context) -> { }, null);
         Map<String, String> nodes = new TreeMap<>();
         for (String path : TreeText.of(client).keySet()) {
             if (!path.startsWith("/zookeeper")) {
-                nodes.put(path, client.getACL(path, null) + Arrays.toString(client.getData(path, false, null)));
+                Stat stat = new Stat();
+                String content = client.getACL(path, stat) + Arrays.toString(client.getData(path, false, null));
+                nodes.put(path, content + List.of(stat.getVersion(), stat.getAversion(), stat.getCtime(), stat.getMtime()));
             }
         }
         return nodes;

@@ -25,6 +25,7 @@ public final class Doctor {
             }
             HostCheck.run(config, report);
             DiskCheck.run(config, report);
+            TakeoverCheck.run(config, report);
             MembershipCheck.run(config, report);
             PortCheck.run(config, report);
             PeerCheck.run(config, report);

@@ -30,6 +30,8 @@ import org.lockstep.server.config.ConfigFiles;
 import org.lockstep.server.config.MembersFile;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.FreePorts;
+import org.lockstep.zkfiles.Exporter;
+import org.lockstep.zkfiles.io.Progress;
 
 class DoctorTest {
     @TempDir
@@ -62,6 +64,18 @@ class DoctorTest {
 
     private static void assertSays(String text, String line) {
         assertTrue(text.lines().anyMatch(each -> each.matches(line)), line + " is not in\n" + text);
+    }
+
+    @Test
+    void zooKeepersFilesAreAWarningAndAnAttemptToRestoreThemIsAnError() throws Exception {
+        examine();
+        Path data = directory.resolve("data");
+        LockstepServer.start(ServerConfig.load(directory.resolve("zoo.cfg"))).close();
+        Exporter.write(data, data, data, Progress.silent());
+        assertSays(examine(), "warn +version-2 +Lockstep never updates version-2 .* run lockstep backup.*");
+        assertTrue(healthy);
+        Files.createFile(data.resolve("version-2/snapshot.900000000"));
+        assertSays(examine(), "FAIL +version-2 .* run lockstep restore .*");
     }
 
     @Test

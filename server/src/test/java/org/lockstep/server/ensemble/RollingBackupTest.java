@@ -181,7 +181,7 @@ class RollingBackupTest {
             }
 
             @Override
-            public void node(String path, TreeNode node) {
+            public void node(String path, TreeNode node, byte[] data) {
                 paths.add(path);
             }
         };

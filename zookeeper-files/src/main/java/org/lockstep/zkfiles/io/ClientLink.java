@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -100,6 +101,18 @@ public final class ClientLink implements Closeable {
         } catch (MalformedRecordException e) {
             throw new IOException("malformed response: " + e.getMessage(), e);
         }
+    }
+
+    /** Takes the answer to a listing one name at a time, because it may not fit in the heap. Returns its error code. */
+    public int receiveNames(Consumer<String> names) throws IOException {
+        in.readInt(); // length
+        in.readInt(); // xid
+        in.readLong(); // zxid
+        int error = in.readInt();
+        for (int left = error == 0 ? in.readInt() : 0; left > 0; left--) {
+            names.accept(in.readString());
+        }
+        return error;
     }
 
     @Override

@@ -26,6 +26,7 @@ public final class JuteInput implements AutoCloseable {
     private static final int FIELD_BYTES_MAX = 1 << 30;
     private static final int ENTRIES_MAX = 1 << 24;
 
+    private final long heapFieldBytesMax = Runtime.getRuntime().maxMemory() / 4;
     private final InputStream in;
     private final Adler32 adler = new Adler32();
     private byte[] buffer = new byte[BUFFER_BYTES];
@@ -122,6 +123,9 @@ public final class JuteInput implements AutoCloseable {
         int length = readInt();
         if (length < -1 || length > FIELD_BYTES_MAX) {
             throw new IOException("invalid field length " + length);
+        }
+        if (length > heapFieldBytesMax) { // in a large file, the bytes for a damaged length would all come
+            throw new IOException("a field of " + length + " bytes is damaged, or needs a larger heap");
         }
         return length;
     }

@@ -34,6 +34,11 @@ public final class Progress {
         return new Progress(out, PERCENT / 10);
     }
 
+    /** Shows nothing. */
+    public static Progress silent() {
+        return lines(line -> { });
+    }
+
     /** {@code what} begins, and ends when {@code amount} of it is done. */
     public void begin(String what, long amount) {
         doing = what;

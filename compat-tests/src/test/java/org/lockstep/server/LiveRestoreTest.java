@@ -1,0 +1,221 @@
+package org.lockstep.server;
+
+import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZKUtil;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.backup.Restore;
+import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.http.AdminServer;
+import org.lockstep.wire.door.FreePorts;
+import org.lockstep.zkfiles.io.Progress;
+
+/** A queue and its neighbours are restored into a running server. */
+class LiveRestoreTest implements Facts {
+    private static final String SUPER = "super:secret";
+
+    @TempDir
+    private Path directory;
+
+    private final int adminPort = FreePorts.next();
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private volatile LockstepServer server;
+    private ZooKeeper client;
+    private byte[] snapshot;
+    private Map<String, Stat> backedUp;
+
+    @BeforeEach
+    void backUpAQueue() throws Exception {
+        start("source", 4);
+        create("/queue", CreateMode.PERSISTENT);
+        for (int i = 0; i < 5; i++) {
+            enqueue();
+        }
+        for (int i = 0; i < 3; i++) {
+            client.delete("/queue/item-000000000" + i, -1);
+        }
+        create("/config", CreateMode.PERSISTENT);
+        client.setData("/config", new byte[100_000], -1);
+        client.setData("/config", new byte[90_000], -1);
+        client.setACL("/config", OPEN_ACL_UNSAFE, -1);
+        backedUp = stats();
+        snapshot = send("snapshot", HttpRequest.newBuilder()).body();
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+        opened.clear();
+    }
+
+    private void start(String name, int featureLevel) throws Exception {
+        Properties settings = new Properties();
+        settings.setProperty("dataDir", directory.resolve(name).toString());
+        settings.setProperty("clientPort", "0");
+        settings.setProperty("clientPortAddress", "127.0.0.1");
+        settings.setProperty("admin.serverAddress", "127.0.0.1");
+        settings.setProperty("admin.serverPort", Integer.toString(adminPort));
+        settings.setProperty("featureLevel", Integer.toString(featureLevel));
+        settings.setProperty("DigestAuthenticationProvider.superDigest", "super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
+        ServerConfig config = ServerConfig.of(settings);
+        if (server == null) {
+            AdminServer.open(config.admin(), this, "");
+        }
+        closeAll();
+        server = LockstepServer.start(config);
+        opened.add(server);
+        client = new ZooKeeper(address(), 30_000, event -> {});
+        opened.add(0, client);
+        client.exists("/", false);
+    }
+
+    @Override
+    public <T> T ask(Function<ServerFacts, T> question) {
+        LockstepServer current = server;
+        return current == null ? null : current.ask(question);
+    }
+
+    @Override
+    public long standsStillMillis() {
+        return 0;
+    }
+
+    @Override
+    public void onNote(BiConsumer<Integer, byte[]> listener) {
+        // only the web page uses notes
+    }
+
+    private String address() {
+        return "127.0.0.1:" + server.clientPort();
+    }
+
+    private String create(String path, CreateMode mode) throws Exception {
+        return client.create(path, new byte[] {1}, OPEN_ACL_UNSAFE, mode);
+    }
+
+    private int enqueue() throws Exception {
+        return Integer.parseInt(
+                create("/queue/item-", CreateMode.PERSISTENT_SEQUENTIAL).substring("/queue/item-".length()));
+    }
+
+    private Map<String, Stat> stats() throws Exception {
+        Map<String, Stat> stats = new TreeMap<>();
+        for (String path : ZKUtil.listSubTreeBFS(client, "/")) {
+            if (!path.startsWith("/zookeeper")) {
+                stats.put(path, client.exists(path, false));
+            }
+        }
+        return stats;
+    }
+
+    private HttpResponse<byte[]> send(String command, HttpRequest.Builder request) throws Exception {
+        HttpResponse<byte[]> response = http.send(
+                request.uri(URI.create("http://127.0.0.1:" + adminPort + "/commands/" + command))
+                        .header("Authorization", "digest " + SUPER)
+                        .build(),
+                HttpResponse.BodyHandlers.ofByteArray());
+        assertEquals(200, response.statusCode(), () -> new String(response.body(), StandardCharsets.UTF_8));
+        return response;
+    }
+
+    private void restoreOverHttp() throws Exception {
+        send("restore", HttpRequest.newBuilder().POST(HttpRequest.BodyPublishers.ofByteArray(snapshot)));
+    }
+
+    private void restoreAsAClient(String path) throws Exception {
+        Path file = Files.write(directory.resolve("backup"), snapshot);
+        new Restore(file, Restore.Point.LATEST, Progress.silent(), remark -> {})
+                .toServer(address(), path, false, false, line -> {});
+    }
+
+    @Test
+    void anEmptyServerGetsEveryStat() throws Exception {
+        start("empty", 4);
+        restoreOverHttp();
+        assertEquals(backedUp, stats());
+        start("empty", 4);
+        assertEquals(backedUp, stats());
+        assertEquals(List.of(5, 6, 7), List.of(enqueue(), enqueue(), enqueue()));
+        assertTrue(client.exists("/queue", false).getPzxid()
+                > backedUp.get("/config").getMzxid());
+    }
+
+    @Test
+    void aServerInUseGetsVersionsAndTimesButKeepsHigherCounters() throws Exception {
+        String surplus = create("/queue/item-", CreateMode.PERSISTENT_SEQUENTIAL);
+        create(surplus + "/below", CreateMode.PERSISTENT);
+        create("/locks", CreateMode.PERSISTENT);
+        create("/locks/a", CreateMode.PERSISTENT);
+        create("/locks/a/held", CreateMode.EPHEMERAL);
+        long seen = client.setData("/config", null, -1).getMzxid();
+        restoreOverHttp();
+        Stat expected = backedUp.get("/config");
+        Stat found = client.exists("/config", false);
+        assertTrue(found.getMzxid() > seen, "a client that reconnects must notice the change");
+        found.setMzxid(expected.getMzxid());
+        assertEquals(expected, found);
+        assertNull(client.exists(surplus, false));
+        assertNotNull(client.exists("/locks/a/held", false));
+        assertEquals(6, enqueue());
+    }
+
+    @Test
+    void belowLevel4TheCountersAreRestoredAllTheSame() throws Exception {
+        start("old", 3);
+        restoreOverHttp();
+        assertEquals(backedUp.keySet(), stats().keySet());
+        assertEquals(5, enqueue());
+    }
+
+    @Test
+    void anOrdinaryClientRestoresTheCountersOfASubtreeAndOfItsParent() throws Exception {
+        ZKUtil.deleteRecursive(client, "/queue");
+        restoreAsAClient("/queue");
+        assertEquals(5, enqueue());
+
+        ZKUtil.deleteRecursive(client, "/queue");
+        create("/queue", CreateMode.PERSISTENT);
+        restoreAsAClient("/queue/item-0000000003");
+        assertEquals(List.of("item-0000000003"), client.getChildren("/queue", false));
+        assertEquals(5, enqueue());
+    }
+
+    @Test
+    void aSnapshotWithoutStreamingReportsTheLastZxid() throws Exception {
+        String zxid =
+                "0x" + Long.toHexString(client.setData("/config", null, -1).getMzxid());
+        HttpResponse<byte[]> response = send("snapshot?streaming=false", HttpRequest.newBuilder());
+        assertEquals(zxid, response.headers().firstValue("last_zxid").orElse(""));
+        String body = new String(response.body(), StandardCharsets.UTF_8);
+        assertTrue(body.contains(zxid) && body.contains("no snapshot file was written"), body);
+    }
+}

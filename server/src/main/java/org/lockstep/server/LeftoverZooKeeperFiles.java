@@ -1,0 +1,72 @@
+package org.lockstep.server;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.files.DirectoryFormat;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.zkfiles.ZooKeeperData;
+import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.ZooKeeperFilesRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * ZooKeeper's files beside Lockstep's data. They stay as the way back, but the server neither reads nor updates them, so
+ * ZooKeeper's way to back up and restore would silently use the wrong data.
+ */
+@NullMarked
+public final class LeftoverZooKeeperFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(LeftoverZooKeeperFiles.class);
+
+    private final Path dataDir;
+    private final Path dataLogDir;
+    private final ZooKeeperFilesRecord record;
+
+    public LeftoverZooKeeperFiles(ServerConfig config) {
+        dataDir = config.dataDir();
+        dataLogDir = config.dataLogDir();
+        record = new ZooKeeperFilesRecord(dataDir, dataLogDir);
+    }
+
+    /** What the operator must know for as long as the files exist. */
+    public Optional<String> warning() {
+        return ZooKeeperData.isIn(dataDir, dataLogDir)
+                ? Optional.of("Lockstep never updates version-2 in " + dataDir + ", so a backup of those files has none"
+                        + " of the writes since the takeover. Change backup jobs to run lockstep backup, and move"
+                        + " version-2 away when you no longer need it to go back to ZooKeeper")
+                : Optional.empty();
+    }
+
+    /** Why a server must not start: the files are not those that it has seen before. */
+    public Optional<String> refusal() throws IOException {
+        if (!DataDirectory.exists(dataDir) || !ZooKeeperData.isIn(dataDir, dataLogDir) || record.matches()) {
+            return Optional.empty();
+        }
+        TakeoverNote note = TakeoverNote.read(dataDir);
+        long newest = ZooKeeperData.newestFile(dataDir, dataLogDir);
+        if (!record.exists() && (note == null || note.newestFile() == newest)) {
+            return Optional.empty();
+        }
+        String cause = note != null && newest > note.newestFile()
+                ? "ZooKeeper has run in " + dataDir + " since its data was taken over, or a snapshot was copied there"
+                : "the files in version-2 of " + dataDir + " have changed, but this server has its own data in "
+                        + DirectoryFormat.NAME + " and would ignore them";
+        return Optional.of(
+                cause + ": to restore a snapshot, run lockstep restore SNAPSHOT NEW_DATADIR; to take over the"
+                        + " current version-2, move " + DirectoryFormat.NAME + " and " + TakeoverNote.FILE
+                        + " away on all servers; to continue without it, move version-2 away");
+    }
+
+    /** Call this once the data directory is open. A failure is no reason to stay down, least of all on a full disk. */
+    void rememberAndWarn() {
+        try {
+            warning().ifPresent(LOG::warn);
+            record.update();
+        } catch (IOException | ZooKeeperDataException e) {
+            LOG.warn("Cannot record the content of version-2 in {}: {}", dataDir, e.toString());
+        }
+    }
+}
