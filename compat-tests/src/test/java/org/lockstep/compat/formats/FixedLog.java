@@ -18,6 +18,7 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.membership.MembershipChange;
 import org.lockstep.state.migration.MigrationRequest;
+import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.Acl;
@@ -107,6 +108,24 @@ public final class FixedLog {
             out.writeLong(FIRST_SESSION).writeInt(0).writeInt(2500);
         });
         return FIRST_SESSION;
+    }
+
+    /** Restores stats after {@link #applyLevel4}, and begins a view above their zxids. */
+    static void applyRestoredStats(StateMachine machine, GoldenFile results) throws MalformedRecordException {
+        FixedLog log = new FixedLog(machine, results);
+        log.identities = SUPER;
+        log.apply("set data to restore", OpCode.SET_DATA, out -> out.writeString("/a")
+                .writeBuffer(utf8("restored"))
+                .writeInt(-1));
+        for (RestoredStat.Scope scope : RestoredStat.Scope.values()) {
+            int counter = 10 + scope.ordinal();
+            Node node = new Node(
+                    OLD_ZXID, OLD_ZXID + 1, OLD_ZXID + 2, 3, 4, 5, counter, 6, 0, 0, AclList.OPEN, utf8("restored"));
+            byte[] request = new MigrationRequest().restoreStats(List.of(RestoredStat.of("/a", scope, node)));
+            log.apply("restore stats " + scope, OpCode.MIGRATE, request);
+        }
+        machine.beginView(1, 0);
+        log.create("create after restore", "/a/", SEQUENTIAL);
     }
 
     /** Applies to an empty state the entries that {@code keeperExtensions} adds at feature level 3. */

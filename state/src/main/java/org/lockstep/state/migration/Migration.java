@@ -322,6 +322,11 @@ public final class Migration {
         return toTakeOver ? ErrorCode.OK : ErrorCode.BAD_ARGUMENTS;
     }
 
+    /** Whether enough epochs are left above this zxid to {@linkplain RestoredStat.Scope#ZXIDS restore} it. */
+    public static boolean canRestore(long zxid) {
+        return zxid >>> Integer.SIZE <= EPOCH_MAX;
+    }
+
     private int restoreStats(long requestZxid, JuteReader in) throws MalformedRecordException {
         if (phase.isFollower()) {
             return ErrorCode.NOT_READ_ONLY;
@@ -331,7 +336,7 @@ public final class Migration {
             stats.add(RestoredStat.read(in));
         }
         long highest = stats.stream().mapToLong(RestoredStat::highestZxid).max().orElse(0);
-        if (highest >>> Integer.SIZE > EPOCH_MAX) {
+        if (!canRestore(highest)) {
             return ErrorCode.BAD_ARGUMENTS;
         }
         restoredZxid = highest;

@@ -89,6 +89,10 @@ public record RestoredStat(
         return scope == Scope.ZXIDS ? Math.max(czxid, Math.max(mzxid, pzxid)) : 0;
     }
 
+    private boolean hasTimesAndKindOf(Node live) {
+        return ctimeMillis == live.ctimeMillis && mtimeMillis == live.mtimeMillis && owner == live.owner;
+    }
+
     /** Does nothing if the znode is missing or ephemeral. */
     void applyTo(Tree tree, long zxid) {
         Entry entry = tree.store.find(path);
@@ -105,6 +109,10 @@ public record RestoredStat(
         }
         boolean withZxids = scope == Scope.ZXIDS;
         boolean isOtherVersion = version != live.version;
+        boolean hasSameVersions = !isOtherVersion && counter == live.cversion && aversion == live.aversion;
+        if (!withZxids && hasSameVersions && hasTimesAndKindOf(live)) {
+            return; // or a restore that changes one znode would write the whole tree again
+        }
         long modified = isOtherVersion ? zxid : live.mzxid;
         tree.store.replace(
                 entry,

@@ -77,6 +77,15 @@ class RestoredStatTest {
     }
 
     @Test
+    void anEqualStatIsNotWrittenAgain() {
+        restore("/a", Scope.VERSIONS, backedUp("data", 5, 0));
+        rig.checkpoint();
+        long changedBytes = rig.machine.changedBytes();
+        assertEquals(ErrorCode.OK, restore("/a", Scope.VERSIONS, backedUp("data", 5, 0)));
+        assertEquals(changedBytes, rig.machine.changedBytes());
+    }
+
+    @Test
     void aCounterIsNeverLoweredAndAConcurrentWriteKeepsItsVersion() {
         restore("/a", Scope.VERSIONS, backedUp("other data", 5, 0));
         assertEquals(0, rig.stat("/a").version());
