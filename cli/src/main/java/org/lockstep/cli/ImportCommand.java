@@ -1,5 +1,7 @@
 package org.lockstep.cli;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.jspecify.annotations.NullMarked;
@@ -11,6 +13,7 @@ import org.lockstep.server.config.ServerIds;
 import org.lockstep.zkfiles.Importer;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.ZooKeeperFilesRecord;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.ScratchFile;
 import picocli.CommandLine.Command;
@@ -78,12 +81,17 @@ final class ImportCommand extends Tool {
                 // The server's first view replaces all settings but the level with those of its zoo.cfg.
                 new Importer(data, SharedSettings.of(featureLevel, FsyncPolicy.DURABLE))
                         .importAlone(dataDir, dataDir, ServerIds.internal(serverId), new SecureRandom());
+                if (Files.isSameFile(dataDir, source)) { // so that the server notices if ZooKeeper runs again before it
+                    new ZooKeeperFilesRecord(source, logDir == null ? source : logDir).update();
+                }
                 double seconds = (System.nanoTime() - start) / 1e9;
                 out().printf("Imported and verified %d znodes in %s (%.1f s)%n", data.nodeCount(), dataDir, seconds);
             }
             return 0;
         } catch (ZooKeeperDataException | DataDirectoryException e) {
             throw new CommandFailure(FAILED, e);
+        } catch (IOException e) {
+            throw new CommandFailure(FAILED, "cannot write to " + dataDir + ": " + CommandFailure.reason(e));
         }
     }
 

@@ -26,6 +26,7 @@ import org.lockstep.server.handover.Message.Offer;
 import org.lockstep.server.handover.Successor;
 import org.lockstep.server.tls.ClientTls;
 import org.lockstep.wire.door.FileReserve;
+import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,7 @@ final class HandoverChecks {
                 if (refusal.isPresent()) {
                     throw HandoverException.failed(refusal.get());
                 }
-            } catch (IOException e) {
+            } catch (IOException | ZooKeeperDataException e) {
                 throw HandoverException.failed("dataDir " + config.dataDir() + " cannot be read: " + e);
             }
         }

@@ -132,9 +132,6 @@ final class ServerPlatform implements Platform {
     public Storage openStorage(boolean hasPeers) {
         LmdbStorage opened = new LmdbStorage(host::config, hasPeers, metrics(), closer);
         storage = opened;
-        if (isFirstOpening) {
-            new LeftoverZooKeeperFiles(config).rememberAndWarn();
-        }
         return opened;
     }
 
@@ -187,6 +184,9 @@ final class ServerPlatform implements Platform {
                 metrics()));
         closer.add(new RestartService(config.dataDir(), service.replica(), this::ask));
         serving = true;
+        if (isFirstOpening) {
+            new LeftoverZooKeeperFiles(config).rememberAndWarn();
+        }
     }
 
     @Override

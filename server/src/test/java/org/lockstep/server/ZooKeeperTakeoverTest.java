@@ -4,15 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Properties;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.log.DirectoryReplacement;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
@@ -36,6 +44,8 @@ class ZooKeeperTakeoverTest {
     private static LockstepServer start(Path dataDir) throws Exception {
         Properties cfg = new Properties();
         cfg.setProperty("dataDir", dataDir.toString());
+        Path logDir = dataDir.resolveSibling(dataDir.getFileName() + "-log");
+        cfg.setProperty("dataLogDir", (Files.exists(logDir) ? logDir : dataDir).toString());
         cfg.setProperty("clientPort", "0");
         cfg.setProperty("clientPortAddress", "127.0.0.1");
         return LockstepServer.start(ServerConfig.of(cfg));
@@ -91,6 +101,80 @@ class ZooKeeperTakeoverTest {
         Path source = directory.resolve("source");
         Exporter.write(source, source, source, Progress.silent());
         start(source).close();
+    }
+
+    /** An empty log, as ZooKeeper leaves one if it is killed before it writes to it. */
+    private Path addLog(Path parent) throws Exception {
+        return Files.createFile(Files.createDirectories(parent.resolve("version-2")).resolve("log." + Long.toHexString(zxid + 1)));
+    }
+
+    private Path snapshot() {
+        return dataDir.resolve("version-2/snapshot." + Long.toHexString(zxid));
+    }
+
+    /** Like {@code find -mtime +7 -delete}. Without the record, the takeover was that of an earlier release. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aPurgeOfTheNewestFilesIsNoRestore(boolean logFirst, boolean hasRecord) throws Exception {
+        Path log = addLog(dataDir);
+        start(dataDir).close();
+        for (Path file : List.of(dataDir.resolve("version-2/acceptedEpoch"), dataDir.resolve("version-2/currentEpoch"),
+                logFirst ? log : snapshot())) {
+            Files.delete(file);
+        }
+        if (!hasRecord) {
+            Files.delete(dataDir.resolve("lockstep-3/ZOOKEEPER-FILES"));
+        }
+        start(dataDir).close();
+    }
+
+    @Test
+    void logsThatStayInTheDataLogDirAreNoRestore() throws Exception {
+        addLog(directory.resolve("data-log"));
+        start(dataDir).close();
+        Files.move(dataDir.resolve("version-2"), directory.resolve("away"));
+        start(dataDir).close();
+    }
+
+    @Test
+    void aBackupInTheDataDirIsNoRestore() throws Exception {
+        start(dataDir).close();
+        Files.move(snapshot(), dataDir.resolve("snapshot." + Long.toHexString(zxid + 100)));
+        DirectoryReplacement.deleteTree(dataDir.resolve("version-2"));
+        start(dataDir).close();
+    }
+
+    @Test
+    void touchingOrCompressingTheFilesIsNoRestore() throws Exception {
+        start(dataDir).close();
+        Files.setLastModifiedTime(snapshot(), FileTime.fromMillis(0));
+        start(dataDir).close();
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(snapshot() + ".gz")))) {
+            Files.copy(snapshot(), out);
+        }
+        Files.delete(snapshot());
+        start(dataDir).close();
+    }
+
+    @Test
+    void aCopyOfAPurgedDirectoryIsNoRestore() throws Exception {
+        Path log = addLog(dataDir);
+        start(dataDir).close();
+        Files.delete(log);
+        // What cp -a and chown -R leave an hour later: the inodes have changed long after the files were written.
+        FileTime hourAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
+        Files.setLastModifiedTime(dataDir.resolve("lockstep-3/ZOOKEEPER-FILES"), hourAgo);
+        Path copy = directory.resolve("copy");
+        assertEquals(0, new ProcessBuilder("cp", "-a", dataDir.toString(), copy.toString()).start().waitFor());
+        assertEquals(0, new ProcessBuilder("touch", copy.resolve(dataDir.relativize(snapshot())).toString()).start().waitFor());
+        start(copy).close();
+    }
+
+    @Test
+    void otherContentUnderTheSameNameIsNotIgnored() throws Exception {
+        start(dataDir).close();
+        Files.writeString(snapshot(), "another snapshot");
+        assertRefusesAndNamesTheRestoreCommand(dataDir);
     }
 
     @Test

@@ -2,76 +2,208 @@ package org.lockstep.zkfiles;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
 
 /**
- * Remembers which of ZooKeeper's files lay beside a data directory. A server reads them only once, so it must notice if
+ * Remembers the newest of ZooKeeper's files beside a data directory. A server reads them only once, so it must notice if
  * an operator puts others there and expects it to start from them.
+ *
+ * <p>A false alarm keeps a healthy server down. Purging, compressing or copying the files therefore counts as no change,
+ * and neither does a record that cannot be understood.
  */
 @NullMarked
 public final class ZooKeeperFilesRecord {
     private static final String FILE = "ZOOKEEPER-FILES";
+    private static final String HEADER = "newest files in version-2, format 1\n";
+    private static final Pattern FORMAT = Pattern.compile(
+            HEADER + "snapshot (-1|[0-9a-f]{1,16}) (\\S+) (.+)\nlog (-1|[0-9a-f]{1,16})\nepoch ([0-9]{1,10})\n");
+    private static final long NONE = -1;
+    private static final String UNKNOWN = "-";
+    private static final int HEXADECIMAL = 16;
 
     /** A snapshot ends with a checksum of all its content. */
     private static final int TAIL_BYTES = 64;
 
-    private final Path dataDir;
-    private final Path dataLogDir;
+    /** Between the write of a durable file and its rename. */
+    private static final Duration FSYNC_TIME = Duration.ofSeconds(5);
+
+    private final Path snapshotDir;
+    private final Path logDir;
     private final Path file;
 
+    /** How the files differ from those that the server knows. */
+    public enum Change {
+        NONE,
+        /** They reach further: ZooKeeper has run, or a later snapshot was copied there. */
+        NEWER,
+        /** An earlier snapshot was copied there, or another with the same name. */
+        REPLACED
+    }
+
+    /** The newest snapshot and log, by the zxids in their names. */
+    private record Newest(long snapshot, String fingerprint, String snapshotName, long log, long epoch) {
+        String encode() {
+            return HEADER + "snapshot " + hex(snapshot) + " " + fingerprint + " " + snapshotName + "\nlog " + hex(log)
+                    + "\nepoch " + epoch + "\n";
+        }
+
+        static @Nullable Newest decode(String text) {
+            Matcher fields = FORMAT.matcher(text);
+            return fields.matches()
+                    ? new Newest(
+                            zxid(fields.group(1)),
+                            fields.group(2),
+                            fields.group(3),
+                            zxid(fields.group(4)),
+                            Long.parseLong(fields.group(5)))
+                    : null;
+        }
+
+        private static String hex(long zxid) {
+            return zxid == NONE ? "-1" : Long.toHexString(zxid);
+        }
+
+        private static long zxid(String hex) {
+            return hex.equals("-1") ? NONE : Long.parseUnsignedLong(hex, HEXADECIMAL);
+        }
+
+        boolean hasOtherContentThan(Newest other) {
+            return snapshotName.equals(other.snapshotName)
+                    && !fingerprint.equals(UNKNOWN)
+                    && !other.fingerprint.equals(UNKNOWN)
+                    && !fingerprint.equals(other.fingerprint);
+        }
+    }
+
     public ZooKeeperFilesRecord(Path dataDir, Path dataLogDir) {
-        this.dataDir = dataDir;
-        this.dataLogDir = dataLogDir;
+        // Only there does ZooKeeper look. A snapshot directly in dataDir is somebody's backup.
+        this.snapshotDir = dataDir.resolve("version-2");
+        this.logDir = dataLogDir.resolve("version-2");
         this.file = dataDir.resolve(DirectoryFormat.NAME).resolve(FILE);
     }
 
-    /** False for a data directory that this release has not opened yet. */
-    public boolean exists() {
-        return Files.exists(file);
+    /** The {@code version-2} directories that have a snapshot or a log. */
+    public List<Path> directoriesInUse() {
+        return List.of(snapshotDir, logDir).stream()
+                .distinct()
+                .filter(directory -> !ZooKeeperFiles.in(directory, directory).isEmpty())
+                .toList();
     }
 
-    /** Whether ZooKeeper would start from the same files as at the last {@link #update}. */
-    public boolean matches() throws IOException {
-        return exists() && Files.readString(file).equals(describe());
+    /** Compares the files with those at the last {@link #update}. Empty if this release has recorded none. */
+    public Optional<Change> change() throws IOException {
+        Newest before = read();
+        if (before == null) {
+            return Optional.empty();
+        }
+        Newest now = look();
+        if (now.snapshot > before.snapshot || now.log > before.log) {
+            boolean reachesFurther = Math.max(now.snapshot, now.log) > Math.max(before.snapshot, before.log);
+            return Optional.of(reachesFurther ? Change.NEWER : Change.REPLACED);
+        }
+        if (now.snapshot == NONE) {
+            return Optional.of(Change.NONE);
+        }
+        boolean isOther = now.snapshot != before.snapshot || now.hasOtherContentThan(before);
+        // The same snapshot without its log or epoch: either a purge has left it, or it was put into an emptied directory.
+        boolean isAlone = now.log < before.log || now.epoch < before.epoch;
+        return Optional.of(isOther || isAlone && arrivedAfter(now, file) ? Change.REPLACED : Change.NONE);
+    }
+
+    /**
+     * As {@link #change}, for a takeover by an earlier release.
+     *
+     * @param newestFile the highest zxid in the names of the files at that time
+     * @param note a file that was written then
+     */
+    public Change changeSince(long newestFile, Path note) throws IOException {
+        Newest now = look();
+        long newest = Math.max(now.snapshot, now.log);
+        if (newest > newestFile) {
+            return Change.NEWER;
+        }
+        return newest < newestFile && now.snapshot != NONE && arrivedAfter(now, note) ? Change.REPLACED : Change.NONE;
     }
 
     /** The data directory must exist. */
     public void update() throws IOException {
-        if (!matches()) {
-            DurableFiles.write(file, describe());
+        Newest now = look();
+        if (now.snapshot != NONE || !now.equals(read())) { // with a snapshot, the time of the record matters too
+            DurableFiles.write(file, now.encode());
         }
     }
 
-    /** Leaves out older snapshots and logs, which a cleanup job may delete, and file times, which a copy changes. */
-    private String describe() throws IOException {
-        ZooKeeperFiles files = ZooKeeperFiles.in(dataDir, dataLogDir);
-        StringBuilder text = new StringBuilder("epoch " + files.epoch() + "\n");
-        List<ZooKeeperFiles.Named> logs = files.logs();
-        if (!files.snapshots().isEmpty()) {
-            ZooKeeperFiles.Named newest = files.snapshots().get(0);
-            text.append(describe(newest.file()));
-            logs = files.logsBehind(newest.zxid());
+    private @Nullable Newest read() throws IOException {
+        try {
+            return Newest.decode(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+        } catch (NoSuchFileException e) {
+            return null;
         }
-        for (ZooKeeperFiles.Named log : logs) {
-            text.append(describe(log.file()));
-        }
-        return text.toString();
     }
 
-    private static String describe(Path path) throws IOException {
-        try (RandomAccessFile in = new RandomAccessFile(path.toFile(), "r")) {
+    private Newest look() {
+        ZooKeeperFiles files = ZooKeeperFiles.in(snapshotDir, logDir);
+        long log = files.logs().isEmpty()
+                ? NONE
+                : files.logs().get(files.logs().size() - 1).zxid();
+        return files.snapshots().stream()
+                .min(Comparator.comparingLong(ZooKeeperFiles.Named::zxid)
+                        .reversed()
+                        .thenComparing(ZooKeeperFiles.Named::file))
+                .map(snapshot -> new Newest(
+                        snapshot.zxid(),
+                        fingerprint(snapshot.file()),
+                        String.valueOf(snapshot.file().getFileName()),
+                        log,
+                        files.epoch()))
+                .orElse(new Newest(NONE, UNKNOWN, UNKNOWN, log, files.epoch()));
+    }
+
+    private static String fingerprint(Path snapshot) {
+        try (RandomAccessFile in = new RandomAccessFile(snapshot.toFile(), "r")) {
             byte[] tail = new byte[(int) Math.min(TAIL_BYTES, in.length())];
             in.seek(in.length() - tail.length);
             in.readFully(tail);
             CRC32C crc = new CRC32C();
             crc.update(tail);
-            return path.getFileName() + " " + in.length() + " " + Long.toHexString(crc.getValue()) + "\n";
+            return in.length() + ":" + Long.toHexString(crc.getValue());
+        } catch (IOException e) {
+            return UNKNOWN; // the server does not need to read it
         }
+    }
+
+    /**
+     * Whether the snapshot was put there after {@code marker} was written. The inode's change time shows that even after
+     * {@code cp -p}. It shows nothing if the whole data directory, and so the marker, was copied or given to another owner.
+     */
+    private boolean arrivedAfter(Newest now, Path marker) throws IOException {
+        try {
+            Instant markerChanged = changeTime(marker);
+            Instant markerWritten = Files.getLastModifiedTime(marker).toInstant();
+            return markerChanged.isBefore(markerWritten.plus(FSYNC_TIME))
+                    && changeTime(snapshotDir.resolve(now.snapshotName)).isAfter(markerChanged);
+        } catch (UnsupportedOperationException | NoSuchFileException e) {
+            return false; // Windows, or a purge at this moment
+        }
+    }
+
+    private static Instant changeTime(Path path) throws IOException {
+        return ((FileTime) Files.getAttribute(path, "unix:ctime")).toInstant();
     }
 }

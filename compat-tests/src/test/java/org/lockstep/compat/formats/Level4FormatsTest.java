@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.codec.ProtocolVersions;
@@ -20,6 +21,7 @@ import org.lockstep.state.StateBase;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateStore;
+import org.lockstep.zkfiles.ZooKeeperFilesRecord;
 
 /** The views, log entries and stored records of feature level 4, and which peers receive them. */
 class Level4FormatsTest {
@@ -49,9 +51,28 @@ class Level4FormatsTest {
                 state.writeWithoutMerging(machine.freeze(Positions.toMark(Samples.POSITION)));
                 state.forEach(StateBase.Table.SESSIONS, (key, value) -> golden.add("session", value));
                 assertEquals(2, new StateMachine(state, StateOptions.DEFAULTS).eventPosition(sessionId));
+                FixedLog.applyRestoredStats(machine, golden);
             }
         }
         golden.verify();
+    }
+
+    @Test
+    void theRecordOfZooKeepersFiles() throws Exception {
+        Path version2 = Files.createDirectory(dataDir.resolve("version-2"));
+        Files.writeString(version2.resolve("snapshot.500000010"), "content");
+        Files.createFile(version2.resolve("log.500000011"));
+        Files.writeString(version2.resolve("currentEpoch"), "5");
+        Path file = Files.createDirectory(dataDir.resolve("lockstep-3")).resolve("ZOOKEEPER-FILES");
+        ZooKeeperFilesRecord record = new ZooKeeperFilesRecord(dataDir, dataDir);
+        record.update();
+        GoldenFile golden = GoldenFile.of("zookeeper-files", 1);
+        Files.readAllLines(file).forEach(golden::add);
+        golden.verify();
+        assertEquals(Optional.of(ZooKeeperFilesRecord.Change.NONE), record.change());
+
+        Files.writeString(file, Files.readString(file).replace("format 1", "format 2"));
+        assertEquals(Optional.empty(), record.change());
     }
 
     @Test
