@@ -14,6 +14,8 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ZKConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.ClientInfo;
 import org.apache.zookeeper.data.Id;
@@ -39,7 +41,16 @@ final class ClientZnodes implements Znodes {
     @SuppressWarnings("try") // ZooKeeper.close() throws InterruptedException
     private static final class Client extends ZooKeeper {
         Client(String server) throws IOException {
-            super(server, SESSION_TIMEOUT_MILLIS, event -> { });
+            super(server, SESSION_TIMEOUT_MILLIS, event -> { }, withLargeReplies());
+        }
+
+        /** By default the client drops its connection at a reply above 1 MB: a long listing, or the largest data with its stat. */
+        private static ZKClientConfig withLargeReplies() {
+            ZKClientConfig config = new ZKClientConfig();
+            if (config.getProperty(ZKConfig.JUTE_MAXBUFFER) == null) {
+                config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(Integer.MAX_VALUE));
+            }
+            return config;
         }
 
         int restoreStats(List<RestoredStat> stats) throws InterruptedException {
@@ -155,6 +166,16 @@ final class ClientZnodes implements Znodes {
             }
         }
         return e;
+    }
+
+    @Override
+    public void setData(String path, byte[] data, int version) {
+        ask(() -> client.setData(path, data, version));
+    }
+
+    @Override
+    public void keepAlive() {
+        // the client has a thread that sends pings
     }
 
     @Override

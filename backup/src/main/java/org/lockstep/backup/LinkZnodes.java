@@ -16,8 +16,11 @@ import org.lockstep.zkfiles.io.ClientLink;
 
 /** Over a connection in plain text to one server, without ZooKeeper's client: for a server that writes to its own ensemble. */
 final class LinkZnodes implements Znodes {
+    private static final long KEEP_ALIVE_NANOS = 100_000_000;
+
     private final ClientLink link;
     private final JuteWriter out = new JuteWriter();
+    private long keptAliveNanos = System.nanoTime();
 
     /** @param auth user and password, with a colon between them */
     LinkZnodes(InetSocketAddress server, String auth) throws IOException {
@@ -139,6 +142,21 @@ final class LinkZnodes implements Znodes {
                     out.writeLong(change.ttlMillis());
                 }
             }
+        }
+    }
+
+    @Override
+    public void setData(String path, byte[] data, int version) {
+        out.reset().writeString(path).writeBuffer(data).writeInt(version);
+        require(ask(OpCode.SET_DATA, path, in -> true), path);
+    }
+
+    @Override
+    public void keepAlive() {
+        if (System.nanoTime() - keptAliveNanos > KEEP_ALIVE_NANOS) {
+            keptAliveNanos = System.nanoTime();
+            out.reset().writeString("/").writeBoolean(false);
+            ask(OpCode.EXISTS, "/", in -> true);
         }
     }
 

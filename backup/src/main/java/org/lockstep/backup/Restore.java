@@ -59,7 +59,9 @@ public final class Restore {
         if (!continuous) {
             return createDirectory(backup, dataDir);
         }
-        Path work = Files.createTempDirectory(Files.createDirectories(dataDir), "restore");
+        Path work = dataDir.resolve("restore.tmp");
+        DirectoryReplacement.deleteTree(work); // of a restore that was killed
+        Files.createDirectories(work);
         try {
             return createDirectory(replay(work), dataDir);
         } finally {

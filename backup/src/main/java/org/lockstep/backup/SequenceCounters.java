@@ -45,7 +45,9 @@ final class SequenceCounters {
             }
             batch.send();
         } catch (Znodes.FailedException e) {
-            fail(path, String.valueOf(e.getMessage()));
+            if (server.find(path) != null) { // an empty container may have been cleaned up meanwhile
+                fail(path, String.valueOf(e.getMessage()));
+            }
         }
     }
 

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.lockstep.state.Node;
+import org.lockstep.state.migration.Migration;
 import org.lockstep.state.migration.RestoredStat;
+import org.lockstep.state.migration.WholeState;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Paths;
@@ -21,14 +23,18 @@ import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.ScratchFile;
 
 /**
- * Makes a subtree of a running server what it is in a backup. Ordinary writes restore data and ACLs. Then the stats follow, or
- * only the sequence counters if the server does not accept more. Ephemeral nodes are left alone on both sides. What others change
+ * Makes a subtree of a running server what it is in a backup. Ordinary writes restore data and ACLs. Then the sequence counters
+ * follow, and for the whole tree the other stats, if the server accepts them. Ephemeral nodes are left alone on both sides. What others change
  * meanwhile is not written over. The subtree is kept in {@code java.io.tmpdir}.
  */
 final class SubtreeRestore implements AutoCloseable {
     static final String SYSTEM = "/zookeeper";
     private static final int ANY_VERSION = -1;
     private static final String NEW_STATS = "; versions and times were not restored, which needs the super user and feature level 4";
+    private static final String NO_QUOTAS = "; the backup's quotas were not restored: set them with setquota";
+    /** The default of {@code jute.maxbuffer}, and what a request may need besides its path, data and ACL. */
+    private static final int REQUEST_BYTES_MAX = 0xfffff;
+    private static final int REQUEST_OVERHEAD_BYTES = 512;
     private static final Pattern SEQUENTIAL = Pattern.compile(".*[0-9]{10}");
 
     private final String top;
@@ -44,6 +50,8 @@ final class SubtreeRestore implements AutoCloseable {
     private long differenceCount;
     private long extraCount;
     private boolean hasNewStats;
+    private boolean hasQuotas;
+    private long backupZxid;
 
     /** Connects to the server when the backup was found to be of use. */
     interface Connecting {
@@ -63,8 +71,12 @@ final class SubtreeRestore implements AutoCloseable {
 
     /** @throws IOException when the snapshot is damaged */
     SnapshotCheck load(InputStream snapshot) throws IOException {
-        return SnapshotCheck.load(snapshot, backup, (path, node) -> (isBelow(path, top) || isBelow(top, path))
-                && !isBelow(path, SYSTEM) && !Node.isSessionOwner(node.owner));
+        SnapshotCheck contents = SnapshotCheck.load(snapshot, backup, (path, node) -> {
+            hasQuotas |= WholeState.quotaPathOf(path) != null;
+            return (isBelow(path, top) || isBelow(top, path)) && !isBelow(path, SYSTEM) && !Node.isSessionOwner(node.owner);
+        });
+        backupZxid = contents.zxid();
+        return contents;
     }
 
     /** @throws Znodes.FailedException when something cannot be written: what was stays, and the same again goes on from there */
@@ -78,7 +90,23 @@ final class SubtreeRestore implements AutoCloseable {
         }
         out.accept(differenceCount + (isDryRun ? " znodes differ below " : " znodes differed below ") + top
                 + (isDryRun ? "; nothing was written" : extraCount > 0 && !deletes ? "; " + extraCount + " of them stay" : "")
-                + (hasNewStats && top.equals(ZooKeeperTree.ROOT) ? NEW_STATS : ""));
+                + (hasNewStats && isWholeTree() ? NEW_STATS : "") + (hasQuotas && isWholeTree() && !isDryRun ? NO_QUOTAS : ""));
+    }
+
+    private boolean isWholeTree() {
+        return top.equals(ZooKeeperTree.ROOT);
+    }
+
+    /**
+     * Versions go back only with the whole tree. A subtree is restored beside running applications, whose conditional writes and
+     * caches rely on never seeing one version with two values.
+     */
+    private RestoredStat.Scope chooseScope() {
+        if (!isWholeTree()) {
+            return RestoredStat.Scope.COUNTER;
+        }
+        boolean isEmpty = znodes.find(top).childCount() == 1;
+        return isEmpty && Migration.canRestore(backupZxid) ? RestoredStat.Scope.ZXIDS : RestoredStat.Scope.VERSIONS;
     }
 
     /** Whether {@code path} is {@code top}, or below it. */
@@ -87,7 +115,7 @@ final class SubtreeRestore implements AutoCloseable {
     }
 
     private void restore(ScratchFile lists) {
-        boolean isIntoEmptyTree = top.equals(ZooKeeperTree.ROOT) && znodes.find(top).childCount() == 1;
+        RestoredStat.Scope scope = chooseScope();
         progress.begin("looking for surplus znodes", backup.nodes.count());
         backup.nodes.walk(top, new SurplusZnodes(backup.nodes, znodes, lists, progress, this::removeSurplus));
         progress.end();
@@ -99,7 +127,7 @@ final class SubtreeRestore implements AutoCloseable {
         }
         if (znodes.acceptsStats()) {
             setAcls(otherAcls);
-            restoreStats(isIntoEmptyTree ? RestoredStat.Scope.ZXIDS : RestoredStat.Scope.VERSIONS);
+            restoreStats(scope);
         } else {
             hasNewStats = true;
             SequenceCounters counters = new SequenceCounters(znodes);
@@ -117,6 +145,7 @@ final class SubtreeRestore implements AutoCloseable {
         progress.begin(activity, backup.nodes.count());
         backup.nodes.walk(ZooKeeperTree.ROOT, (path, node) -> {
             visitor.accept(path, node);
+            znodes.keepAlive();
             progress.add(1);
             return true;
         });
@@ -138,7 +167,14 @@ final class SubtreeRestore implements AutoCloseable {
             restoredFrom = isBelow(restoredFrom, path) ? path : restoredFrom;
             long ttlMillis = Node.ttlMillis(node.owner);
             int kind = ttlMillis > 0 ? OpCode.CREATE_TTL : node.owner == 0 ? OpCode.CREATE : OpCode.CREATE_CONTAINER;
-            changes.add(List.of(new Znodes.Change(kind, path, node.data, acl, ttlMillis, 0)), bytesOf(path, node));
+            int bytes = bytesOf(path, node);
+            // Data that setData has grown to the limit of a request does not fit in a create.
+            if (node.dataLength() <= REQUEST_BYTES_MAX && bytes + REQUEST_OVERHEAD_BYTES > REQUEST_BYTES_MAX) {
+                changes.add(List.of(new Znodes.Change(kind, path, null, acl, ttlMillis, 0)), bytes - node.dataLength());
+                changes.add(List.of(new Znodes.Change(OpCode.SET_DATA, path, node.data, null, 0, 0)), bytes);
+            } else {
+                changes.add(List.of(new Znodes.Change(kind, path, node.data, acl, ttlMillis, 0)), bytes);
+            }
             return;
         }
         if (!isBelow(path, top) || found.isEphemeral()) {
@@ -180,10 +216,9 @@ final class SubtreeRestore implements AutoCloseable {
     private void restoreStats(RestoredStat.Scope scope) {
         Batch<RestoredStat> stats = new Batch<>(znodes::restoreStats);
         forEach("restoring stats", (path, stored) -> {
-            if (needsCounter(path)) {
+            if (scope != RestoredStat.Scope.COUNTER || stored.sequenceCounter() != 0 && needsCounter(path)) {
                 Node node = backup.nodes.load(stored);
-                stats.add(List.of(RestoredStat.of(path, isBelow(path, restoredFrom) ? scope : RestoredStat.Scope.COUNTER, node)),
-                        bytesOf(path, node));
+                stats.add(List.of(RestoredStat.of(path, scope, node)), bytesOf(path, node));
             }
         });
         stats.send();
@@ -207,7 +242,13 @@ final class SubtreeRestore implements AutoCloseable {
     }
 
     private void send(List<Znodes.Change> batch) {
-        if (!isDryRun) {
+        if (isDryRun) {
+            return;
+        }
+        Znodes.Change first = batch.get(0);
+        if (batch.size() == 1 && first.kind() == OpCode.SET_DATA) { // as a multi, it may exceed the limit of a request
+            znodes.setData(first.path(), first.data(), first.version());
+        } else {
             znodes.change(batch);
         }
     }

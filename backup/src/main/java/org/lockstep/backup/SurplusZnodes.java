@@ -57,7 +57,9 @@ final class SurplusZnodes implements ScratchNodes.Visitor {
         if (!unmatched.isEmpty()) {
             unmatched.push(unmatched.pop() - 1);
         }
-        unmatched.push(found.childCount() - (path.equals(ZooKeeperTree.ROOT) ? 1 : 0)); // but for /zookeeper
+        // A chroot has no /zookeeper.
+        boolean hasSystemChild = path.equals(ZooKeeperTree.ROOT) && server.find(SubtreeRestore.SYSTEM) != null;
+        unmatched.push(found.childCount() - (hasSystemChild ? 1 : 0));
         return true;
     }
 
@@ -72,6 +74,7 @@ final class SurplusZnodes implements ScratchNodes.Visitor {
             if (!child.equals(SubtreeRestore.SYSTEM) && backup.get(child) == null) {
                 visitSubtree(child);
             }
+            server.keepAlive();
         }
     }
 

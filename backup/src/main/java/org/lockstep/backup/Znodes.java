@@ -51,12 +51,17 @@ interface Znodes extends AutoCloseable {
 
     void change(List<Change> changes);
 
+    void setData(String path, byte[] data, int version);
+
     void setAcl(String path, List<Acl> acl, int aversion);
 
     /** Whether {@link #restoreStats} works: it needs the super user and feature level 4. */
     boolean acceptsStats();
 
     void restoreStats(List<RestoredStat> stats);
+
+    /** To be called often during work that sends no requests, or the session may expire. */
+    void keepAlive();
 
     @Override
     void close();

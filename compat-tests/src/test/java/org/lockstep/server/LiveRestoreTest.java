@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -66,6 +67,10 @@ class LiveRestoreTest implements Facts {
         client.setData("/config", new byte[90_000], -1);
         client.setACL("/config", OPEN_ACL_UNSAFE, -1);
         backedUp = stats();
+        takeSnapshot();
+    }
+
+    private void takeSnapshot() throws Exception {
         snapshot = send("snapshot", HttpRequest.newBuilder()).body();
     }
 
@@ -152,9 +157,16 @@ class LiveRestoreTest implements Facts {
     }
 
     private void restoreAsAClient(String path) throws Exception {
+        restoreAsAClient(address(), path);
+    }
+
+    /** Returns the summary. */
+    private String restoreAsAClient(String connectString, String path) throws Exception {
         Path file = Files.write(directory.resolve("backup"), snapshot);
+        List<String> lines = new ArrayList<>();
         new Restore(file, Restore.Point.LATEST, Progress.silent(), remark -> {})
-                .toServer(address(), path, false, false, line -> {});
+                .toServer(connectString, path, false, true, lines::add);
+        return lines.get(lines.size() - 1);
     }
 
     @Test
@@ -207,6 +219,37 @@ class LiveRestoreTest implements Facts {
         restoreAsAClient("/queue/item-0000000003");
         assertEquals(List.of("item-0000000003"), client.getChildren("/queue", false));
         assertEquals(5, enqueue());
+    }
+
+    @Test
+    void aSingleSurplusZnodeIsFoundBelowAChroot() throws Exception {
+        create("/chroot", CreateMode.PERSISTENT);
+        create("/chroot/surplus", CreateMode.PERSISTENT);
+        restoreAsAClient(address() + "/chroot", "/");
+        assertEquals(Set.of("config", "queue"), Set.copyOf(client.getChildren("/chroot", false)));
+    }
+
+    @Test
+    void theLargestDataThatAClientCanSetIsRestored() throws Exception {
+        int length = 0xfffff - 5 * Integer.BYTES - "/config".length(); // the header, two lengths and the version
+        client.setData("/config", new byte[length], -1);
+        takeSnapshot();
+        client.delete("/config", -1);
+        restoreOverHttp();
+        assertEquals(length, client.exists("/config", false).getDataLength());
+        assertTrue(restoreAsAClient(address(), "/config").startsWith("0 znodes differed"));
+        client.delete("/config", -1);
+        restoreAsAClient("/config");
+        assertEquals(length, client.exists("/config", false).getDataLength());
+    }
+
+    @Test
+    void theSummaryNamesWhatWasLeftOut() throws Exception {
+        create("/zookeeper/quota/queue", CreateMode.PERSISTENT);
+        create("/zookeeper/quota/queue/zookeeper_limits", CreateMode.PERSISTENT);
+        takeSnapshot();
+        String summary = restoreAsAClient(address(), "/");
+        assertTrue(summary.matches(".*versions and times were not restored.*quotas were not restored.*"), summary);
     }
 
     @Test

@@ -24,6 +24,9 @@ class LargeBackupTest {
     private static final int ZNODES = 500_000;
     private static final int HEAP_MEGABYTES = 64;
 
+    /** Other tests turn the optimizing compiler off, but these processes run long enough to need it. */
+    private static final String OPTIMIZE = "-XX:TieredStopAtLevel=4";
+
     @TempDir
     private Path directory;
 
@@ -55,6 +58,7 @@ class LargeBackupTest {
     private ServerProcess server(String name) throws IOException {
         return new LockstepProcess(new ServerOptions(Files.createDirectories(directory.resolve(name)))
                 .heapMegabytes(HEAP_MEGABYTES)
+                .jvmFlag(OPTIMIZE)
                 .logLevel("INFO")
                 .set("admin.enableServer", "true")
                 .set("admin.serverAddress", ServerProcess.HOST)
@@ -64,7 +68,7 @@ class LargeBackupTest {
 
     private void run(String command, Object... arguments) throws Exception {
         ScriptRunner.Run run = new ScriptRunner(Files.createDirectories(directory.resolve("scripts")), "lockstep")
-                .jvmFlags("-Xmx" + HEAP_MEGABYTES + "m")
+                .jvmFlags("-Xmx" + HEAP_MEGABYTES + "m", OPTIMIZE)
                 .run(command, Arrays.stream(arguments).map(String::valueOf).toArray(String[]::new));
         assertEquals(0, run.code(), run::toString);
         assertTrue(run.err().contains("50 % "), () -> "no progress: " + run);

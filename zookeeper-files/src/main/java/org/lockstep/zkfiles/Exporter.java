@@ -3,13 +3,16 @@ package org.lockstep.zkfiles;
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.files.DurableFiles;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
@@ -116,11 +119,15 @@ public final class Exporter {
         Path draft = directory.resolve("export.new");
         Files.deleteIfExists(draft);
         long count = writeSnapshot(tree, draft, progress);
+        try (FileChannel written = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+            written.force(true);
+        }
         // ZooKeeper refuses to start when the epochs are behind its data.
         String epoch = Long.toString(zxid >>> Integer.SIZE);
-        Files.writeString(directory.resolve("acceptedEpoch"), epoch);
-        Files.writeString(directory.resolve("currentEpoch"), epoch);
+        DurableFiles.write(directory.resolve("acceptedEpoch"), epoch);
+        DurableFiles.write(directory.resolve("currentEpoch"), epoch);
         Files.move(draft, file);
+        DurableFiles.syncDirectory(directory);
         return new Result(file, zxid, count, tree.sessions().size(), replayed);
     }
 }

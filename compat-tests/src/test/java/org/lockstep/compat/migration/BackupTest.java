@@ -446,6 +446,10 @@ class BackupTest {
 
             user = SUPER;
             run("zkRestore.sh", 0, restore);
+            assertEquals(2, client.exists("/app/c", false).getVersion(), "a version never goes back in a subtree");
+
+            restore[1] = "/";
+            run("zkRestore.sh", 0, restore);
             assertEquals(0, client.exists("/app/c", false).getVersion());
             assertEquals(0, client.exists("/app/d", false).getAversion());
             client.close();

@@ -40,22 +40,28 @@ public final class ScratchFile implements AutoCloseable {
         return Path.of(System.getProperty("java.io.tmpdir"));
     }
 
-    /** A target directory is created only after success, so until then the nearest one above it takes its place. */
     static Path createIn(Path directory) throws IOException {
+        return Files.createTempFile(nearestExisting(directory), "lockstep", ".tmp");
+    }
+
+    /** A target directory is created only after success, so until then the nearest one above it takes its place. */
+    private static Path nearestExisting(Path directory) {
         Path existing = directory.toAbsolutePath();
         while (!Files.exists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }
-        return Files.createTempFile(existing, "lockstep", ".tmp");
+        return existing;
     }
 
     /** Unchecked, so that no caller mistakes it for damage in the file that it is reading. */
     static DataDirectoryException failure(Path directory, Exception cause) {
         String other =
                 directory.equals(defaultDirectory()) ? ", or choose another with JVMFLAGS=-Djava.io.tmpdir=DIR" : "";
+        // LMDB reports a full disk as an I/O error.
+        long freeMegabytes = nearestExisting(directory).toFile().getUsableSpace() >> 20;
         return new DataDirectoryException(
                 Kind.UNUSABLE,
-                "cannot keep temporary files in " + directory + " (" + cause
+                "cannot keep temporary files in " + directory + ", where " + freeMegabytes + " MB are free (" + cause
                         + "); check that the directory is writable and has free space" + other,
                 cause);
     }
