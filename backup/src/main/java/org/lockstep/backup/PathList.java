@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.zkfiles.io.ScratchFile;
 
-/** A queue of paths or names in a temporary file. Several can share the file, if each is filled before the next begins. */
+/**
+ * A queue of paths or names in a temporary file. Several can share the file, if each is filled before the next begins.
+ */
 @NullMarked
 final class PathList {
     private final ScratchFile file;

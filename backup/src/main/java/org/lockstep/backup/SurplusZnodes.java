@@ -11,8 +11,8 @@ import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.ScratchFile;
 
 /**
- * Walks a backup and finds the znodes that only the server has. It lists a parent only if the count of its children shows
- * that there are some, because a listing may be too large for a client.
+ * Walks a backup and finds the znodes that only the server has. It lists a parent only if the count of its children
+ * shows that there are some, because a listing may be too large for a client.
  */
 @NullMarked
 final class SurplusZnodes implements ScratchNodes.Visitor {

@@ -17,8 +17,9 @@ import org.lockstep.wire.Perms;
 import org.lockstep.zkfiles.io.Progress;
 
 /**
- * A tree of every awkward shape, which is computed instead of kept. Two fifths of its znodes have one parent, a fifth are
- * parents, and there is a distinct ACL for every five. It has 400 bytes of data for each znode, a quarter in large values.
+ * A tree of every awkward shape, which is computed instead of kept. Two fifths of its znodes have one parent, a fifth
+ * are parents, and there is a distinct ACL for every five. It has 400 bytes of data for each znode, a quarter in large
+ * values.
  */
 record GeneratedTree(int size) implements WholeTree {
     private static final long ZXID = 7L << 32;

@@ -72,7 +72,10 @@ class RepeatedAclsTest implements WholeTree {
             // The first restart replays the log and writes a snapshot, which the second loads.
             startAndCompare(apache).close();
             try (Stream<Path> files = Files.list(version2)) {
-                assertEquals(2, files.filter(file -> file.toString().contains("snapshot.")).count());
+                assertEquals(
+                        2,
+                        files.filter(file -> file.toString().contains("snapshot."))
+                                .count());
             }
             startAndCompare(apache).close();
         }

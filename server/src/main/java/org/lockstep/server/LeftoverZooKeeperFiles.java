@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ZooKeeper's files beside Lockstep's data. They stay as the way back, but the server neither reads nor updates them, so
- * ZooKeeper's way to back up and restore would silently use the wrong data.
+ * ZooKeeper's files beside Lockstep's data. They stay as the way back, but the server neither reads nor updates them,
+ * so ZooKeeper's way to back up and restore would silently use the wrong data.
  */
 @NullMarked
 public final class LeftoverZooKeeperFiles {
@@ -52,9 +52,10 @@ public final class LeftoverZooKeeperFiles {
                 ? "ZooKeeper has run in " + dataDir + " since its data was taken over, or a snapshot was copied there"
                 : "the files in version-2 of " + dataDir + " have changed, but this server has its own data in "
                         + DirectoryFormat.NAME + " and would ignore them";
-        return Optional.of(cause + ": to restore a snapshot, run lockstep restore SNAPSHOT NEW_DATADIR; to take over the"
-                + " current version-2, move " + DirectoryFormat.NAME + " and " + TakeoverNote.FILE
-                + " away on all servers; to continue without it, move " + directories() + " away");
+        return Optional.of(
+                cause + ": to restore a snapshot, run lockstep restore SNAPSHOT NEW_DATADIR; to take over the"
+                        + " current version-2, move " + DirectoryFormat.NAME + " and " + TakeoverNote.FILE
+                        + " away on all servers; to continue without it, move " + directories() + " away");
     }
 
     private Change change() throws IOException {
@@ -74,8 +75,8 @@ public final class LeftoverZooKeeperFiles {
     }
 
     /**
-     * Call this once the start has succeeded, because a refused data directory must stay untouched. A failure is no reason
-     * to stay down, least of all on a full disk.
+     * Call this once the start has succeeded, because a refused data directory must stay untouched. A failure is no
+     * reason to stay down, least of all on a full disk.
      */
     void rememberAndWarn() {
         try {

@@ -165,7 +165,9 @@ public final class ScratchNodes implements AutoCloseable {
         return lastAcl;
     }
 
-    /** Visits all znodes in the order of the store's keys, in which siblings are adjacent. The visitor may change them. */
+    /**
+     * Visits all znodes in the order of the store's keys, in which siblings are adjacent. The visitor may change them.
+     */
     void forEach(BiConsumer<String, TreeNode> visitor) {
         nodes.forEach(ALL, entry -> visitor.accept(TreeNode.pathIn(entry.value()), TreeNode.decode(entry.value())));
     }

@@ -21,11 +21,11 @@ import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
 
 /**
- * Remembers the newest of ZooKeeper's files beside a data directory. A server reads them only once, so it must notice if
- * an operator puts others there and expects it to start from them.
+ * Remembers the newest of ZooKeeper's files beside a data directory. A server reads them only once, so it must notice
+ * if an operator puts others there and expects it to start from them.
  *
- * <p>A false alarm keeps a healthy server down. Purging, compressing or copying the files therefore counts as no change,
- * and neither does a record that cannot be understood.
+ * <p>A false alarm keeps a healthy server down. Purging, compressing or copying the files therefore counts as no
+ * change, and neither does a record that cannot be understood.
  */
 @NullMarked
 public final class ZooKeeperFilesRecord {
@@ -121,7 +121,8 @@ public final class ZooKeeperFilesRecord {
             return Optional.of(Change.NONE);
         }
         boolean isOther = now.snapshot != before.snapshot || now.hasOtherContentThan(before);
-        // The same snapshot without its log or epoch: either a purge has left it, or it was put into an emptied directory.
+        // The same snapshot without its log or epoch: either a purge has left it, or it was put into an emptied
+        // directory.
         boolean isAlone = now.log < before.log || now.epoch < before.epoch;
         return Optional.of(isOther || isAlone && arrivedAfter(now, file) ? Change.REPLACED : Change.NONE);
     }
@@ -189,8 +190,9 @@ public final class ZooKeeperFilesRecord {
     }
 
     /**
-     * Whether the snapshot was put there after {@code marker} was written. The inode's change time shows that even after
-     * {@code cp -p}. It shows nothing if the whole data directory, and so the marker, was copied or given to another owner.
+     * Whether the snapshot was put there after {@code marker} was written. The inode's change time shows that even
+     * after {@code cp -p}. It shows nothing if the whole data directory, and so the marker, was copied or given to
+     * another owner.
      */
     private boolean arrivedAfter(Newest now, Path marker) throws IOException {
         try {

@@ -114,9 +114,10 @@ public final class FixedLog {
     static void applyRestoredStats(StateMachine machine, GoldenFile results) throws MalformedRecordException {
         FixedLog log = new FixedLog(machine, results);
         log.identities = SUPER;
-        log.apply("set data to restore", OpCode.SET_DATA, out -> out.writeString("/a")
-                .writeBuffer(utf8("restored"))
-                .writeInt(-1));
+        log.apply(
+                "set data to restore",
+                OpCode.SET_DATA,
+                out -> out.writeString("/a").writeBuffer(utf8("restored")).writeInt(-1));
         for (RestoredStat.Scope scope : RestoredStat.Scope.values()) {
             int counter = 10 + scope.ordinal();
             Node node = new Node(

@@ -34,7 +34,9 @@ public record RestoredStat(
     public enum Scope {
         /** The sequence counter, which is never lowered. */
         COUNTER,
-        /** Also versions, times and kind. The zxids stay current, so that a client that reconnects notices the change. */
+        /**
+         * Also versions, times and kind. The zxids stay current, so that a client that reconnects notices the change.
+         */
         VERSIONS,
         /** Also the zxids. */
         ZXIDS
