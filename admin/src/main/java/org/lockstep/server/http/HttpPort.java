@@ -22,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.lockstep.files.QuietThread;
 import org.lockstep.wire.MemoryShare;
 
 /**
@@ -42,15 +41,9 @@ final class HttpPort {
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-ready", true));
     private final ExecutorService listings =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-listing", true));
-    private final ExecutorService downloads = Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-download", true) {
-        @Override
-        protected Thread newThread(Runnable work, String name) {
-            return super.newThread(() -> {
-                QuietThread.lowerCaller();
-                work.run();
-            }, name);
-        }
-    });
+    /** Not at a low priority: on a busy machine, backups would time out. */
+    private final ExecutorService downloads =
+            Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-download", true));
     private final OpenConnections connections = new OpenConnections(CONNECTIONS_MAX,
             MemoryShare.ADMIN_OUTPUT.ofDirect(PlatformDependent.maxDirectMemory()));
 
