@@ -4,7 +4,8 @@
 # JAVA_HOME are passed on, and JVM_FLAGS to the tests. Prints the runners' closing lines; the rest is in rdma/target/guest-out.
 #
 #   rdma/guest/ci.sh [CLASS...]     # of org.lockstep.rdma.guest; all *InGuest unless given
-set -euo pipefail
+set -Eeuo pipefail
+trap 'echo "${BASH_SOURCE[0]}:$LINENO: failed with code $?: $BASH_COMMAND" >&2' ERR
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 # shellcheck source=rdma/guest/classpath.sh
 . rdma/guest/classpath.sh

@@ -61,7 +61,7 @@ list_classes() (
         "-Dconsistency.jvmFlags=-XX:DumpLoadedClassList=$lists/%p" "$TESTS.GuestTests" \
         org.lockstep.compat.consistency.ConsistencyTest >"$lists.log" 2>&1 \
         || echo "guest: the run that lists the classes failed; see $lists.log" >&2
-    disni=$(tr : '\n' <<<"$CLASSPATH" | grep -m 1 '/disni-[^/]*\.jar$')
+    disni=$(grep -m 1 '/disni-[^/]*\.jar$' <<<"${CLASSPATH//:/$'\n'}")
     {
         sed -e '/ source: /d' -e 's/ id: [0-9]*$//' "$lists"/*
         {

@@ -31,9 +31,9 @@ install_packages() {
 # Unpacks the kernel package that linux-image-amd64 stands for into $1, and prints its version.
 unpack_kernel() {
     local package
-    package=$(apt-cache depends linux-image-amd64 | sed -n 's/^ *Depends: *\(linux-image-[0-9].*\)/\1/p' | head -n 1)
+    package=$(apt-cache depends linux-image-amd64 | sed -n 's/^ *Depends: *\(linux-image-[0-9].*\)/\1/p' | sed -n 1p)
     [[ -n $package ]] || { as_root apt-get update -q >/dev/null; package=$(apt-cache depends linux-image-amd64 \
-        | sed -n 's/^ *Depends: *\(linux-image-[0-9].*\)/\1/p' | head -n 1); }
+        | sed -n 's/^ *Depends: *\(linux-image-[0-9].*\)/\1/p' | sed -n 1p); }
     [[ -n $package ]] || { echo "guest: apt-get knows no kernel package" >&2; return 1; }
     (cd "$1" && apt-get download -q "$package" >/dev/null 2>&1) || { echo "guest: cannot download $package" >&2; return 1; }
     dpkg -x "$1/$package"_*.deb "$1"
