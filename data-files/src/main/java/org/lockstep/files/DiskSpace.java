@@ -2,11 +2,51 @@ package org.lockstep.files;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The free bytes on the file systems of the state and of the log, which may be the same one. */
+/**
+ * One measurement of the free disk space, and how it is divided. Whoever needs space asks here how much it may take.
+ *
+ * <p>The invariant is {@code obsolete + claimed <= free}: whatever has been admitted can still be written, and
+ * whatever it has made obsolete can still be reclaimed. Three rules keep it, and each measurement checks it:
+ *
+ * <ol>
+ *   <li>Merges reclaim obsolete data long before that, from {@link #obsoleteBytesMax} on.
+ *   <li>Writes that add data are refused while less than the reserve is unclaimed ({@link #isLow}).
+ *   <li>If merges then fall so far behind that the invariant fails, overwrites are refused too ({@link #isCritical}).
+ * </ol>
+ *
+ * @param stateBytes the free bytes on the file system of the state
+ * @param logBytes the same for the log, which may be on the same file system
+ * @param reserveBytes {@code diskReserveBytes}
+ * @param isLow whether writes that add data must be refused
+ */
 @NullMarked
-public record DiskSpace(long stateBytes, long logBytes) {
+public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage usage, boolean isLow) {
     /** For storage whose disk nobody watches. */
     public static final DiskSpace UNLIMITED = new DiskSpace(Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /** Unwritten changes, and each kind of obsolete data, may always take one in this many free bytes. */
+    private static final int SHARES = 8;
+
+    private static final long MIN_CHANGE_BYTES = 256 << 10;
+    private static final long MIN_MARGIN_BYTES = 2 << 20;
+    private static final long MAX_MARGIN_BYTES = 256 << 20;
+    private static final long MAX_RESERVE_FILE_BYTES = 128 << 20;
+
+    /**
+     * What the state reports about its files.
+     *
+     * @param claimedBytes needed by work that cannot be refused: the end of every session, and the next merges
+     * @param obsoleteBytes outdated data that merges can reclaim
+     * @param reusableBytes free space inside {@code state.mdb}
+     */
+    public record Usage(long claimedBytes, long obsoleteBytes, long reusableBytes) {
+        public static final Usage NONE = new Usage(0, 0, 0);
+    }
+
+    /** Free space without a reserve or claims. */
+    public DiskSpace(long stateBytes, long logBytes) {
+        this(stateBytes, logBytes, 0, Usage.NONE, false);
+    }
 
     /** Whether {@code failure} comes from a full disk. */
     public static boolean isExhaustedBy(Throwable failure) {
@@ -14,7 +54,118 @@ public record DiskSpace(long stateBytes, long logBytes) {
                 .matches(".*(ENOSPC|No space left|quota exceeded|not enough space).*");
     }
 
+    /** The measurement after this one. A low disk must regain more than the reserve, or each delete would admit a write. */
+    public DiskSpace next(long stateBytes, long logBytes, long reserveBytes, Usage usage) {
+        DiskSpace next = new DiskSpace(stateBytes, logBytes, reserveBytes, usage, isLow);
+        long wanted = next.wantedBytes();
+        long free = next.unclaimedBytes();
+        // The log cannot use the space inside state.mdb.
+        boolean fitsInside = usage.reusableBytes() - usage.claimedBytes() >= wanted && free >= wanted / SHARES;
+        return new DiskSpace(stateBytes, logBytes, reserveBytes, usage, free < wanted && !fitsInside);
+    }
+
+    /** This measurement, corrected by a newer figure for the state's disk if that is lower. */
+    public DiskSpace atMost(long newerStateBytes) {
+        return new DiskSpace(Math.min(stateBytes, newerStateBytes), logBytes, reserveBytes, usage, isLow);
+    }
+
+    private long wantedBytes() {
+        return isLow ? reserveBytes + reserveBytes / 4 : reserveBytes;
+    }
+
     public long leastBytes() {
         return Math.min(stateBytes, logBytes);
+    }
+
+    /** The claims on the state's disk. They use the space inside {@code state.mdb} first. */
+    public long claimedBytes() {
+        return Math.max(0, usage.claimedBytes() - usage.reusableBytes());
+    }
+
+    private long unclaimedStateBytes() {
+        return Math.max(0, stateBytes - claimedBytes());
+    }
+
+    /** The free space that nothing has claimed, on the disk that has less of it. */
+    public long unclaimedBytes() {
+        return Math.min(unclaimedStateBytes(), logBytes);
+    }
+
+    /** Whether the invariant fails on a low disk, so that overwrites must be refused until merges have caught up. */
+    public boolean isCritical() {
+        return isLow && usage.obsoleteBytes() > unclaimedStateBytes();
+    }
+
+    /** Whether most of the reserve is used up, so that no log can be kept for other servers. */
+    public boolean isExhausted() {
+        return unclaimedBytes() < floorBytes();
+    }
+
+    private long floorBytes() {
+        return reserveBytes / 4;
+    }
+
+    /** Whether the state's disk would not be low with this many more free bytes. */
+    public boolean recoversWith(long bytes) {
+        return !isLow || bytes >= wantedBytes() - unclaimedStateBytes();
+    }
+
+    /** How much of the state's disk can be used without any risk of refusing a write. */
+    public long spareBytes() {
+        return spareOf(unclaimedStateBytes(), reserveBytes);
+    }
+
+    static long spareOf(long unclaimedBytes, long reserveBytes) {
+        return Math.max(0, unclaimedBytes - reserveBytes - reserveBytes / 2);
+    }
+
+    /** How much the changes that no checkpoint has written yet may need. Checkpoints shrink as the disk fills. */
+    public long changeBytesMax() {
+        return Math.max(MIN_CHANGE_BYTES, leastBytes() / SHARES);
+    }
+
+    /** How much a single request may need, since it cannot be split between checkpoints. */
+    public long requestBytesMax() {
+        return stateBytes / 2;
+    }
+
+    /** How much obsolete data of one kind is tolerated: large values, overwritten znodes or deleted ones. */
+    public long obsoleteBytesMax() {
+        return Math.max(unclaimedStateBytes() / SHARES, spareBytes() / 2);
+    }
+
+    /** What a merge that starts now must leave free for checkpoints and the log. */
+    public long mergeMarginBytes() {
+        return Math.max(MIN_MARGIN_BYTES, Math.min(MAX_MARGIN_BYTES, stateBytes / SHARES));
+    }
+
+    /** How much a merge may write before it frees anything. */
+    public long mergeBytesMax() {
+        return stateBytes - mergeMarginBytes();
+    }
+
+    /** How much of the state's disk may go to a copy that is merely useful: a reader's old files, or combined runs. */
+    public long extraStateBytesMax() {
+        return Math.max(stateBytes / SHARES * 2, spareBytes());
+    }
+
+    /** The same for the log that is kept for absent and slow servers. */
+    public long extraLogBytesMax() {
+        return Math.max(changeBytesMax() * 2, spareOf(unclaimedBytes(), reserveBytes));
+    }
+
+    /** The free space that must be left beside another server's state while it is received. */
+    public long transferMarginBytes() {
+        return Math.max(MIN_MARGIN_BYTES, floorBytes());
+    }
+
+    /** The size of the {@link ReserveFile} on a disk of {@code totalBytes}. */
+    static long reserveFileBytes(long reserveBytes, long totalBytes) {
+        return Math.min(Math.min(2 * reserveBytes, MAX_RESERVE_FILE_BYTES), totalBytes / 10);
+    }
+
+    /** What a start on a full disk takes of that file. The next start needs less, because the other files have grown. */
+    static long startBytes(long reserveFileBytes) {
+        return reserveFileBytes - reserveFileBytes / 4;
     }
 }

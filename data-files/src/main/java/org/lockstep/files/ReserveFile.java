@@ -18,11 +18,6 @@ public final class ReserveFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
     private static final String NAME = "lockstep.reserve";
     private static final int STEP_BYTES = 1 << 20;
-    private static final long MAX_BYTES = 128L << 20;
-    /** The file takes at most one in this many bytes of its disk. */
-    private static final int DISK_PARTS = 10;
-    /** One in this many bytes stays for the next start, which needs less because the other files have grown. */
-    private static final int KEPT_PARTS = 4;
 
     private final File directory;
     private final File file;
@@ -36,7 +31,7 @@ public final class ReserveFile {
     /** Gives up most of the file if the disk has less free space than that. Call this before a start writes. */
     public void releaseIfNeeded() {
         long length = file.length();
-        long released = length - length / KEPT_PARTS;
+        long released = DiskSpace.startBytes(length);
         if (directory.getUsableSpace() >= released) {
             return;
         }
@@ -57,11 +52,11 @@ public final class ReserveFile {
      * @return false if there is nothing to do, or if the step failed
      */
     public boolean adjust(long diskReserveBytes, long claimedBytes) {
-        long wanted = Math.min(Math.min(2 * diskReserveBytes, MAX_BYTES), directory.getTotalSpace() / DISK_PARTS);
+        long wanted = DiskSpace.reserveFileBytes(diskReserveBytes, directory.getTotalSpace());
         long length = file.length();
         boolean shrinks = length > wanted;
         boolean grows = length + STEP_BYTES <= wanted
-                && directory.getUsableSpace() - claimedBytes - STEP_BYTES > diskReserveBytes + diskReserveBytes / 2;
+                && DiskSpace.spareOf(directory.getUsableSpace() - claimedBytes, diskReserveBytes) > STEP_BYTES;
         if (!shrinks && !grows) {
             return false;
         }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ import org.lockstep.state.Turn;
 import org.lockstep.state.acl.AclQuestion;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.Reply;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.RequestType;
@@ -137,7 +139,7 @@ public final class Frontend implements Reception, ViewListener {
 
     private FrontendOptions options;
     private AdminWords adminWords = word -> null;
-    private BooleanSupplier diskLow = () -> false;
+    private Supplier<DiskLevel> diskLevel = () -> DiskLevel.NORMAL;
     private @Nullable ProviderAuth providers;
     private @Nullable Reconfigurations reconfigurations;
     private @Nullable Drain drain;
@@ -193,7 +195,7 @@ public final class Frontend implements Reception, ViewListener {
         readOnlySessions = new ReadOnlySessions(state, this::options, clock, ids);
 
         authenticator = new Authenticator(this::options, stats);
-        admission = new Admission(order, options, clock, tasks, this::isDiskLow, audit::refused);
+        admission = new Admission(order, options, clock, tasks, this::worstDiskLevel, audit::refused);
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
         ReplayGaps gaps = new ReplayGaps(() -> options().limits().expireOnEventGap(), this::endSession, metrics);
         BooleanSupplier replaysEvents = () -> options().limits().eventReplay();
@@ -264,9 +266,9 @@ public final class Frontend implements Reception, ViewListener {
         adminWords = words;
     }
 
-    /** @param value whether this server's disk is nearly full; asked before each write */
-    public void setDiskLow(BooleanSupplier value) {
-        diskLow = value;
+    /** @param value how full this server's disk is; asked before each write */
+    public void setDiskLevel(Supplier<DiskLevel> value) {
+        diskLevel = value;
     }
 
     /** @param value how many bytes a socket has taken that its peer has not acknowledged, or an upper bound */
@@ -423,7 +425,11 @@ public final class Frontend implements Reception, ViewListener {
 
     /** Whether requests that add data are refused, because this server's disk or another's is nearly full. */
     public boolean isDiskLow() {
-        return diskLow.getAsBoolean() || fullDisks.isAnyOtherLow();
+        return worstDiskLevel().isLow();
+    }
+
+    private DiskLevel worstDiskLevel() {
+        return diskLevel.get().worse(fullDisks.worstOfOthers());
     }
 
     // ---- for the admin interfaces
@@ -687,7 +693,7 @@ public final class Frontend implements Reception, ViewListener {
         if (providers != null) {
             providers.tick();
         }
-        fullDisks.tick(diskLow.getAsBoolean(), isServing());
+        fullDisks.tick(diskLevel.get(), isServing());
         roomMade();
     }
 

@@ -7,7 +7,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.FrontendRig.Server;
 import org.lockstep.frontend.admission.FullDisks;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.OpCode;
 
 /** One disk that is nearly full: no server takes in what that one could not keep. */
 class FullDisksTest {
@@ -15,7 +17,7 @@ class FullDisksTest {
     private FrontendRig rig;
     private Server one;
     private Server two;
-    private volatile boolean low;
+    private volatile DiskLevel level = DiskLevel.NORMAL;
 
     @BeforeEach
     void start() throws Exception {
@@ -23,7 +25,7 @@ class FullDisksTest {
         one = rig.server(1);
         two = rig.server(2);
         rig.beginView();
-        rig.run(() -> one.frontend.setDiskLow(() -> low));
+        rig.run(() -> one.frontend.setDiskLevel(() -> level));
     }
 
     @AfterEach
@@ -44,20 +46,36 @@ class FullDisksTest {
     @Test
     void theOthersRefuseWhatGrowsUntilThereIsRoom() throws Exception {
         assertEquals(ErrorCode.OK, create(two, "/before"));
-        low = true;
+        level = DiskLevel.LOW;
         pass(100);
         assertEquals(ErrorCode.SYSTEM_ERROR, create(one, "/at-one"));
         assertEquals(ErrorCode.SYSTEM_ERROR, create(two, "/at-two"));
         pass(2 * FullDisks.FORGOTTEN_MILLIS);
         assertEquals(ErrorCode.SYSTEM_ERROR, create(two, "/at-two"), "it lasts");
-        low = false;
+        level = DiskLevel.NORMAL;
         pass(100);
         assertEquals(ErrorCode.OK, create(two, "/after"));
     }
 
     @Test
+    void theOthersRefuseOverwritesWhileItIsCritical() throws Exception {
+        try (RawClient client = two.connect()) {
+            assertEquals(ErrorCode.OK, client.call(OpCode.SET_DATA, RawClient.setBody("/", "old")));
+            level = DiskLevel.CRITICAL;
+            pass(100);
+            assertEquals(ErrorCode.SYSTEM_ERROR, client.call(OpCode.SET_DATA, RawClient.setBody("/", "new")));
+            level = DiskLevel.LOW;
+            pass(100);
+            assertEquals(ErrorCode.OK, client.call(OpCode.SET_DATA, RawClient.setBody("/", "new")));
+            level = DiskLevel.CRITICAL;
+            pass(100);
+            assertEquals(ErrorCode.OK, client.call(OpCode.SET_DATA, RawClient.setBody("/", "")));
+        }
+    }
+
+    @Test
     void aServerThatIsGoneIsForgotten() throws Exception {
-        low = true;
+        level = DiskLevel.LOW;
         pass(100);
         assertEquals(ErrorCode.SYSTEM_ERROR, create(two, "/at-two"));
         one.exclude();

@@ -28,12 +28,6 @@ final class Medium {
     private static final int HEAP_PARTS = 8;
     /** Bulk data counts towards a checkpoint with one byte in this many. */
     private static final int BULK_DISCOUNT = 16;
-    /**
-     * Unwritten changes may need one in this many free bytes of the disk. The rest is for requests in flight, and for the
-     * previous checkpoint, whose pages cannot be reused yet.
-     */
-    private static final int DISK_PARTS = 8;
-    private static final long MIN_DISK_BUDGET_BYTES = 256 << 10;
     /** Servers tell each other only that their disk is low. This is the budget of one that has the default reserve left. */
     private static final long LOW_DISK_BUDGET_BYTES = 8 << 20;
     /** The size of a multi's operation on a short path. */
@@ -147,7 +141,7 @@ final class Medium {
 
     /** How much of the disk the unwritten changes may need. Checkpoints get smaller as the disk fills, so they always fit. */
     long diskBudgetBytes() {
-        return Math.max(MIN_DISK_BUDGET_BYTES, store.usableBytes() / DISK_PARTS);
+        return store.changeBytesMax();
     }
 
     /** This server submits a request, after {@code outstandingBytes} of others that are not applied yet. */
@@ -270,7 +264,7 @@ final class Medium {
      * observer has only a copy, that nobody asks for.
      */
     private void letGo(Position checkpointed) {
-        retention.limitTo(roomIsScarce.getAsBoolean() ? 2 * diskBudgetBytes() : Long.MAX_VALUE);
+        retention.limitTo(store.extraLogBytesMax());
         if (view != null) {
             int members = view.members().size();
             retention.checkpointed(checkpointed);

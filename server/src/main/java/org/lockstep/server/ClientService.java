@@ -77,7 +77,7 @@ final class ClientService {
                 host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());
         frontend.setSendQueue(SendQueue::bytes);
-        frontend.setDiskLow(room::isLow);
+        frontend.setDiskLevel(room::level);
         frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
         replica.setRoomIsScarce(room::isScarce);
         replica.setAnyDiskIsLow(frontend::isDiskLow);

@@ -9,15 +9,13 @@ import org.lockstep.log.DataDirectory;
  *
  * @param stateBytes of the files where the state lies
  * @param logBytes of those where the log lies, which may be the same
- * @param usableBytes what is free where the state lies
  * @param setAsideCount folders with damaged files
  */
-record DirectorySizes(long stateBytes, long logBytes, long usableBytes, long setAsideCount) {
+record DirectorySizes(long stateBytes, long logBytes, long setAsideCount) {
     /** Waits for the disk: not on the main event loop. */
     static DirectorySizes count(DataDirectory directory) {
         File state = directory.path().toFile();
-        return new DirectorySizes(bytesIn(state), bytesIn(directory.logPath().toFile()), state.getUsableSpace(),
-                directory.setAsideCount());
+        return new DirectorySizes(bytesIn(state), bytesIn(directory.logPath().toFile()), directory.setAsideCount());
     }
 
     /** What goes away meanwhile, or may not be read, is not there. */

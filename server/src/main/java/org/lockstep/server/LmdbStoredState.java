@@ -2,7 +2,6 @@ package org.lockstep.server;
 
 import com.codahale.metrics.MetricRegistry;
 import java.util.Objects;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -54,18 +53,15 @@ final class LmdbStoredState implements StoredState {
 
     /** By how much the state's file may grow while it is checked, so that no client is refused because of the check. */
     long scrubGrowthBytesMax() {
-        return Math.max(0, room().sizes().usableBytes() - config.get().diskReserveBytes()) / 2;
+        return store.diskSpace().spareBytes();
     }
 
     @Override
     public StateMachine load() {
         StateMachine machine = newStateMachine(config.get());
         // The watcher reads the count without synchronization: an outdated one is good enough.
-        LongSupplier sessionEndBytes = () -> store.copiedBytes(machine.ephemeralCount()) + store.mergeRoomBytes();
-        DiskRoom watcher = closer.add(new DiskRoom(
-                directory, () -> config.get().diskReserveBytes(), store::freeBytes, sessionEndBytes, metrics));
-        watcher.reportTo(store::setDiskSpace);
-        room = watcher;
+        room = closer.add(new DiskRoom(
+                directory, store, () -> config.get().diskReserveBytes(), machine::ephemeralCount, metrics));
         return machine;
     }
 
@@ -90,7 +86,7 @@ final class LmdbStoredState implements StoredState {
 
     @Override
     public CheckpointStore checkpoints() {
-        return new StoredCheckpoints(store);
+        return new StoredCheckpoints(store, room()::measure);
     }
 
     @Override

@@ -4,11 +4,16 @@ import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.store.StateStore;
 
-/** The state on the disk, as the replica writes to it. */
-record StoredCheckpoints(StateStore state) implements CheckpointStore {
+/**
+ * The state on the disk, as the replica writes to it.
+ *
+ * @param measure measures the free space, which checkpoints and merges change faster than it is polled
+ */
+record StoredCheckpoints(StateStore state, Runnable measure) implements CheckpointStore {
     @Override
     public void write(Checkpoint checkpoint) {
         state.writeWithoutMerging(checkpoint);
+        measure.run();
     }
 
     @Override
@@ -23,12 +28,18 @@ record StoredCheckpoints(StateStore state) implements CheckpointStore {
 
     @Override
     public void compact() {
+        measure.run();
         state.mergeStep();
     }
 
     @Override
-    public long usableBytes() {
-        return state.diskSpace().leastBytes();
+    public long changeBytesMax() {
+        return state.diskSpace().changeBytesMax();
+    }
+
+    @Override
+    public long extraLogBytesMax() {
+        return state.diskSpace().extraLogBytesMax();
     }
 
     @Override

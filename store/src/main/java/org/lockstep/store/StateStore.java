@@ -103,9 +103,17 @@ public final class StateStore implements Store {
         return migration != null && StateFiles.usesTables(directory.featureLevel());
     }
 
-    /** Free space that merges need in order to reclaim any, and that the disk guard must therefore keep. */
-    public long mergeRoomBytes() {
-        return ofTables(TableStore::mergeRoomBytes);
+    /**
+     * Takes a new measurement of the free space, and returns how it is divided. One thread at a time.
+     *
+     * @param ephemerals their number. The end of a session can be neither refused nor split, so they claim space
+     */
+    public DiskSpace updateDiskSpace(long stateBytes, long logBytes, long reserveBytes, int ephemerals) {
+        long claimedBytes = copiedBytes(ephemerals) + ofTables(TableStore::mergeRoomBytes);
+        var usage = new DiskSpace.Usage(claimedBytes, ofTables(TableStore::obsoleteBytes), freeBytes());
+        DiskSpace space = diskSpace.next(stateBytes, logBytes, reserveBytes, usage);
+        setDiskSpace(space);
+        return space;
     }
 
     /** Whether checkpoints are costly for now, because a reader keeps {@code state.mdb} from reusing its pages. */

@@ -226,30 +226,70 @@ class TablesTest {
         tiny.store.check();
     }
 
-    @Test
-    void onALowDiskAFewDeletedValuesGiveTheirSpaceBack() throws IOException {
+    /** One value file. */
+    private void writeLargeValues(String prefix, int count) {
         MapCheckpoint values = new MapCheckpoint("values");
-        MapCheckpoint deletion = new MapCheckpoint("deletion");
-        for (int i = 0; i < 50; i++) {
-            values.node("/n" + i, node(i, new byte[Node.LARGE_DATA_BYTES]));
-            if (i % 10 < 3) {
-                deletion.node("/n" + i, null);
-            }
+        for (int i = 0; i < count; i++) {
+            values.node(prefix + i, node(i, new byte[Node.LARGE_DATA_BYTES]));
         }
         tiny.store.write(values);
+    }
+
+    private void deleteValues(int count) {
+        MapCheckpoint deletion = new MapCheckpoint("deletion");
+        for (int i = 0; i < count; i++) {
+            deletion.node("/n" + i, null);
+        }
         tiny.store.write(deletion);
-        assertTrue(tiny.fileBytes() > 50 * Node.LARGE_DATA_BYTES);
-        tiny.setFreeBytes(6 << 20);
+    }
+
+    @Test
+    void onALowDiskAFewDeletedValuesGiveTheirSpaceBack() throws IOException {
+        writeLargeValues("/n", 100);
+        deleteValues(8);
+        assertTrue(tiny.fileBytes() > 100 * Node.LARGE_DATA_BYTES);
+        assertTrue(tiny.setFreeBytes(9 << 20).isLow());
         tiny.settle();
-        assertTrue(tiny.fileBytes() < 36 * Node.LARGE_DATA_BYTES, tiny.fileBytes() + " bytes");
+        assertTrue(tiny.fileBytes() < 93 * Node.LARGE_DATA_BYTES, tiny.fileBytes() + " bytes");
+    }
+
+    @Test
+    void cleaningWaitsForACopyUnlessItWouldEndTheShortage() throws IOException {
+        writeLargeValues("/n", 100);
+        deleteValues(20);
+        List<Path> before = valueFiles();
+        try (StateSnapshot snapshot = tiny.store.snapshot(Long.MAX_VALUE)) {
+            assertTrue(tiny.setFreeBytes(12 << 20).isLow());
+            tiny.settle();
+            assertEquals(before, valueFiles());
+            assertEquals(99, snapshot.find("/n99").version);
+
+            assertTrue(tiny.setFreeBytes(29 << 19).isLow());
+            tiny.settle();
+            assertFalse(valueFiles().containsAll(before));
+            assertThrows(IllegalStateException.class, () -> snapshot.find("/n99"));
+        }
+    }
+
+    @Test
+    void longKeysAreNotTakenForObsoleteValues() throws IOException {
+        writeLargeValues("/" + "k".repeat(450), 200);
+        List<Path> before = valueFiles();
+        assertEquals(1, before.size());
+        // The ephemerals claim most of the space, so hardly any obsolete data is tolerated.
+        long freeBytes = 2 * tiny.store.usedBytes() + 100_000;
+        tiny.store.updateDiskSpace(freeBytes, freeBytes, TinyStore.RESERVE_BYTES, 100_000);
+        tiny.settle();
+        assertEquals(before, valueFiles());
+        assertTrue(tiny.setFreeBytes(freeBytes).usage().obsoleteBytes() < Node.LARGE_DATA_BYTES);
     }
 
     @Test
     void claimsTheSpaceThatASweepNeedsForNewZnodes() {
         tiny.store.writeWithoutMerging(new MapCheckpoint("new").node("/a", node(1, new byte[50_000])));
-        assertTrue(tiny.store.mergeRoomBytes() > 50_000);
+        long claimedBytes = tiny.setFreeBytes(Long.MAX_VALUE).claimedBytes();
         tiny.settle();
-        assertEquals(0, tiny.store.mergeRoomBytes());
+        assertTrue(tiny.setFreeBytes(Long.MAX_VALUE).claimedBytes() < claimedBytes - 50_000);
     }
 
     private List<Path> valueFiles() throws IOException {

@@ -20,6 +20,7 @@ import org.lockstep.store.lsm.TableStore;
 /** A store with limits so low that a few hundred znodes fill many tables, on a clock that the test moves. */
 final class TinyStore implements AutoCloseable {
     static final TableLimits LIMITS = new TableLimits(256, 8 << 10, 16 << 10, 1 << 10, 256 << 10, 8 << 10, 1 << 20);
+    static final long RESERVE_BYTES = 8 << 20;
 
     final TestDirectory directory;
     final AtomicLong clock = new AtomicLong();
@@ -53,8 +54,8 @@ final class TinyStore implements AutoCloseable {
         }
     }
 
-    void setFreeBytes(long bytes) {
-        store.setDiskSpace(new DiskSpace(bytes, bytes));
+    DiskSpace setFreeBytes(long bytes) {
+        return store.updateDiskSpace(bytes, bytes, RESERVE_BYTES, 0);
     }
 
     /** Replaces this state with a copy of {@code source}. */

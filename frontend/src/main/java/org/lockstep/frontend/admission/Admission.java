@@ -1,8 +1,8 @@
 package org.lockstep.frontend.admission;
 
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.BackgroundTasks;
@@ -13,6 +13,7 @@ import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.connection.Stage.Outcome;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.requests.RequestLimits;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.Refusal;
@@ -24,7 +25,7 @@ import org.lockstep.wire.door.Refusal;
 @NullMarked
 public final class Admission {
     private final FrontendClock clock;
-    private final BooleanSupplier isDiskLow;
+    private final Supplier<DiskLevel> diskLevel;
     private final Consumer<Request> auditRefusal;
     private final RequestLimits limits;
     private final LargeRequests largeRequests;
@@ -40,10 +41,10 @@ public final class Admission {
             FrontendOptions options,
             FrontendClock clock,
             BackgroundTasks tasks,
-            BooleanSupplier isDiskLow,
+            Supplier<DiskLevel> diskLevel,
             Consumer<Request> auditRefusal) {
         this.clock = clock;
-        this.isDiskLow = isDiskLow;
+        this.diskLevel = diskLevel;
         this.auditRefusal = auditRefusal;
         this.limits = order.state()
                 .requestLimits(
@@ -51,7 +52,7 @@ public final class Admission {
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);
-        this.backlog = new WriteBacklog(order::isShortOfMemory, isDiskLow, tasks);
+        this.backlog = new WriteBacklog(order::isShortOfMemory, () -> diskLevel.get().isLow(), tasks);
         this.quotas = new QuotaCreations(tasks, clock);
         this.removals = new RecursiveRemovals(order::removalShareBytes, order::isShortOfMemory, tasks);
     }
@@ -82,7 +83,7 @@ public final class Admission {
             return refuse(
                     request, ErrorCode.THROTTLED_OP, Refusal.THROTTLED, "it waited longer than throttled_op_wait_time");
         }
-        limits.refuseGrowth(isDiskLow.getAsBoolean(), clock.nanos());
+        limits.setDiskLevel(diskLevel.get(), clock.nanos());
         int error = limits.check(
                 request.opcode(),
                 connection.sessionId(),

@@ -1,10 +1,13 @@
 package org.lockstep.frontend.admission;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.acl.Identities;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.slf4j.Logger;
@@ -25,7 +28,8 @@ public final class FullDisks {
     private final FrontendClock clock;
     private final Map<Integer, Long> heardMillis = new HashMap<>();
     private final JuteWriter body = new JuteWriter();
-    private boolean said;
+    private final Set<Integer> critical = new HashSet<>();
+    private DiskLevel said = DiskLevel.NORMAL;
     private long saidMillis;
 
     public FullDisks(RequestOrder order, int serverId, FrontendClock clock) {
@@ -37,16 +41,16 @@ public final class FullDisks {
     /**
      * To be called now and then.
      *
-     * @param low whether this server's own disk is nearly full
+     * @param level how full this server's own disk is
      * @param serves whether it can put anything into the order
      */
-    public void tick(boolean low, boolean serves) {
+    public void tick(DiskLevel level, boolean serves) {
         long now = clock.nowMillis();
         forgetWhoIsGone(now);
-        if (serves && (low != said || low && now - saidMillis >= SAID_AGAIN_MILLIS)) {
-            said = low;
+        if (serves && (level != said || level.isLow() && now - saidMillis >= SAID_AGAIN_MILLIS)) {
+            said = level;
             saidMillis = now;
-            body.reset().writeInt(serverId).writeBoolean(low);
+            level.write(body.reset().writeInt(serverId));
             order.submit(reply -> { }, OpCode.DISK_ROOM, 0, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
         }
     }
@@ -56,15 +60,22 @@ public final class FullDisks {
             var heard = all.next();
             if (now - heard.getValue() > FORGOTTEN_MILLIS) {
                 LOG.info("Server {} no longer reports a full disk", heard.getKey());
+                critical.remove(heard.getKey());
                 all.remove();
             }
         }
     }
 
-    public void reported(int id, boolean low) {
+    public void reported(int id, DiskLevel level) {
         if (id == serverId) {
             return;
         }
+        if (level == DiskLevel.CRITICAL) {
+            critical.add(id);
+        } else {
+            critical.remove(id);
+        }
+        boolean low = level.isLow();
         if (low && heardMillis.put(id, clock.nowMillis()) == null) {
             LOG.warn("The disk of server {} is nearly full: this server also refuses requests that add data until "
                     + "space is freed there", id);
@@ -73,8 +84,8 @@ public final class FullDisks {
         }
     }
 
-    /** Whether another server has little room. */
-    public boolean isAnyOtherLow() {
-        return !heardMillis.isEmpty();
+    /** The level of the fullest disk among the other servers. */
+    public DiskLevel worstOfOthers() {
+        return heardMillis.isEmpty() ? DiskLevel.NORMAL : critical.isEmpty() ? DiskLevel.LOW : DiskLevel.CRITICAL;
     }
 }

@@ -17,6 +17,7 @@ import org.lockstep.replica.Pending;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.state.sessions.SessionListener;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.ErrorCode;
@@ -62,7 +63,7 @@ public final class Sessions implements SessionListener {
 
     private AuditLog audit;
     private final RequestOrder order;
-    private final BiConsumer<Integer, Boolean> diskReports;
+    private final BiConsumer<Integer, DiskLevel> diskReports;
     private final StateMachine state;
     private final Supplier<FrontendOptions> options;
     private final FrontendClock clock;
@@ -89,9 +90,9 @@ public final class Sessions implements SessionListener {
     /** Whether any session here is timed by another server. */
     private boolean mustReport;
 
-    /** @param diskReports receives a server's id and whether its disk is nearly full */
+    /** @param diskReports receives a server's id and how full its disk is */
     public Sessions(RequestOrder order, Supplier<FrontendOptions> options, FrontendClock clock,
-            BiConsumer<Integer, Boolean> diskReports) {
+            BiConsumer<Integer, DiskLevel> diskReports) {
         this.diskReports = diskReports;
         this.order = order;
         this.state = order.state();
@@ -309,8 +310,8 @@ public final class Sessions implements SessionListener {
     }
 
     @Override
-    public void diskRoomTold(int serverId, boolean low) {
-        diskReports.accept(serverId, low);
+    public void diskRoomTold(int serverId, DiskLevel level) {
+        diskReports.accept(serverId, level);
     }
 
     @Override

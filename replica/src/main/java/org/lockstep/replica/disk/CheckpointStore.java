@@ -21,8 +21,13 @@ public interface CheckpointStore {
     default void compact() {
     }
 
-    /** The free space on the disk of the state or that of the log, whichever has less. On the main event loop. */
-    default long usableBytes() {
+    /** How much disk space the changes that no checkpoint has written yet may need. On the main event loop. */
+    default long changeBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
+    /** How much log the disk has space for, beyond what this server needs itself. On the main event loop. */
+    default long extraLogBytesMax() {
         return Long.MAX_VALUE;
     }
 

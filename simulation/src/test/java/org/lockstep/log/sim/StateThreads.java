@@ -11,7 +11,6 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.DataFiles;
-import org.lockstep.files.DiskSpace;
 import org.lockstep.log.sim.History.Transfer;
 import org.lockstep.log.sim.Scheduler.Step;
 import org.lockstep.replica.disk.Positions;
@@ -23,6 +22,8 @@ import org.lockstep.store.lsm.TableFiles;
 
 /** The state of one {@link StorageProcess}: its recovery, checkpoints and merges, and states from other servers. */
 final class StateThreads implements AutoCloseable {
+    private static final long RESERVE_BYTES = 64 << 20;
+
     private final Random random;
     private final Workload workload;
     private final VolatileDisk disk;
@@ -98,7 +99,7 @@ final class StateThreads implements AutoCloseable {
     /** @param stable the position up to which slots may be applied, or null */
     Step nextOnCheckpointThread(Position stable) {
         if (random.nextInt(4) == 0) {
-            state.setDiskSpace(new DiskSpace(disk.freeBytes(), disk.freeBytes()));
+            state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), RESERVE_BYTES, 0);
         }
         if (random.nextInt(100) == 0) {
             return new Step(() -> history.state.verify(state), false);

@@ -1,5 +1,6 @@
 package org.lockstep.replica.sim;
 
+import org.lockstep.files.DiskSpace;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.state.Checkpoint;
 
@@ -12,11 +13,11 @@ final class CompactedStore implements CheckpointStore {
     private static final long COPIED_BYTES_PER_ZNODE = 32 << 10;
 
     private final CheckpointStore store;
-    private final boolean isDiskLow;
+    private final DiskSpace space;
     private long backlog;
 
     CompactedStore(CheckpointStore store, boolean isDiskLow) {
-        this.isDiskLow = isDiskLow;
+        this.space = isDiskLow ? new DiskSpace(0, 0) : DiskSpace.UNLIMITED;
         this.store = store;
     }
 
@@ -27,8 +28,13 @@ final class CompactedStore implements CheckpointStore {
     }
 
     @Override
-    public long usableBytes() {
-        return isDiskLow ? 0 : Long.MAX_VALUE;
+    public long changeBytesMax() {
+        return space.changeBytesMax();
+    }
+
+    @Override
+    public long extraLogBytesMax() {
+        return space.extraLogBytesMax();
     }
 
     @Override

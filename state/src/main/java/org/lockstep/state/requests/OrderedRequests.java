@@ -8,6 +8,7 @@ import org.lockstep.state.acl.Caller;
 import org.lockstep.state.acl.PluggedSchemes;
 import org.lockstep.state.membership.MembershipChange;
 import org.lockstep.state.migration.Migration;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.state.tables.OptionsInForce;
 import org.lockstep.state.tree.NodeStore;
@@ -183,7 +184,7 @@ public final class OrderedRequests {
             case SESSIONS_SILENT -> sessionWrites.silent(in);
             case EVENTS_READ -> sessionWrites.eventsRead(in, lastZxid);
             case DISK_ROOM -> {
-                sessionWrites.listener().diskRoomTold(in.readInt(), in.readBoolean());
+                sessionWrites.listener().diskRoomTold(in.readInt(), DiskLevel.read(in));
                 yield ErrorCode.OK;
             }
             default -> type.changesNodes() ? write(timeMillis, command, in, out, turn) : ErrorCode.UNIMPLEMENTED;

@@ -5,6 +5,7 @@ import org.lockstep.state.WriteRecord;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.cache.Entry;
 import org.lockstep.state.migration.MigrationRequest;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.tree.NodeStore;
 import org.lockstep.wire.ErrorCode;
@@ -52,6 +53,7 @@ public final class RequestLimits {
     private long otherKeptBytes;
     private String reason;
     private boolean growthRefused;
+    private boolean overwritesRefused;
     /** How long it takes until what was written over lately is paid for, from {@link #toldNanos} on. */
     private long overwriteDebtNanos;
     private long toldNanos;
@@ -77,12 +79,13 @@ public final class RequestLimits {
 
     /**
      * From here on what adds to the data is refused, or taken again: disks have to keep it. Reads and deletes go on, and a little
-     * may be written over.
+     * may be written over unless the level is critical.
      *
      * @param nowNanos monotonic
      */
-    public void refuseGrowth(boolean value, long nowNanos) {
-        growthRefused = value;
+    public void setDiskLevel(DiskLevel level, long nowNanos) {
+        growthRefused = level.isLow();
+        overwritesRefused = level == DiskLevel.CRITICAL;
         overwriteDebtNanos = Math.max(0, overwriteDebtNanos - Math.max(0, nowNanos - toldNanos));
         toldNanos = nowNanos;
     }
@@ -187,6 +190,10 @@ public final class RequestLimits {
     private int setDataOnLowDisk() {
         if (record.pathLength() <= 0) {
             return ErrorCode.OK;
+        }
+        if (overwritesRefused && record.dataLength() > 0) {
+            return refuse(ErrorCode.SYSTEM_ERROR, "a disk is nearly full, and the space of earlier updates is not reclaimed yet; "
+                    + "try again, delete znodes, or free up disk space");
         }
         Entry entry = store.find(record.decodePath());
         countOverwrite();

@@ -18,6 +18,6 @@ public interface SessionListener {
     /** When the view began, one of its members had had no sign of the session's client for this long. */
     default void sessionSilent(long sessionId, long viewId, int silentMillis) {}
 
-    /** The server {@code serverId} says whether its disk is nearly full. */
-    default void diskRoomTold(int serverId, boolean low) {}
+    /** The server {@code serverId} says how full its disk is. */
+    default void diskRoomTold(int serverId, DiskLevel level) {}
 }

@@ -29,6 +29,7 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.KeeperRequests.Failure;
 import org.lockstep.state.requests.KeeperRequests.Part;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.state.watches.EventReplay;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
@@ -245,7 +246,7 @@ class KeeperExtensionsTest {
         assertEquals(RemovalBudget.MAX_ZNODES, limits.removableZnodes());
         assertEquals(RemovalBudget.MAX_ZNODES, limits.affordableZnodes());
 
-        limits.refuseGrowth(true, 0);
+        limits.setDiskLevel(DiskLevel.LOW, 0);
         assertEquals(ErrorCode.OK, admit(limits, remove("/a", 1000)));
         assertEquals(ErrorCode.OK, admit(limits, multi(List.of(check("/a"), remove("/a", 1000)))));
         assertEquals(ErrorCode.OK, admit(limits, multi(List.of(remove("/a", 1000), remove("/b", 1)))));

@@ -14,6 +14,7 @@ import org.lockstep.state.HeapShare;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.migration.MigrationRequest;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.Id;
@@ -180,7 +181,7 @@ class RequestLimitsTest {
     /** The root is there, and has no data. */
     @Test
     void whileTheDiskIsLowNothingGrows() {
-        limits.refuseGrowth(true, 0);
+        limits.setDiskLevel(DiskLevel.LOW, 0);
         assertEquals(ErrorCode.SYSTEM_ERROR, create(Identities.NONE, Rig.OPEN));
         assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.SET_DATA, Identities.NONE, setData("/", 1)));
         assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.MULTI, Identities.NONE, multi(1, OpCode.SET_DATA,
@@ -188,7 +189,7 @@ class RequestLimitsTest {
         assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/", 0)));
         assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/none", 1)));
         assertEquals(ErrorCode.OK, check(OpCode.DELETE, Identities.NONE, Rig.body(out -> out.writeString("/n").writeInt(-1))));
-        limits.refuseGrowth(false, 0);
+        limits.setDiskLevel(DiskLevel.NORMAL, 0);
         assertEquals(ErrorCode.OK, create(Identities.NONE, Rig.OPEN));
         assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/", 1)));
     }
@@ -197,19 +198,19 @@ class RequestLimitsTest {
     void whileAnyDiskIsLowMultisAreShort() {
         Consumer<JuteWriter> delete = out -> out.writeString("/n").writeInt(-1);
         assertEquals(ErrorCode.OK, check(OpCode.MULTI, Identities.NONE, multi(1001, OpCode.DELETE, delete)));
-        limits.refuseGrowth(true, 0);
+        limits.setDiskLevel(DiskLevel.LOW, 0);
         assertEquals(ErrorCode.OK, check(OpCode.MULTI, Identities.NONE, multi(1000, OpCode.DELETE, delete)));
         assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.MULTI, Identities.NONE, multi(1001, OpCode.DELETE, delete)));
     }
 
     @Test
     void whileTheDiskIsLowOnlyALittleIsWrittenOver() {
-        limits.refuseGrowth(true, 0);
+        limits.setDiskLevel(DiskLevel.LOW, 0);
         assertEquals(ErrorCode.OK, check(OpCode.MULTI, Identities.NONE, multi(4, OpCode.SET_DATA,
                 out -> out.writeString("/none").writeBuffer(new byte[100_000]).writeInt(-1))));
-        limits.refuseGrowth(true, 500_000_000);
+        limits.setDiskLevel(DiskLevel.LOW, 500_000_000);
         assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.SET_DATA, Identities.NONE, setData("/", 0)));
-        limits.refuseGrowth(true, 700_000_000);
+        limits.setDiskLevel(DiskLevel.LOW, 700_000_000);
         assertEquals(ErrorCode.OK, check(OpCode.SET_DATA, Identities.NONE, setData("/", 0)));
     }
 
@@ -218,7 +219,7 @@ class RequestLimitsTest {
         MigrationRequest requests = new MigrationRequest();
         requests.startLoad(1, 0, Map.of());
         assertEquals(ErrorCode.OK, check(OpCode.MIGRATE, Identities.NONE, requests.load()));
-        limits.refuseGrowth(true, 0);
+        limits.setDiskLevel(DiskLevel.LOW, 0);
         assertEquals(ErrorCode.SYSTEM_ERROR, check(OpCode.MIGRATE, Identities.NONE, requests.load()));
         assertEquals(ErrorCode.OK, check(OpCode.MIGRATE, Identities.NONE, requests.cancel()));
     }

@@ -12,6 +12,9 @@ interface Merge extends AutoCloseable {
     /** Reads about {@code bytes} more. Returns true once its output is complete. */
     boolean step(int bytes) throws IOException;
 
+    /** The size of its output so far. */
+    long writtenBytes();
+
     /** Fsyncs the output, and returns {@code current} with that in place of the input. */
     Version finish(Version current) throws IOException;
 

@@ -1,6 +1,7 @@
 package org.lockstep.store.lsm;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.files.DiskSpace;
 
 /** Says how much unmerged data a state should have, given its size, the heap and the free disk space. */
 @NullMarked
@@ -13,12 +14,17 @@ final class MergePolicy {
 
     private final TableLimits limits;
     private final Version version;
-    private final long freeBytes;
+    private final DiskSpace space;
 
-    MergePolicy(TableLimits limits, Version version, long freeBytes) {
+    MergePolicy(TableLimits limits, Version version, DiskSpace space) {
         this.limits = limits;
         this.version = version;
-        this.freeBytes = freeBytes;
+        this.space = space;
+    }
+
+    /** How much obsolete data of one kind the disk has space for. */
+    long toleratedBytes() {
+        return Math.max(limits.garbageBytes(), space.obsoleteBytesMax());
     }
 
     /**
@@ -26,8 +32,7 @@ final class MergePolicy {
      * space for a second copy of new znodes, so the runs stay smaller on a full disk.
      */
     long runBytesMax() {
-        long bytes = Math.max(limits.runBytes(), version.baseBytes() / 2);
-        return Math.max(limits.garbageBytes(), Math.min(bytes, freeBytes / 8));
+        return Math.min(Math.max(limits.runBytes(), version.baseBytes() / 2), toleratedBytes());
     }
 
     /** 1 when a sweep is due because of the runs' size; at 2, writers are slowed. */
@@ -38,27 +43,54 @@ final class MergePolicy {
         return Math.max(Math.max(ofDisk, ofHeap), Math.max(ofCount, valueWaste()));
     }
 
-    /** Obsolete large values, relative to those in use. The cleaner keeps this at about 1 or below. */
+    /** Obsolete large values, relative to those in use or to what the disk tolerates. The cleaner keeps this at 1. */
     private double valueWaste() {
-        long liveBytes = 0;
-        long wastedBytes = 0;
-        for (Version.Values each : version.values().values()) {
-            liveBytes += each.liveBytes();
-            wastedBytes += each.file().bytes() - each.liveBytes();
-        }
-        return (double) wastedBytes / Math.max(liveBytes, Math.max(4 * limits.runBytes(), limits.valueFileBytes()));
+        long liveBytes = version.sumOfValues(Version.Values::liveBytes);
+        long usualBytes = Math.max(liveBytes, Math.max(4 * limits.runBytes(), limits.valueFileBytes()));
+        return (double) version.sumOfValues(Version.Values::obsoleteBytes) / Math.min(usualBytes, toleratedBytes());
     }
 
     boolean isSweepDue() {
         long deletedBytes = version.sumOfRuns(Version.Run::deletedBytes);
         return version.runBytes() >= runBytesMax()
                 || version.sumOfRuns(run -> run.table().filterBytes()) >= limits.filterBytes()
-                || deletedBytes >= Math.max(limits.garbageBytes(), Math.min(version.tableBytes() / 4, freeBytes / 8))
+                || deletedBytes >= Math.min(Math.max(limits.garbageBytes(), version.tableBytes() / 4), toleratedBytes())
                 || version.runs().size() >= FEW_RUNS && version.baseBytes() <= version.runBytes();
     }
 
+    /** Whether a sweep can be finished. One that shrinks the base is always worth trying. */
+    boolean sweepFits() {
+        long growthBytes = sweepGrowthBytes();
+        return growthBytes <= 0 || growthBytes + rangeBytes() <= space.mergeBytesMax();
+    }
+
+    /** About how much merges would free: old values, and what the runs overwrite or delete. */
+    long obsoleteBytes() {
+        return version.sumOfValues(Version.Values::obsoleteBytes)
+                + version.sumOfRuns(run -> Math.max(0, run.table().bytes() - run.addedBytes()) + run.deletedBytes());
+    }
+
+    /** The free space that merges need: for a second copy of new znodes, and of the largest table or value file. */
+    long claimedBytes() {
+        long valueBytes = version.values().values().stream()
+                .mapToLong(Version.Values::liveBytes)
+                .max()
+                .orElse(0);
+        return Math.max(0, sweepGrowthBytes()) + Math.max(rangeBytes(), valueBytes);
+    }
+
+    /** Whether reclaiming everything would let a low disk accept new data again. */
+    boolean canEndShortage() {
+        return space.recoversWith(obsoleteBytes() + Math.max(0, sweepGrowthBytes()));
+    }
+
+    /** The size of the largest table that a sweep writes. */
+    private long rangeBytes() {
+        return Math.min(version.tableBytes(), 2 * limits.tableBytes(version.tableBytes()));
+    }
+
     /** The base grows before the runs are deleted. */
-    long sweepGrowthBytes() {
+    private long sweepGrowthBytes() {
         return version.sumOfRuns(run -> Math.round((run.addedBytes() - run.deletedBytes()) * unmergedShare(run)));
     }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DiskSpace;
@@ -37,12 +38,10 @@ final class Merger implements AutoCloseable {
     /** Skipping this many deletion marks costs listings about as much as merging a range. */
     private static final long MAX_SKIPPED_MARKS = 100_000;
 
-    private static final long MIN_KEPT_BYTES = 2 << 20;
-    private static final long MAX_KEPT_BYTES = 256 << 20;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Versions versions;
-    private final LongSupplier freeBytes;
+    private final Supplier<DiskSpace> diskSpace;
     private final LongSupplier nanoTime;
     private final Pacing pacing;
     private final ValueCleaner cleaner;
@@ -53,7 +52,7 @@ final class Merger implements AutoCloseable {
     private @Nullable Sweep sweep;
 
     /** The current work is given up when the disk has less free space than this. */
-    private long keptBytes;
+    private long marginBytes;
 
     private long retryAt;
     private boolean lacksSpace;
@@ -61,16 +60,17 @@ final class Merger implements AutoCloseable {
     private boolean cleanersTurn;
     private volatile long owedBytes;
     private volatile long sweeps;
+    private volatile long writtenBytes;
 
     Merger(
             Versions versions,
             Lookup lookup,
             NodeRecords records,
             IoBudget budget,
-            LongSupplier freeBytes,
+            Supplier<DiskSpace> diskSpace,
             LongSupplier nanoTime) {
         this.versions = versions;
-        this.freeBytes = freeBytes;
+        this.diskSpace = diskSpace;
         this.nanoTime = nanoTime;
         this.pacing = new Pacing(budget, () -> urgent);
         this.cleaner = new ValueCleaner(versions, lookup, records, pacing);
@@ -87,7 +87,7 @@ final class Merger implements AutoCloseable {
 
     /** A checkpoint has written this much. */
     void added(long bytes) {
-        if (policy(freeBytes.getAsLong()).pressure() >= BEHIND) {
+        if (policy(diskSpace.get()).pressure() >= BEHIND) {
             owedBytes += bytes;
         }
     }
@@ -102,8 +102,14 @@ final class Merger implements AutoCloseable {
         return sweeps;
     }
 
-    private MergePolicy policy(long free) {
-        return new MergePolicy(versions.limits(), versions.current(), free);
+    /** The space that unfinished work has taken, and gives back when it ends. Any thread. */
+    long borrowedBytes() {
+        return writtenBytes + cleaner.writtenBytes();
+    }
+
+    /** Any thread. */
+    MergePolicy policy(DiskSpace space) {
+        return new MergePolicy(versions.limits(), versions.current(), space);
     }
 
     /** Does one step, and returns whether more may be due. */
@@ -116,24 +122,28 @@ final class Merger implements AutoCloseable {
             }
             giveUp(0);
             return true;
+        } finally {
+            writtenBytes = merges.stream().mapToLong(Merge::writtenBytes).sum();
         }
     }
 
     private boolean tryStep() throws IOException {
-        long free = freeBytes.getAsLong();
-        MergePolicy policy = policy(free);
+        DiskSpace space = diskSpace.get();
+        MergePolicy policy = policy(space);
         double pressure = policy.pressure();
         urgent = pressure >= URGENT;
         owedBytes = pressure >= BEHIND ? owedBytes : 0;
-        if (merges.isEmpty() && sweep == null) {
-            keptBytes = keptOf(free);
-            sweep = mayRetry() ? chooseSweep(policy, free) : null;
+        // Reclaiming would abort the copy, and on a low disk it would never be finished. Overwrites can wait instead.
+        boolean mayReclaim = mayRetry() && (!versions.isBeingCopied() || policy.canEndShortage());
+        if (merges.isEmpty()) {
+            marginBytes = space.mergeMarginBytes();
+            sweep = sweep == null && mayReclaim ? chooseSweep(policy, space) : sweep;
         }
         if (mayRetry()) {
-            combineRunsIfDue(free);
+            combineRunsIfDue(space);
         }
         cleanersTurn = !cleanersTurn || merges.isEmpty() && sweep == null;
-        if (cleanersTurn && mayRetry() && free > keptBytes && cleanValues(free)) {
+        if (cleanersTurn && mayReclaim && cleanValues(policy, space)) {
             return true;
         }
         if (merges.isEmpty()) {
@@ -143,47 +153,42 @@ final class Merger implements AutoCloseable {
                 return false;
             }
             advance(sweep);
-        } else if (free < keptBytes) {
-            giveUp(free);
+        } else if (space.stateBytes() < marginBytes) {
+            giveUp(space.stateBytes());
         } else {
             continueMerge();
         }
         return true;
     }
 
-    private boolean cleanValues(long free) throws IOException {
-        long movedBytes = cleaner.step(free);
+    private boolean cleanValues(MergePolicy policy, DiskSpace space) throws IOException {
+        long movedBytes = cleaner.step(policy.toleratedBytes(), space.mergeBytesMax());
         owedBytes = Math.max(0, owedBytes - movedBytes);
         return movedBytes > 0;
-    }
-
-    private static long keptOf(long free) {
-        return Math.max(MIN_KEPT_BYTES, Math.min(MAX_KEPT_BYTES, free / 2));
     }
 
     private boolean mayRetry() {
         return nanoTime.getAsLong() - retryAt >= 0;
     }
 
-    private @Nullable Sweep chooseSweep(MergePolicy policy, long free) {
+    private @Nullable Sweep chooseSweep(MergePolicy policy, DiskSpace space) {
         byte[] group = slowGroup.getAndSet(null);
         if (!policy.isSweepDue()) {
             lacksSpace = false;
-        } else if (policy.sweepGrowthBytes()
-                <= free - Math.min(keptBytes, 4 * versions.limits().tableBytes())) {
-            keptBytes = keptOf(free - Math.max(0, policy.sweepGrowthBytes()));
+        } else if (policy.sweepFits()) {
             return new Sweep(versions, Keys.FIRST, null);
         } else {
-            warnOfSpace(free);
+            warnOfSpace(space.stateBytes());
         }
         return group == null ? null : new Sweep(versions, group, Keys.after(group));
     }
 
-    private void combineRunsIfDue(long free) {
+    private void combineRunsIfDue(DiskSpace space) {
         // Runs that a sweep is about to drop stay apart from newer ones.
         long above = !merges.isEmpty() ? merges.element().sequence() : sweep != null ? sweep.goal() : 0;
+        long maxBytes = Math.min(space.extraStateBytesMax(), space.stateBytes() - marginBytes);
         List<Version.Run> runs =
-                RunMerge.choose(versions.current(), above, versions.limits().garbageBytes(), (free - keptBytes) / 2);
+                RunMerge.choose(versions.current(), above, versions.limits().garbageBytes(), maxBytes);
         if (!runs.isEmpty()) {
             merges.push(new RunMerge(versions, runs, pacing));
         }

@@ -91,6 +91,11 @@ final class RangeMerge implements Merge {
     }
 
     @Override
+    public long writtenBytes() {
+        return out.bytes();
+    }
+
+    @Override
     public Version finish(Version current) throws IOException {
         List<Version.Range> old = input.ranges();
         List<Version.Range> ranges = new ArrayList<>(old.subList(0, first));

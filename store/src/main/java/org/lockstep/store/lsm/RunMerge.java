@@ -83,6 +83,11 @@ final class RunMerge implements Merge {
     }
 
     @Override
+    public long writtenBytes() {
+        return out.bytes();
+    }
+
+    @Override
     public Version finish(Version current) throws IOException {
         Version.Run combined = new Version.Run(
                 Objects.requireNonNull(out.finish()),

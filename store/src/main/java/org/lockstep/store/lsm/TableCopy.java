@@ -69,7 +69,7 @@ public final class TableCopy implements EntrySink, AutoCloseable {
     /** Checks the next part of the complete copy. Returns the result at the end, and null before. */
     public ContentCheck.@Nullable Result checkStep() {
         if (check == null) {
-            pin = tables.versions().pin(() -> Long.MAX_VALUE);
+            pin = tables.versions().pin(() -> Long.MAX_VALUE, false);
             check = tables.newCheck(pin.version);
         }
         return check.step(tables.versions().limits().stepBytes());

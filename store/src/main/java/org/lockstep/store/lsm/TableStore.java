@@ -76,7 +76,7 @@ public final class TableStore implements Store {
         IoBudget budget = directory.ioBudget();
         background = new Pacing(budget, () -> false);
         checkpoints = new CheckpointRuns(versions, writerLookup, writerRecords, new Pacing(budget, () -> true));
-        merger = new Merger(versions, writerLookup, writerRecords, budget, this::usableBytes, nanoTime);
+        merger = new Merger(versions, writerLookup, writerRecords, budget, this::currentSpace, nanoTime);
         reader = new ZnodeReader(newRecords(), null, merger::skipped);
     }
 
@@ -137,8 +137,8 @@ public final class TableStore implements Store {
     }
 
     /** The reported figure can be a second old, and merges write a lot in that time. */
-    long usableBytes() {
-        return Math.min(diskSpace.stateBytes(), versions.directory().toFile().getUsableSpace());
+    private DiskSpace currentSpace() {
+        return diskSpace.atMost(versions.directory().toFile().getUsableSpace());
     }
 
     @Override
@@ -244,11 +244,14 @@ public final class TableStore implements Store {
         return versions.current().sumOfRuns(run -> run.table().entries());
     }
 
-    /** The free space that a sweep needs for new znodes, and for tables too large for the default disk reserve. */
+    /** The free space that merges need in order to reclaim any, apart from what they have taken already. */
     public long mergeRoomBytes() {
-        TableLimits limits = versions.limits();
-        long growthBytes = versions.current().sumOfRuns(run -> run.addedBytes() - run.deletedBytes());
-        return Math.max(0, growthBytes) + 4 * (limits.tableBytes(usedBytes()) - limits.tableBytes());
+        return Math.max(0, merger.policy(diskSpace).claimedBytes() - merger.borrowedBytes());
+    }
+
+    /** About how much space merges can reclaim. */
+    public long obsoleteBytes() {
+        return merger.policy(diskSpace).obsoleteBytes();
     }
 
     public long unmergedBytes() {
@@ -264,23 +267,21 @@ public final class TableStore implements Store {
         return versions.current().files().size();
     }
 
-    private PinnedReader pin(long growthBytesMax, Function<String, RuntimeException> aborted) {
-        long keptBytesMax = Math.min(growthBytesMax, diskSpace.stateBytes() / 2);
-        // The disk may fill meanwhile, and then deletes and merges must be able to free space.
-        Versions.Pin pin = versions.pin(() -> Math.min(keptBytesMax, diskSpace.stateBytes()));
+    private PinnedReader pin(long growthBytesMax, boolean isCopy, Function<String, RuntimeException> aborted) {
+        Versions.Pin pin = versions.pin(() -> Math.min(growthBytesMax, currentSpace().extraStateBytesMax()), isCopy);
         return new PinnedReader(pin, this::report, aborted);
     }
 
     @Override
     public StateSnapshot snapshot(long growthBytesMax) {
         return new TableSnapshot(
-                pin(growthBytesMax, IllegalStateException::new),
+                pin(growthBytesMax, true, IllegalStateException::new),
                 new ZnodeReader(newRecords(), background, (group, marks) -> {}));
     }
 
     @Override
     public @Nullable OutgoingState export(int chunkBytes, long growthBytesMax) {
-        PinnedReader pinned = pin(growthBytesMax, StateTransferException::new);
+        PinnedReader pinned = pin(growthBytesMax, true, StateTransferException::new);
         Version version = pinned.version();
         if (version.mark() == null) {
             pinned.close();
@@ -298,7 +299,7 @@ public final class TableStore implements Store {
 
     @Override
     public ContentCheck.@Nullable Result check(long growthBytesMax, BooleanSupplier isWanted) {
-        try (PinnedReader pinned = pin(growthBytesMax, CancellationException::new)) {
+        try (PinnedReader pinned = pin(growthBytesMax, false, CancellationException::new)) {
             pinned.read(version -> {
                 versions.verifyManifest();
                 return version;
@@ -387,7 +388,7 @@ public final class TableStore implements Store {
 
     @Override
     public long maxChanges() {
-        long bytes = diskSpace.stateBytes() / 2;
+        long bytes = diskSpace.requestBytesMax();
         return usedBytes() <= bytes ? Long.MAX_VALUE : bytes / BYTES_PER_CHANGE;
     }
 

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.MetaPages;
 import org.lockstep.store.common.EntrySink;
@@ -18,18 +18,18 @@ import org.lockstep.store.table.Pacing;
 import org.lockstep.store.table.ValueFile;
 
 /**
- * Moves the values that are still in use out of value files that are mostly obsolete, or small and numerous. A file is
- * dropped with its last value. On the writing thread.
+ * Moves the values that are still in use out of value files that waste space, or are small and numerous. A step empties
+ * whole files, so it never leaves less free space than it found. On the writing thread, unless a method says otherwise.
  */
 @NullMarked
 final class ValueCleaner {
     private static final int MAX_SMALL_FILES = 16;
-    private static final long LOW_DISK_BYTES = 1L << 30;
 
     private final Versions versions;
     private final Lookup lookup;
     private final NodeRecords records;
     private final Pacing pacing;
+    private volatile long writtenBytes;
 
     private record Move(byte[] key, LargeValue value) {}
 
@@ -40,54 +40,78 @@ final class ValueCleaner {
         this.pacing = pacing;
     }
 
-    /** Does one step, and returns how many bytes it has moved. */
-    long step(long freeBytes) throws IOException {
-        long maxBytes = Math.min(2 * versions.limits().valueFileBytes(), freeBytes / 4);
+    /** What the step in progress has written. Any thread. */
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /**
+     * Does one step, and returns how many bytes it has moved.
+     *
+     * @param toleratedBytes how much obsolete data the disk has space for
+     * @param maxBytes how much the step may write
+     */
+    long step(long toleratedBytes, long maxBytes) throws IOException {
+        List<Move> moves = movesOutOfWastefulFile(toleratedBytes, maxBytes);
+        if (moves.isEmpty()) {
+            moves = movesOutOfSmallFiles(maxBytes);
+        }
+        try {
+            if (!moves.isEmpty()) {
+                write(moves);
+            }
+            return writtenBytes;
+        } finally {
+            writtenBytes = 0;
+        }
+    }
+
+    private List<Move> movesOutOfWastefulFile(long toleratedBytes, long maxBytes) {
+        while (isCleaningDue(toleratedBytes)) {
+            Optional<Version.Values> source = versions.current().values().values().stream()
+                    .filter(each -> each.obsoleteBytes() > 0 && each.liveBytes() <= maxBytes)
+                    .min(Comparator.comparingDouble(ValueCleaner::liveShare));
+            if (source.isEmpty()) {
+                break;
+            }
+            List<Move> moves = liveValuesOf(source.get().file());
+            if (source.get().obsoleteBytes() > 0) { // reading the file may show that it only has long keys
+                return moves;
+            }
+        }
+        return List.of();
+    }
+
+    /** Values that are often overwritten free their files by themselves, so waste is tolerated while there is space. */
+    private boolean isCleaningDue(long toleratedBytes) {
+        Version version = versions.current();
+        long inSparseFiles = version.sumOfValues(each -> liveShare(each) <= 0.5 ? each.obsoleteBytes() : 0);
+        return inSparseFiles > versions.limits().runBytes()
+                || version.sumOfValues(Version.Values::obsoleteBytes) > toleratedBytes;
+    }
+
+    private static double liveShare(Version.Values values) {
+        return (double) values.liveBytes() / values.file().bytes();
+    }
+
+    private List<Move> movesOutOfSmallFiles(long maxBytes) {
+        long smallBytes = versions.limits().valueFileBytes();
+        List<Version.Values> small = versions.current().values().values().stream()
+                .filter(each -> each.file().bytes() < smallBytes)
+                .sorted(Comparator.comparingLong(Version.Values::liveBytes))
+                .toList();
         List<Move> moves = new ArrayList<>();
-        long bytes = 0;
-        for (Version.Values source : choose(freeBytes)) {
-            for (Move move : liveValuesOf(source.file())) {
-                if (bytes < maxBytes && bytes + move.value().length() <= freeBytes / 4) {
-                    moves.add(move);
-                    bytes += move.value().length();
+        // Any two must fit, or a step would combine nothing.
+        if (small.size() > MAX_SMALL_FILES && maxBytes >= 2 * smallBytes) {
+            long bytes = 0;
+            for (Version.Values source : small.subList(0, MAX_SMALL_FILES / 2)) {
+                bytes += source.liveBytes();
+                if (bytes <= 2 * smallBytes) {
+                    moves.addAll(liveValuesOf(source.file()));
                 }
             }
         }
-        if (!moves.isEmpty()) {
-            write(moves);
-        }
-        return bytes;
-    }
-
-    private List<Version.Values> choose(long freeBytes) {
-        TableLimits limits = versions.limits();
-        Collection<Version.Values> all = versions.current().values().values();
-        // Values that are often overwritten free their files by themselves, so some waste is tolerated.
-        long tolerated = Math.max(limits.garbageBytes(), Math.min(limits.runBytes(), freeBytes / 8));
-        long obsolete = all.stream()
-                .mapToLong(each -> each.file().bytes() - each.liveBytes())
-                .sum();
-        boolean isDiskLow = obsolete > freeBytes / (freeBytes < LOW_DISK_BYTES ? 8 : 1);
-        double maxLiveShare = isDiskLow ? 0.9 : 0.5;
-        List<Version.Values> sparse = all.stream()
-                .filter(each -> each.liveBytes() <= each.file().bytes() * maxLiveShare)
-                .filter(each -> each.liveBytes() <= freeBytes / 4 * 3) // a file frees nothing until it is empty
-                .sorted(Comparator.comparingDouble(
-                        each -> (double) each.liveBytes() / each.file().bytes()))
-                .toList();
-        long wasted = sparse.stream()
-                .mapToLong(each -> each.file().bytes() - each.liveBytes())
-                .sum();
-        if (wasted > tolerated) {
-            return sparse.subList(0, 1);
-        }
-        List<Version.Values> small = all.stream()
-                .filter(each -> each.file().bytes() < limits.valueFileBytes())
-                .sorted(Comparator.comparingLong(Version.Values::liveBytes))
-                .toList();
-        // On a low disk a step may be too small to combine anything.
-        boolean hasRoom = freeBytes / 8 >= limits.valueFileBytes();
-        return small.size() > MAX_SMALL_FILES && hasRoom ? small.subList(0, MAX_SMALL_FILES / 2) : List.of();
+        return moves;
     }
 
     private List<Move> liveValuesOf(ValueFile file) {
@@ -115,6 +139,7 @@ final class ValueCleaner {
                 LargeValue moved = run.values().add(move.key(), version.read(move.value(), pacing));
                 ByteBuffer old = run.find(move.key());
                 run.change(move.key(), old, records.withLargeValue(Keys.inner(move.key()), old, moved));
+                writtenBytes = run.values().addedBytes();
             }
             run.commit(version.mark(), version.contentDigest());
         }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.state.Node;
 import org.lockstep.store.common.LargeValue;
 import org.lockstep.store.table.Block;
 import org.lockstep.store.table.KeyFilter;
@@ -62,7 +63,13 @@ record Version(
     record Run(Table table, long sequence, long addedBytes, long deletedBytes) {}
 
     /** A value file, and the total length of its values that are in use. */
-    record Values(ValueFile file, long liveBytes) {}
+    record Values(ValueFile file, long liveBytes) {
+        /** A difference that is too small to be a value comes from the headers. */
+        long obsoleteBytes() {
+            long bytes = file.dataBytes() - liveBytes;
+            return bytes < Node.LARGE_DATA_BYTES ? 0 : bytes;
+        }
+    }
 
     Version withRanges(List<Range> next) {
         return new Version(mark, contentDigest, entries, List.copyOf(next), runs, values);
@@ -168,6 +175,10 @@ record Version(
 
     long tableBytes() {
         return baseBytes() + runBytes();
+    }
+
+    long sumOfValues(ToLongFunction<Values> amount) {
+        return values.values().stream().mapToLong(amount).sum();
     }
 
     long sumOfRuns(ToLongFunction<Run> amount) {

@@ -56,10 +56,12 @@ final class Versions implements AutoCloseable {
     final class Pin implements AutoCloseable {
         final Version version;
         private final LongSupplier keptBytesMax;
+        private final boolean isCopy;
         private boolean ended;
         private boolean reading;
 
-        private Pin(Version version, LongSupplier keptBytesMax) {
+        private Pin(Version version, LongSupplier keptBytesMax, boolean isCopy) {
+            this.isCopy = isCopy;
             this.version = version;
             this.keptBytesMax = keptBytesMax;
         }
@@ -197,10 +199,13 @@ final class Versions implements AutoCloseable {
         }
     }
 
-    /** @param keptBytesMax how much of its files may be outdated before the pin is ended */
-    Pin pin(LongSupplier keptBytesMax) {
+    /**
+     * @param keptBytesMax how much of its files may be outdated before the pin is ended
+     * @param isCopy true for a backup or transfer, false for a check
+     */
+    Pin pin(LongSupplier keptBytesMax, boolean isCopy) {
         synchronized (readLock) {
-            Pin pin = new Pin(current, keptBytesMax);
+            Pin pin = new Pin(current, keptBytesMax, isCopy);
             pins.add(pin);
             if (closed) {
                 pin.close();
@@ -211,6 +216,10 @@ final class Versions implements AutoCloseable {
 
     boolean isPinned() {
         return !pins.isEmpty();
+    }
+
+    boolean isBeingCopied() {
+        return pins.stream().anyMatch(pin -> pin.isCopy);
     }
 
     void deleteUnused() throws IOException {

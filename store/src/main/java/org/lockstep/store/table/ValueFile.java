@@ -31,6 +31,9 @@ public final class ValueFile implements StoredFile {
     private final long bytes;
     private final int checksum;
 
+    /** At least the total length of the values. Exact once {@link #entries} has been called. */
+    private volatile long dataBytes;
+
     /** Created by the first read that a client waits for. */
     private @Nullable Mapping mapping;
 
@@ -43,6 +46,7 @@ public final class ValueFile implements StoredFile {
         this.number = number;
         this.bytes = bytes;
         this.checksum = checksum;
+        this.dataBytes = bytes;
     }
 
     @Override
@@ -57,6 +61,11 @@ public final class ValueFile implements StoredFile {
     @Override
     public long bytes() {
         return bytes;
+    }
+
+    /** The total length of the values, which may include their headers until {@link #entries} has been called. */
+    public long dataBytes() {
+        return dataBytes;
     }
 
     public int checksum() {
@@ -102,6 +111,7 @@ public final class ValueFile implements StoredFile {
         byte[] head = new byte[HEADER_BYTES + Table.MAX_KEY_BYTES];
         try (FileInput input = new FileInput(path)) {
             long offset = 0;
+            long total = 0;
             while (offset < bytes) {
                 input.read(offset, head, (int) Math.min(head.length, bytes - offset));
                 int keyLength = ByteBuffer.wrap(head).getShort(0);
@@ -113,7 +123,9 @@ public final class ValueFile implements StoredFile {
                 byte[] key = Arrays.copyOfRange(head, HEADER_BYTES, HEADER_BYTES + keyLength);
                 entries.add(new Entry(key, idOf(number, offset)));
                 offset += length;
+                total += length;
             }
+            dataBytes = total;
         }
         return entries;
     }
