@@ -101,6 +101,16 @@ final class Incarnations implements ReplicaResources {
     }
 
     @Override
+    public void discardImport() {
+        disk.storage().discardImport();
+    }
+
+    @Override
+    public void discardStateOnClose() {
+        disk.storage().discardStateOnClose();
+    }
+
+    @Override
     public void startOver(int exclusionsNow) {
         reopen.accept(exclusionsNow);
     }

@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.BaseTransfers;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.catchup.StateTransfers;
+import org.lockstep.replica.catchup.SupersededState;
 import org.lockstep.replica.catchup.TransferHolds;
 import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.disk.LostWrites;
@@ -73,7 +74,11 @@ final class Incarnations {
 
     private void begin(Incarnation created, @Nullable Transport connections) {
         TransferHolds holds = new TransferHolds(
-                parts.loop, parts.medium::hold, parts.pacing::appliedBytes, parts.options.logKeptBytes());
+                parts.loop,
+                parts.medium::hold,
+                parts.pacing::appliedBytes,
+                parts.options.logKeptBytes(),
+                parts.medium::heldBytesMax);
         StateTransfers states = new StateTransfers(
                 parts.loop,
                 parts.resources,
@@ -81,6 +86,7 @@ final class Incarnations {
                 parts.catchUpReports::tookIn,
                 parts.lostWrites,
                 this::stateReceived,
+                this::discardStateFor,
                 stream -> {
                     created.core().stateNotFetched(stream);
                     created.scheduleTurn();
@@ -161,6 +167,20 @@ final class Incarnations {
             log.beginCopy(at);
             parts.resources.startOver(exclusions);
         });
+    }
+
+    private boolean discardStateFor(Position evidence, Position offered) {
+        EnsembleMember core = parts.core();
+        int selfId = core.self().serverId();
+        if (!SupersededState.mayDelete(core.decided(), selfId, evidence, parts.applier.applied(), offered)) {
+            return false;
+        }
+        int exclusions = endReplica("it is reinitializing, to make room for the state of another server");
+        parts.log.execute(log -> {
+            parts.resources.discardStateOnClose();
+            parts.resources.startOver(exclusions);
+        });
+        return true;
     }
 
     /** Reopens everything as a restart would, which finds out what on this disk is still of use. */

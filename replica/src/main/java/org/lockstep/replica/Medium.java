@@ -280,6 +280,11 @@ final class Medium {
         }
     }
 
+    /** How much log may be held for a state transfer. A low disk slows the writers, so it limits this only at the very end. */
+    long heldBytesMax() {
+        return roomIsScarce.getAsBoolean() ? store.extraLogBytesMax() : Long.MAX_VALUE;
+    }
+
     /** Keeps what follows {@code from} in the log until the answer is run. */
     Runnable hold(Position from) {
         holds.add(from);

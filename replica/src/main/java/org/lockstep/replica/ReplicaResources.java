@@ -48,6 +48,9 @@ public interface ReplicaResources extends StateCopies {
     /** Whether this server only follows, and is never a member. */
     boolean isObserver();
 
+    /** Has this server's own state deleted when everything is closed. {@link #startOver} follows. On any thread. */
+    void discardStateOnClose();
+
     /**
      * Everything is to be opened again: a state was taken, whole, and the log told where it stands; or the own one is of no use
      * any more.

@@ -138,6 +138,14 @@ final class ReplicaRig implements ViewListener {
             }
 
             @Override
+            public void discardImport() {}
+
+            @Override
+            public void discardStateOnClose() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
             public IncomingState importState(byte[] header, int featureLevel) {
                 throw new IllegalStateException("no state can come: the memory disk lets nothing go");
             }

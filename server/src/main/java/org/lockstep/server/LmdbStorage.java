@@ -42,6 +42,7 @@ final class LmdbStorage implements Storage {
     private final DataDirectory directory;
     private @Nullable ReceivedState imported;
     private volatile @Nullable LmdbStoredState state;
+    private volatile boolean discardsState;
 
     /** @param hasPeers whether damaged files may be quarantined */
     LmdbStorage(Supplier<ServerConfig> liveConfig, boolean hasPeers, MetricRegistry metrics, Closer closer) {
@@ -55,6 +56,13 @@ final class LmdbStorage implements Storage {
                 hasPeers
                         ? DataDirectory.openMember(config.dataDir(), config.dataLogDir(), OPTIONS)
                         : DataDirectory.open(config.dataDir(), config.dataLogDir(), OPTIONS));
+        closer.add(this::afterStateClosed);
+    }
+
+    private void afterStateClosed() throws IOException {
+        if (discardsState) {
+            StateFiles.discard(directory, OPTIONS);
+        }
     }
 
     DataDirectory directory() {
@@ -104,7 +112,7 @@ final class LmdbStorage implements Storage {
     @Override
     public IncomingState importState(byte[] header, int featureLevel) {
         directory.markFeatureLevel(featureLevel);
-        return StateFiles.receive(directory, OPTIONS, header);
+        return state().store().receive(header, OPTIONS);
     }
 
     @Override
@@ -120,8 +128,15 @@ final class LmdbStorage implements Storage {
 
     @Override
     public void discardImport() {
-        Objects.requireNonNull(imported).close();
+        if (imported != null) {
+            imported.close();
+        }
         StateFiles.discardReceived(directory);
+    }
+
+    @Override
+    public void discardStateOnClose() {
+        discardsState = true;
     }
 
     @Override

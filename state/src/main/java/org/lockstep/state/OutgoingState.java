@@ -8,6 +8,11 @@ public interface OutgoingState extends AutoCloseable {
     /** What the other side begins with. */
     byte[] header();
 
+    /** As {@link #header}, and with the disk space that the copy needs, if that is known. */
+    default byte[] headerWithSize() {
+        return header();
+    }
+
     /** The mark of the checkpoint. */
     byte[] mark();
 

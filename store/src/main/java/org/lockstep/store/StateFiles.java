@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.DurableFiles;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateChunks;
@@ -70,6 +71,22 @@ public final class StateFiles {
     /** Deletes the files that a crash has left. The state must be closed. */
     public static void removeLeftovers(DataFiles directory) throws IOException {
         TableFiles.removeLeftovers(directory);
+    }
+
+    /**
+     * Replaces a state in tables with a blank one, and frees its space. The state must be closed. A crash leaves one of
+     * the two, because the manifest takes precedence for as long as it exists.
+     */
+    public static void discard(DataFiles directory, StorageOptions options) throws IOException {
+        directory.requireStateClosed();
+        if (Files.notExists(directory.manifestFile())) {
+            throw new IllegalStateException(directory.path() + " has no state in tables");
+        }
+        TableFiles.deleteLmdbState(directory);
+        createBlank(directory.path(), directory.diskId(), options);
+        DurableFiles.syncDirectory(directory.path());
+        Files.deleteIfExists(directory.manifestFile());
+        removeLeftovers(directory);
     }
 
     /** Replaces the blank state of {@code target} with these files of a closed state. Not atomic. */

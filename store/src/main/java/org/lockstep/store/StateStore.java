@@ -19,6 +19,7 @@ import org.lockstep.files.DiskSpace;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.metrics.Meters;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.IncomingState;
 import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.tables.ContentCheck;
@@ -40,6 +41,7 @@ public final class StateStore implements Store {
     private static final long MAX_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DataFiles directory;
+    private final TableLimits limits;
     private final LongSupplier nanoTime;
     private final Timer checkpointTime;
     private final Histogram checkpointNodes;
@@ -65,6 +67,7 @@ public final class StateStore implements Store {
     public StateStore(
             DataFiles directory, Store opened, TableLimits limits, LongSupplier nanoTime, MetricRegistry registry) {
         this.directory = directory;
+        this.limits = limits;
         this.nanoTime = nanoTime;
         current = opened;
         migration = opened instanceof LmdbState source ? new Migration(directory, source, limits, nanoTime) : null;
@@ -114,6 +117,21 @@ public final class StateStore implements Store {
         DiskSpace space = diskSpace.next(stateBytes, logBytes, reserveBytes, usage);
         setDiskSpace(space);
         return space;
+    }
+
+    /**
+     * Begins to receive another server's state beside this one, in place of any other import. Any thread.
+     *
+     * @throws org.lockstep.state.StateDoesNotFitException instead of filling the disk, also while it is received
+     */
+    public IncomingState receive(byte[] header, StorageOptions options) {
+        long ownBytes = ofTables(tables -> tables.mark() == null ? 0 : tables.usedBytes()); // see StateFiles.discard
+        return new GuardedImport(
+                directory,
+                header,
+                diskSpace.transferMarginBytes(),
+                ownBytes,
+                () -> StateFiles.receive(directory, options, limits, header));
     }
 
     /** Whether checkpoints are costly for now, because a reader keeps {@code state.mdb} from reusing its pages. */

@@ -43,7 +43,11 @@ public interface Storage {
     /** Puts that state in the place of this server's own, which must be closed. */
     void activateImport();
 
+    /** Deletes a copied state, if there is one. None may be being written. Any thread. */
     void discardImport();
+
+    /** Has the state deleted when this opening ends, to make room for another server's. The log and its votes stay. */
+    void discardStateOnClose();
 
     /** Whether this failure means that stored data is of no use. */
     boolean isDamage(Throwable failure);

@@ -267,7 +267,7 @@ public final class BaseTransfers {
             });
             case WANTED -> heard(() -> sendBase(from, head));
             case BASE -> receiveBase(head, stream);
-            case STATE_WANTED -> heard(() -> stateSyncs.inc(states.send(from, head) ? 1 : 0));
+            case STATE_WANTED -> heard(() -> stateSyncs.inc(states.send(from, head, SupersededState.evidenceOf(core)) ? 1 : 0));
             case STATE -> states.receive(from, head, stream, ViewRecord.levelOf(core.decided()));
             case STATE_NEEDED -> heard(() -> copyState(from, head.transfer()));
             case REQUEST_HELD, REQUEST_PASSED, REQUEST_LEFT_OUT, REQUEST_IN_DOUBT -> heard(() -> leftOut.hear(from, head));

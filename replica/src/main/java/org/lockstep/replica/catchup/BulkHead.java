@@ -27,7 +27,7 @@ public record BulkHead(Kind kind, Position from, Message about) {
         BASE,
         /** Follower to feeder, without content: send the state of your last checkpoint. */
         STATE_WANTED,
-        /** Feeder to follower: a whole state. */
+        /** Feeder to follower: a whole state. {@code from} is {@link SupersededState#evidenceOf}. */
         STATE,
         /** Source to joiner, without content: the log does not reach back to where the base is wanted from. */
         STATE_NEEDED,

@@ -14,4 +14,7 @@ public interface StateCopies {
      * @param featureLevel that of the newest decided view, which this server may not have stored yet
      */
     IncomingState importState(byte[] header, int featureLevel);
+
+    /** Deletes a state that was taken and is not wanted. On the thread that has written it. */
+    void discardImport();
 }

@@ -8,6 +8,7 @@ import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.IncomingState;
+import org.lockstep.state.StateDoesNotFitException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +22,9 @@ final class StateReceiver implements BulkReceiver {
         /**
          * @param mark of the state, which is whole and on the medium; null when it did not come
          * @param lostWrites which zxids its sender knows to be forgotten; null likewise
+         * @param lackOfSpace null unless that is why it did not come
          */
-        void onOver(byte[] mark, LostWrites lostWrites);
+        void onOver(byte[] mark, LostWrites lostWrites, StateDoesNotFitException lackOfSpace);
     }
 
     /** Begins an import of the state that a header names. */
@@ -40,6 +42,9 @@ final class StateReceiver implements BulkReceiver {
     private final PartReader parts = new PartReader(PART_BYTES_MAX);
     private LostWrites lostWrites;
     private IncomingState state;
+    /** On the writing thread: a part has failed, so those that are queued behind it mean nothing. */
+    private boolean isBroken;
+    private StateDoesNotFitException lackOfSpace;
     private boolean over;
 
     StateReceiver(MainLoop loop, Executor writer, Opener opener, Stream stream, IntConsumer received, Outcome outcome) {
@@ -74,6 +79,9 @@ final class StateReceiver implements BulkReceiver {
     }
 
     private void write(List<byte[]> whole) {
+        if (isBroken) {
+            return;
+        }
         try {
             for (byte[] part : whole) {
                 if (lostWrites == null) {
@@ -90,7 +98,17 @@ final class StateReceiver implements BulkReceiver {
                     stream.taken();
                 }
             });
+        } catch (StateDoesNotFitException e) {
+            isBroken = true;
+            loop.execute(() -> {
+                if (!over) {
+                    lackOfSpace = e;
+                    stream.abort("the receiver has too little disk space");
+                    end(null);
+                }
+            });
         } catch (RuntimeException e) {
+            isBroken = true;
             loop.execute(() -> {
                 if (!over) {
                     stream.abort(String.valueOf(e.getMessage()));
@@ -145,7 +163,7 @@ final class StateReceiver implements BulkReceiver {
                 if (state != null) {
                     state.close();
                 }
-                loop.execute(() -> outcome.onOver(mark, lostWrites));
+                loop.execute(() -> outcome.onOver(mark, lostWrites, lackOfSpace));
             });
         }
     }

@@ -43,7 +43,7 @@ final class StateSender implements BulkSender.Listener {
     void start(BulkSender opened, LostWrites lostWrites) {
         sender = opened;
         add(lostWrites.message());
-        add(export.header());
+        add(export.headerWithSize());
     }
 
     private void add(byte[] part) {
@@ -105,7 +105,7 @@ final class StateSender implements BulkSender.Listener {
         if (!ended) {
             ended = true;
             reader.execute(export::close);
-            hold.transferEnded();
+            hold.transferEnded(whole);
             over.accept(this);
         }
     }

@@ -16,6 +16,7 @@ import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.OutgoingState;
+import org.lockstep.state.StateDoesNotFitException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ public final class StateTransfers {
     /** By how much the file of the state may grow for the sake of one that copies it. */
     private static final long GROWTH_BYTES_MAX = 4L << 30;
     private static final long RETRY_MILLIS = 1000;
+    private static final long SPACE_RETRY_MILLIS = 5000;
     /** No subscription has this number: the copy is for one that is to join. */
     private static final long TO_JOIN = Long.MAX_VALUE;
     /** A state that was asked for and has not begun to come after so long will not: what was said was lost, or there is none. */
@@ -43,12 +45,14 @@ public final class StateTransfers {
     private final LongConsumer notFetched;
     private final LostWrites lostWrites;
     private final StateTaken taken;
+    private final OwnState own;
     private final ExecutorService mover;
     /** Those that are under way: connections that are closed on this side do not tell them that they are over. */
     private final Set<StateSender> senders = new LinkedHashSet<>();
     private StateReceiver receiver;
     private Transport transport;
     private Effect.FetchState fetching;
+    private long copiesBegun;
     private boolean arriving;
     private boolean over;
 
@@ -61,13 +65,24 @@ public final class StateTransfers {
         void onStateTaken(Position at, LostWrites lostWrites);
     }
 
+    /** This server's state, which is in the way of one that is offered. */
+    public interface OwnState {
+        /**
+         * Ends the incarnation and deletes the state, if {@link SupersededState} allows that.
+         *
+         * @return whether it does
+         */
+        boolean discardFor(Position evidence, Position offered);
+    }
+
     /**
      * @param received is told the size of each chunk of a state that arrives
      * @param lostWrites what this server knows of them, for those who copy its state
      * @param notFetched is told the stream of a state that was asked for and has not come
      */
     public StateTransfers(MainLoop loop, StateCopies copies, TransferHolds holds, IntConsumer received, LostWrites lostWrites,
-            StateTaken taken, LongConsumer notFetched) {
+            StateTaken taken, OwnState own, LongConsumer notFetched) {
+        this.own = own;
         this.loop = loop;
         this.copies = copies;
         this.holds = holds;
@@ -134,18 +149,22 @@ public final class StateTransfers {
     }
 
     private void failed(Effect.FetchState effect) {
+        retryLater(effect, RETRY_MILLIS);
+    }
+
+    private void retryLater(Effect.FetchState effect, long millis) {
         loop.schedule(() -> {
             if (!over && fetching == effect) {
                 fetching = null;
                 notFetched.accept(effect.stream());
             }
-        }, RETRY_MILLIS);
+        }, millis);
     }
 
     /** A follower wants the state of this server. Returns whether a transfer has begun. */
-    boolean send(MemberId follower, BulkHead wanted) {
+    boolean send(MemberId follower, BulkHead wanted, Position evidence) {
         OutgoingState export = over ? null : copies.exportState(CHUNK_BYTES, GROWTH_BYTES_MAX);
-        BulkHead head = new BulkHead(BulkHead.Kind.STATE, Position.START, wanted.about());
+        BulkHead head = new BulkHead(BulkHead.Kind.STATE, evidence, wanted.about());
         if (export == null) {
             LOG.info("Server {} requested the state, but there is no checkpoint yet", follower.serverId());
             return false;
@@ -166,14 +185,41 @@ public final class StateTransfers {
         }
         LOG.info("Copying the state of server {}", from.serverId());
         arriving = true;
-        receiver = new StateReceiver(loop, mover, header -> copies.importState(header, featureLevel), stream, received, (mark, lost) -> {
-            if (mark == null) {
-                failed(asked);
-            } else if (!over && fetching == asked) {
-                fetching = null;
-                taken.onStateTaken(Positions.ofMark(mark), lost);
-            }
-        });
+        long number = ++copiesBegun;
+        receiver = new StateReceiver(loop, mover, header -> copies.importState(header, featureLevel), stream, received,
+                (mark, lost, lackOfSpace) -> {
+                    boolean isWanted = !over && fetching == asked;
+                    if (mark != null && isWanted) {
+                        fetching = null;
+                        taken.onStateTaken(Positions.ofMark(mark), lost);
+                    } else if (lackOfSpace != null && isWanted) {
+                        makeRoomOrWait(asked, head.from(), lackOfSpace);
+                    } else {
+                        if (!over && number == copiesBegun) { // a later copy replaces it anyway
+                            mover.execute(this::discardImport);
+                        }
+                        failed(asked);
+                    }
+                });
         return receiver;
+    }
+
+    private void discardImport() {
+        try {
+            copies.discardImport();
+        } catch (RuntimeException e) {
+            LOG.warn("Cannot delete a copied state that is no longer needed: {}", e.getMessage());
+        }
+    }
+
+    private void makeRoomOrWait(Effect.FetchState asked, Position evidence, StateDoesNotFitException lack) {
+        if (lack.fitsInstead() && own.discardFor(evidence, Positions.ofMark(lack.mark()))) {
+            LOG.warn("Deleting this server's outdated state to make room for that of server {}, because {}. A majority of the other "
+                    + "servers has newer data", asked.feederId(), lack.getMessage());
+        } else {
+            LOG.warn("Waiting for disk space to copy the state of server {}: {}. Free up disk space{}", asked.feederId(),
+                    lack.getMessage(), lack.fitsInstead() ? ". This server keeps its own state unless a majority of the others runs" : "");
+            retryLater(asked, SPACE_RETRY_MILLIS);
+        }
     }
 }

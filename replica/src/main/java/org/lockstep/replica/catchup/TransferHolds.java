@@ -24,13 +24,20 @@ public final class TransferHolds {
     private final Function<Position, Runnable> keepLog;
     private final LongSupplier appliedBytes;
     private final long allowanceBytes;
+    private final LongSupplier roomBytes;
 
     /**
      * @param keepLog keeps the log after a position, until its result is run
      * @param appliedBytes the size of all slots applied so far
+     * @param roomBytes how much log the disk has space for, which overrides the allowance
      */
     public TransferHolds(
-            MainLoop loop, Function<Position, Runnable> keepLog, LongSupplier appliedBytes, long logKeptBytes) {
+            MainLoop loop,
+            Function<Position, Runnable> keepLog,
+            LongSupplier appliedBytes,
+            long logKeptBytes,
+            LongSupplier roomBytes) {
+        this.roomBytes = roomBytes;
         this.loop = loop;
         this.keepLog = keepLog;
         this.appliedBytes = appliedBytes;
@@ -46,7 +53,8 @@ public final class TransferHolds {
     /** The hold of one transfer. */
     final class Hold {
         private final Runnable release;
-        private long limitBytes = appliedBytes.getAsLong() + allowanceBytes;
+        private final long startBytes = appliedBytes.getAsLong();
+        private long limitBytes = allowanceBytes;
         private long endsAt = Long.MAX_VALUE;
 
         private Hold(Runnable release) {
@@ -57,12 +65,14 @@ public final class TransferHolds {
             limitBytes += 2L * stateBytes;
         }
 
-        void transferEnded() {
-            endsAt = loop.nanoTime() + AFTER_TRANSFER_NANOS;
+        /** @param wasSent whether all of the state was sent, so that the other server may have it */
+        void transferEnded(boolean wasSent) {
+            endsAt = loop.nanoTime() + (wasSent ? AFTER_TRANSFER_NANOS : 0);
         }
 
         private void check() {
-            if (appliedBytes.getAsLong() > limitBytes || loop.nanoTime() > endsAt) {
+            long keptBytes = appliedBytes.getAsLong() - startBytes;
+            if (keptBytes > Math.min(limitBytes, roomBytes.getAsLong()) || loop.nanoTime() > endsAt) {
                 release.run();
             } else {
                 loop.schedule(this::check, CHECK_MILLIS);

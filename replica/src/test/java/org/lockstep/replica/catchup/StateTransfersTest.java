@@ -51,11 +51,11 @@ class StateTransfersTest {
             store.write(state.freeze(Positions.toMark(Position.beginOf(1))));
             OutgoingState export = store.export(1024, 1 << 20);
             StateTransfers transfers = new StateTransfers(loop, new OneExport(export), 
-                    new TransferHolds(loop, from -> () -> {}, () -> 0, 0), bytes -> {}, LostWrites.decode(null),
-                    (at, lost) -> {}, stream -> {});
+                    new TransferHolds(loop, from -> () -> {}, () -> 0, 0, () -> Long.MAX_VALUE), bytes -> {}, LostWrites.decode(null),
+                    (at, lost) -> {}, (evidence, offered) -> false, stream -> {});
             transfers.start(new DeafTransport());
             loop.runAndWait(() -> transfers.send(new MemberId(2, new UUID(2, 0), 1),
-                    new BulkHead(BulkHead.Kind.STATE_WANTED, Position.START, new Message.Behind(1))));
+                    new BulkHead(BulkHead.Kind.STATE_WANTED, Position.START, new Message.Behind(1)), Position.START));
             assertNotNull(export.next());
 
             loop.runAndWait(transfers::end);
@@ -126,6 +126,11 @@ class StateTransfersTest {
 
         @Override
         public IncomingState importState(byte[] header, int featureLevel) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void discardImport() {
             throw new UnsupportedOperationException();
         }
     }

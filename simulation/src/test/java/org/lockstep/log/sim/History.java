@@ -26,6 +26,8 @@ final class History {
     ExpectedState received;
 
     Transfer transfer;
+    /** Whether the state is being deleted and copied back, so that a restart may also find a blank one. */
+    boolean isDiscarding;
     /** The installed view, or null. */
     ViewRecord view;
     /** The view that is being installed, or null. A restart may find it. */

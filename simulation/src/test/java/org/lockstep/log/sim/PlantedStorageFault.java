@@ -69,6 +69,13 @@ enum PlantedStorageFault {
             TABLES, "the state is at", edit("store/lsm/ValueCleaner", "version.mark()", "null")),
     RECEIVED_TABLES_DELETED_AS_LEFTOVERS(
             TABLES, "a received state is lost", edit("store/lsm/TableFiles", "!imported.contains(file)", "true")),
+    STATE_DISCARDED_BEFORE_A_BLANK_ONE_EXISTS(
+            TABLES,
+            "state.manifest is damaged.*missing",
+            edit(
+                    "store/StateFiles",
+                    "createBlank(directory.path(),",
+                    "Files.deleteIfExists(directory.manifestFile()); createBlank(directory.path(),")),
     MIGRATION_SKIPS_CHECKPOINTS(
             MIGRATED,
             "the state is at|znode .* is wrong",

@@ -14,6 +14,8 @@ import org.lockstep.files.DataFiles;
 import org.lockstep.log.sim.History.Transfer;
 import org.lockstep.log.sim.Scheduler.Step;
 import org.lockstep.replica.disk.Positions;
+import org.lockstep.state.IncomingState;
+import org.lockstep.state.StateDoesNotFitException;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.ReceivedState;
@@ -48,7 +50,10 @@ final class StateThreads implements AutoCloseable {
     void recover(DataFiles opened) {
         directory = opened;
         takeReceivedState();
-        state = TinyState.open(directory, workload.options(), workload.tableLimits(), this::nanoTime);
+        if (history.isDiscarding) {
+            copyIfBlank();
+        }
+        open();
         if (history.nextState != null && history.nextState.position().equals(Positions.ofMark(state.mark()))) {
             history.checkpointed();
         }
@@ -56,6 +61,46 @@ final class StateThreads implements AutoCloseable {
         history.state.verify(state);
         state.check();
         requireNoLeak();
+        if (Files.exists(directory.manifestFile()) && state.mark() != null && random.nextInt(10) == 0) {
+            discardAndCopy();
+        }
+    }
+
+    private void open() {
+        state = TinyState.open(directory, workload.options(), workload.tableLimits(), this::nanoTime);
+    }
+
+    /** As a server does whose disk has no space for two states. The copy happens to be of the same position. */
+    private void discardAndCopy() {
+        close();
+        history.isDiscarding = true;
+        try {
+            StateFiles.discard(directory, workload.options());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        copyIfBlank();
+        open();
+        history.state.verify(state);
+    }
+
+    private void copyIfBlank() {
+        open();
+        boolean isBlank = state.mark() == null;
+        requireNoLeak();
+        if (isBlank) {
+            List<byte[]> chunks = history.state.chunks(64 << 10);
+            try (IncomingState copy = state.receive(chunks.get(0), workload.options())) {
+                chunks.subList(1, chunks.size()).forEach(copy::write);
+            } catch (StateDoesNotFitException e) {
+                throw new UncheckedIOException(new IOException("No space left for a state"));
+            }
+        }
+        close();
+        if (isBlank) {
+            StateFiles.received(directory, workload.options()).activate();
+        }
+        history.isDiscarding = false;
     }
 
     private long nanoTime() {
@@ -147,8 +192,10 @@ final class StateThreads implements AutoCloseable {
 
     @Override
     public void close() {
-        if (state != null) {
-            state.close();
+        StateStore open = state;
+        state = null;
+        if (open != null) {
+            open.close();
         }
     }
 }

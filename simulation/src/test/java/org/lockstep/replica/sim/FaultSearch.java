@@ -34,6 +34,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
         DEATH_DURING_WARM_UP(3),
         RETURNING_VOTER(3),
         RESTORED_STATS(6),
+        SMALL_DISK(3),
         KEEPER(100, SimConfig.FIRST_KEEPER_SEED),
         SOLE_VOTER(10),
         REMOVALS_IN_REPLAY(3),
@@ -94,6 +95,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
                 case DEATH_DURING_WARM_UP -> SafeRestarts.runWithDeathDuringWarmUp(seed);
                 case RETURNING_VOTER -> ReturningVoter.run(seed);
                 case RESTORED_STATS -> RestoredStats.run(seed);
+                case SMALL_DISK -> SmallDiskReturn.besideOneServer(seed);
                 case SOLE_VOTER -> SoleVoter.run(seed);
                 case REMOVALS_IN_REPLAY -> RemovalBacklog.run(seed, RemovalBacklog.Route.REPLAY);
                 case REMOVALS_IN_FEED -> RemovalBacklog.run(seed, RemovalBacklog.Route.FEED);

@@ -18,6 +18,7 @@ import org.lockstep.replica.InMemory;
 import org.lockstep.replica.MissingWrites;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.IncomingState;
+import org.lockstep.state.StateDoesNotFitException;
 
 /** A machine's data directory. It outlives the processes that open it. */
 @NullMarked
@@ -38,6 +39,9 @@ final class SimDirectory implements Storage, OwnerRecord {
     private boolean logDamaged;
     private boolean stateDamaged;
     private boolean stateCondemned;
+    private boolean fitsTwoStates = true;
+    private int refusedImports;
+    private boolean discardsState;
 
     /** Stored data fails its checks. */
     static final class Damaged extends RuntimeException {
@@ -104,7 +108,20 @@ final class SimDirectory implements Storage, OwnerRecord {
         }
     }
 
+    void setFitsTwoStates(boolean value) {
+        fitsTwoStates = value;
+    }
+
+    int refusedImports() {
+        return refusedImports;
+    }
+
     Storage open(boolean hasPeers) {
+        if (discardsState) {
+            simulation.world().trace(machine.serverId(), "deletes its state", 0);
+            discardsState = false;
+            wipe(false);
+        }
         if (hasPeers && stateCondemned) {
             replaceState("it was condemned");
         }
@@ -152,6 +169,10 @@ final class SimDirectory implements Storage, OwnerRecord {
     @Override
     public IncomingState importState(byte[] header, int featureLevel) {
         imported = null;
+        if (!fitsTwoStates && stored.mark() != null) {
+            refusedImports++;
+            throw new StateDoesNotFitException("the disk is too small", header, true);
+        }
         return StateDisk.copyIn(header, machine.process(), whole -> imported = whole);
     }
 
@@ -172,6 +193,11 @@ final class SimDirectory implements Storage, OwnerRecord {
     @Override
     public void discardImport() {
         imported = null;
+    }
+
+    @Override
+    public void discardStateOnClose() {
+        discardsState = true;
     }
 
     @Override

@@ -29,15 +29,30 @@ public final class StateChunks {
      */
     public record Header(String diskId, long txnId, long entries, byte[] mark) {
         public byte[] encode() {
+            return encode(0);
+        }
+
+        /** @param sizeBytes the disk space that a copy needs, or 0. It follows the mark, where older releases ignore it */
+        public byte[] encode(long sizeBytes) {
             byte[] disk = diskId.getBytes(StandardCharsets.UTF_8);
-            ByteBuffer out = begin(ByteBuffer.allocate(LEAD_BYTES + 2 + disk.length + 2 * Long.BYTES + Integer.BYTES + mark.length
+            ByteBuffer out = begin(ByteBuffer.allocate(LEAD_BYTES + 2 + disk.length + 3 * Long.BYTES + Integer.BYTES + mark.length
                     + CRC_BYTES), HEADER, 0);
             out.putShort((short) disk.length).put(disk).putLong(txnId).putLong(entries).putInt(mark.length).put(mark);
-            return end(out);
+            return end(sizeBytes == 0 ? out : out.putLong(sizeBytes));
+        }
+
+        /** The size in an encoded header; 0 if it has none. */
+        public static long sizeIn(byte[] bytes) {
+            ByteBuffer in = open(bytes, HEADER, 0);
+            read(in);
+            return in.remaining() >= Long.BYTES ? in.getLong() : 0;
         }
 
         public static Header decode(byte[] bytes) {
-            ByteBuffer in = open(bytes, HEADER, 0);
+            return read(open(bytes, HEADER, 0));
+        }
+
+        private static Header read(ByteBuffer in) {
             try {
                 byte[] disk = new byte[in.getShort()];
                 in.get(disk);

@@ -536,7 +536,8 @@ public final class LmdbState implements Store {
             tables.values().forEach(table -> exported.add(table.dbi()));
             StateExport[] made = new StateExport[1];
             made[0] = new StateExport(new StateExport.Source(readLock, txn, exported, deltas, largeValues, env.file(),
-                    () -> exports.remove(made[0]), this::told), directory.diskId(), mark, chunkBytes, usedBytesMax(growthBytesMax));
+                    () -> exports.remove(made[0]), this::told), directory.diskId(), mark, chunkBytes, usedBytesMax(growthBytesMax),
+                    liveBytes());
             exports.add(made[0]);
             return made[0];
         }

@@ -43,6 +43,7 @@ public final class StateExport implements OutgoingState {
     private final StateChunks.Header header;
     private final ChunkWriter chunks;
     private final long usedBytesMax;
+    private final long liveBytes;
     private int table;
     private byte[] lastKey;
     private boolean ended;
@@ -56,7 +57,8 @@ public final class StateExport implements OutgoingState {
     record Source(Object readLock, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, Deltas deltas, LargeValues largeValues, Path file,
             Runnable onClose, Function<Throwable, RuntimeException> onFailure) {}
 
-    StateExport(Source source, String diskId, byte[] mark, int chunkBytes, long usedBytesMax) {
+    StateExport(Source source, String diskId, byte[] mark, int chunkBytes, long usedBytesMax, long liveBytes) {
+        this.liveBytes = liveBytes;
         readLock = source.readLock();
         txn = source.txn();
         tables = source.tables();
@@ -87,6 +89,11 @@ public final class StateExport implements OutgoingState {
     @Override
     public byte[] header() {
         return header.encode();
+    }
+
+    @Override
+    public byte[] headerWithSize() {
+        return header.encode(liveBytes);
     }
 
     /** The mark of the checkpoint: where in the order this state stands. */

@@ -42,6 +42,13 @@ final class TableExport implements OutgoingState {
     }
 
     @Override
+    public byte[] headerWithSize() {
+        Version version = pinned.version();
+        return header.encode(
+                version.tableBytes() + version.sumOfValues(each -> each.file().bytes() - each.obsoleteBytes()));
+    }
+
+    @Override
     public byte[] mark() {
         return header.mark().clone();
     }

@@ -1,0 +1,31 @@
+package org.lockstep.replica.sim;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.replica.sim.FaultSearch.Mode;
+
+/** See {@link SmallDiskReturn}. The numbers cover each fsync policy. */
+class SmallDiskReturnTest {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void itRejoinsWhileAMajorityHasTheData(long number) {
+        SmallDiskReturn.besideAMajority(number);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void itKeepsItsStateWhileOnlyOneOtherServerRuns(long number) {
+        SmallDiskReturn.besideOneServer(number);
+    }
+
+    @Tag("slow")
+    @Test
+    void theSimulatorFindsAStateThatIsDeletedWithoutAMajority() throws Exception {
+        Path directory = Path.of("../replica/src/main/java/org/lockstep/replica");
+        new FaultSearch(Mode.SMALL_DISK, directory, "catchup/SupersededState", "return runs ?", "return view != null ?")
+                .assertDetected("it deletes its state", 1);
+    }
+}
