@@ -24,11 +24,13 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
     /** For storage whose disk nobody watches. */
     public static final DiskSpace UNLIMITED = new DiskSpace(Long.MAX_VALUE, Long.MAX_VALUE);
 
+    /** Merges and transfers always leave this much free. */
+    public static final long MIN_MARGIN_BYTES = 2 << 20;
+
     /** Unwritten changes, and each kind of obsolete data, may always take one in this many free bytes. */
     private static final int SHARES = 8;
 
     private static final long MIN_CHANGE_BYTES = 256 << 10;
-    private static final long MIN_MARGIN_BYTES = 2 << 20;
     private static final long MAX_MARGIN_BYTES = 256 << 20;
     private static final long MAX_RESERVE_FILE_BYTES = 128 << 20;
 
@@ -119,9 +121,14 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return Math.max(0, unclaimedBytes - reserveBytes - reserveBytes / 2);
     }
 
+    /** Claimed space is not shared out. But if the claims no longer fit, deletes must still get something. */
+    private long shareBytes() {
+        return Math.max(unclaimedStateBytes(), Math.min(stateBytes, reserveBytes)) / SHARES;
+    }
+
     /** How much the changes that no checkpoint has written yet may need. Checkpoints shrink as the disk fills. */
     public long changeBytesMax() {
-        return Math.max(MIN_CHANGE_BYTES, leastBytes() / SHARES);
+        return Math.max(MIN_CHANGE_BYTES, Math.min(shareBytes(), logBytes / SHARES));
     }
 
     /** How much a single request may need, since it cannot be split between checkpoints. */
@@ -136,7 +143,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
 
     /** What a merge that starts now must leave free for checkpoints and the log. */
     public long mergeMarginBytes() {
-        return Math.max(MIN_MARGIN_BYTES, Math.min(MAX_MARGIN_BYTES, stateBytes / SHARES));
+        return Math.max(MIN_MARGIN_BYTES, Math.min(MAX_MARGIN_BYTES, shareBytes()));
     }
 
     /** How much a merge may write before it frees anything. */
@@ -146,7 +153,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
 
     /** How much of the state's disk may go to a copy that is merely useful: a reader's old files, or combined runs. */
     public long extraStateBytesMax() {
-        return Math.max(stateBytes / SHARES * 2, spareBytes());
+        return Math.max(shareBytes() * 2, spareBytes());
     }
 
     /** The same for the log that is kept for absent and slow servers. */

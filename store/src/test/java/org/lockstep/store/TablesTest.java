@@ -264,7 +264,7 @@ class TablesTest {
             assertEquals(before, valueFiles());
             assertEquals(99, snapshot.find("/n99").version);
 
-            assertTrue(tiny.setFreeBytes(29 << 19).isLow());
+            assertTrue(tiny.setFreeBytes(33 << 19).isLow());
             tiny.settle();
             assertFalse(valueFiles().containsAll(before));
             assertThrows(IllegalStateException.class, () -> snapshot.find("/n99"));

@@ -76,12 +76,17 @@ final class MergePolicy {
                 .mapToLong(Version.Values::liveBytes)
                 .max()
                 .orElse(0);
-        return Math.max(0, sweepGrowthBytes()) + Math.max(rangeBytes(), valueBytes);
+        return newBytes() + Math.max(rangeBytes(), valueBytes) + DiskSpace.MIN_MARGIN_BYTES;
     }
 
     /** Whether reclaiming everything would let a low disk accept new data again. */
     boolean canEndShortage() {
-        return space.recoversWith(obsoleteBytes() + Math.max(0, sweepGrowthBytes()));
+        return space.recoversWith(obsoleteBytes() + newBytes());
+    }
+
+    /** What the runs add to the base. It counts until they are dropped, because it may all go to the last range. */
+    private long newBytes() {
+        return Math.max(0, version.sumOfRuns(run -> run.addedBytes() - run.deletedBytes()));
     }
 
     /** The size of the largest table that a sweep writes. */

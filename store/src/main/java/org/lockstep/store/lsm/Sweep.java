@@ -6,6 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.store.table.MergedCursor;
 import org.lockstep.store.table.Pacing;
+import org.lockstep.store.table.Table;
 
 /** One pass over the base, or a part of it, that merges the runs into each range that they change. */
 @NullMarked
@@ -33,10 +34,17 @@ final class Sweep {
     /** The merge of the next changed range; null at the end. Unchanged ranges are marked as merged on the way. */
     @Nullable
     RangeMerge next(Pacing pacing) {
-        while (position != null && Keys.isBefore(position, end)) {
+        while (position != null) {
             Version version = versions.current();
             int index = version.rangeOf(position, position.length);
             Version.Range range = version.ranges().get(index);
+            if (isRestOfSplit(range, pacing)) { // even if it is unchanged, or its table would keep the other part too
+                position = version.endOf(index);
+                return new RangeMerge(versions, index, pacing);
+            }
+            if (!Keys.isBefore(position, end)) {
+                break;
+            }
             position = version.endOf(index);
             if (range.sequence() >= goal) {
                 continue;
@@ -49,6 +57,11 @@ final class Sweep {
             versions.replace(version.withRanges(ranges));
         }
         return null;
+    }
+
+    private static boolean isRestOfSplit(Version.Range range, Pacing pacing) {
+        Table table = range.table();
+        return table != null && new MergedCursor(List.of(table), Keys.FIRST, range.start(), pacing).next() != null;
     }
 
     /** The merge is committed. Without this call, the sweep goes on after the range that it was started for. */
