@@ -78,7 +78,8 @@ final class Incarnations {
                 parts.medium::hold,
                 parts.pacing::appliedBytes,
                 parts.options.logKeptBytes(),
-                parts.medium::heldBytesMax);
+                parts.medium::heldBytesMax,
+                created.core()::view);
         StateTransfers states = new StateTransfers(
                 parts.loop,
                 parts.resources,

@@ -171,7 +171,8 @@ public final class StateTransfers {
         }
         Position at = Positions.ofMark(export.mark());
         LOG.info("Starting a state transfer to server {}, as of {}", follower.serverId(), at);
-        StateSender sender = new StateSender(loop, mover, export, follower.serverId(), holds.hold(at), senders::remove);
+        StateSender sender = new StateSender(loop, mover, export, follower.serverId(), holds.hold(at, follower.serverId()),
+                senders::remove);
         senders.add(sender);
         sender.start(transport.openBulk(follower.serverId(), head.encode(), sender), lostWrites);
         return true;

@@ -1,9 +1,13 @@
 package org.lockstep.replica.catchup;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.loop.MainLoop;
 
 /**
@@ -25,18 +29,22 @@ public final class TransferHolds {
     private final LongSupplier appliedBytes;
     private final long allowanceBytes;
     private final LongSupplier roomBytes;
+    private final Supplier<@Nullable ViewRecord> view;
 
     /**
      * @param keepLog keeps the log after a position, until its result is run
      * @param appliedBytes the size of all slots applied so far
      * @param roomBytes how much log the disk has space for, which overrides the allowance
+     * @param view the view that this server is a member of
      */
     public TransferHolds(
             MainLoop loop,
             Function<Position, Runnable> keepLog,
             LongSupplier appliedBytes,
             long logKeptBytes,
-            LongSupplier roomBytes) {
+            LongSupplier roomBytes,
+            Supplier<@Nullable ViewRecord> view) {
+        this.view = view;
         this.roomBytes = roomBytes;
         this.loop = loop;
         this.keepLog = keepLog;
@@ -44,20 +52,29 @@ public final class TransferHolds {
         this.allowanceBytes = logKeptBytes + HEADROOM_BYTES;
     }
 
-    Hold hold(Position from) {
-        Hold hold = new Hold(keepLog.apply(from));
+    Hold hold(Position from, int serverId) {
+        Hold hold = new Hold(keepLog.apply(from), () -> hasRejoined(serverId, from));
         hold.check();
         return hold;
+    }
+
+    private boolean hasRejoined(int serverId, Position from) {
+        ViewRecord now = view.get();
+        return now != null
+                && now.viewId() > from.viewId()
+                && now.members().stream().anyMatch(member -> member.serverId() == serverId);
     }
 
     /** The hold of one transfer. */
     final class Hold {
         private final Runnable release;
+        private final BooleanSupplier hasRejoined;
         private final long startBytes = appliedBytes.getAsLong();
         private long limitBytes = allowanceBytes;
         private long endsAt = Long.MAX_VALUE;
 
-        private Hold(Runnable release) {
+        private Hold(Runnable release, BooleanSupplier hasRejoined) {
+            this.hasRejoined = hasRejoined;
             this.release = release;
         }
 
@@ -71,8 +88,9 @@ public final class TransferHolds {
         }
 
         private void check() {
+            boolean isOver = loop.nanoTime() > endsAt || endsAt != Long.MAX_VALUE && hasRejoined.getAsBoolean();
             long keptBytes = appliedBytes.getAsLong() - startBytes;
-            if (keptBytes > Math.min(limitBytes, roomBytes.getAsLong()) || loop.nanoTime() > endsAt) {
+            if (keptBytes > Math.min(limitBytes, roomBytes.getAsLong()) || isOver) {
                 release.run();
             } else {
                 loop.schedule(this::check, CHECK_MILLIS);
