@@ -20,14 +20,24 @@ public final class CrashRun implements LongUnaryOperator {
     private static final int PROCESSES = 12;
     private static final Path MEMORY = Path.of("/dev/shm");
 
+    /** Work that needs a directory. */
+    interface InDirectory {
+        long run(Path directory) throws IOException;
+    }
+
     /** Runs the seed, and returns how many recoveries were checked. */
     @Override
     public long applyAsLong(long seed) {
+        return inScratchDirectory(
+                scratch -> run(new Random(seed * 0x9e3779b97f4a7c15L), StateFormat.ofSeed(seed), scratch));
+    }
+
+    static long inScratchDirectory(InDirectory work) {
         try {
             Path parent = Files.isWritable(MEMORY) ? MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
             Path scratch = Files.createTempDirectory(parent, "lockstep-crash").toRealPath();
             try {
-                return run(new Random(seed * 0x9e3779b97f4a7c15L), StateFormat.ofSeed(seed), scratch);
+                return work.run(scratch);
             } finally {
                 try (Stream<Path> all = Files.walk(scratch)) {
                     all.sorted(Comparator.reverseOrder())

@@ -118,7 +118,7 @@ enum PlantedStorageFault {
         };
     }
 
-    private static SourceEdit edit(String className, String original, String replacement) {
+    static SourceEdit edit(String className, String original, String replacement) {
         String module = className.substring(0, className.indexOf('/')).replace("files", "data-files");
         return new SourceEdit(
                 Path.of("..", module, "src/main/java/org/lockstep", className + ".java"), original, replacement);

@@ -59,6 +59,11 @@ final class VolatileDisk {
         this.deletedFiles = deletedFiles;
     }
 
+    /** A disk that only counts its free space, which is much faster. */
+    static VolatileDisk withoutPowerLoss(Random random) {
+        return new VolatileDisk(random, null);
+    }
+
     /** Limits by how much files may grow from now on. LMDB's own writes are not counted. */
     void setFreeBytes(long bytes) {
         freeBytes = bytes;
@@ -108,6 +113,11 @@ final class VolatileDisk {
             throw new IOException("No space left on device");
         }
         freeBytes -= growth;
+        if (deletedFiles == null) {
+            int written = channel.write(source.slice(source.position(), length), offset);
+            source.position(source.position() + written);
+            return written;
+        }
         byte[] bytes = new byte[length];
         source.get(bytes);
         Path path = channels.get(channel);
@@ -151,8 +161,12 @@ final class VolatileDisk {
     }
 
     private Undo remove(Path path) throws IOException {
-        Path hidden = deletedFiles.resolve(String.valueOf(deletions++));
         freeBytes += Math.min(Files.size(path), Long.MAX_VALUE - freeBytes);
+        if (deletedFiles == null) {
+            Files.delete(path);
+            return () -> {};
+        }
+        Path hidden = deletedFiles.resolve(String.valueOf(deletions++));
         Files.move(path, hidden);
         relink(path, hidden);
         return () -> {

@@ -1,0 +1,108 @@
+package org.lockstep.log.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.replica.sim.SourceEdit;
+
+/**
+ * Runs the real store on a simulated small disk: whatever is admitted fits, deletes free space, and an absent server
+ * can rejoin. See {@link SpaceRun}. {@code -Dspace.firstSeed=N} and {@code -Dspace.seeds=N} choose the slow tier's seeds.
+ */
+class DiskSpaceTest {
+    /** One with large values, and one with small ones. */
+    private static final long QUICK_SEEDS = 2;
+
+    private static final long MAX_SEEDS_PER_FAULT = 8;
+
+    /** Each removes a safeguard. The symptom is what users would see. */
+    enum Fault {
+        OVERWRITES_ARE_NEITHER_RECLAIMED_NOR_REFUSED(
+                "admitted writes do not fit|the disk has run full",
+                onlyMostlyObsoleteFiles(),
+                PlantedStorageFault.edit("files/DiskSpace", "return isLow && usage", "return false && usage")),
+        FILES_WITH_FEW_OBSOLETE_VALUES_ARE_SKIPPED(
+                "does not let creates resume|overwrites stay refused", onlyMostlyObsoleteFiles()),
+        NO_SPACE_IS_CLAIMED_FOR_CLEANING(
+                "does not let creates resume|overwrites stay refused",
+                PlantedStorageFault.edit("store/lsm/MergePolicy", "Math.max(rangeBytes(), valueBytes)", "0")),
+        CLEANING_IGNORES_BACKUPS(
+                "aborted a backup",
+                PlantedStorageFault.edit("store/lsm/Merger", "!versions.isBeingCopied()", "true")),
+        TRANSFERS_CHECK_NO_SPACE(
+                "a transfer has filled the disk",
+                PlantedStorageFault.edit("store/GuardedImport", "announcedBytes + marginBytes > freeBytes()", "false"),
+                PlantedStorageFault.edit("store/GuardedImport", "part.length + marginBytes > leftBytes", "false")),
+        AN_OUTDATED_STATE_NEVER_MAKES_ROOM(
+                "an absent server cannot rejoin",
+                PlantedStorageFault.edit("store/GuardedImport", "neededBytes - ownBytes", "neededBytes"));
+
+        private final String symptom;
+        private final List<SourceEdit> edits;
+
+        Fault(String symptom, SourceEdit... edits) {
+            this.symptom = symptom;
+            this.edits = List.of(edits);
+        }
+
+        private static SourceEdit onlyMostlyObsoleteFiles() {
+            return PlantedStorageFault.edit(
+                    "store/lsm/ValueCleaner", "each -> each.obsoleteBytes() > 0", "each -> liveShare(each) <= 0.9");
+        }
+    }
+
+    @Test
+    void whatIsAdmittedFitsAndDeletesFreeSpace() throws Exception {
+        check(1, QUICK_SEEDS);
+    }
+
+    @Tag("slow")
+    @Test
+    void theRemainingSeedsPass() throws Exception {
+        check(Long.getLong("space.firstSeed", QUICK_SEEDS + 1), Long.getLong("space.seeds", 6));
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource
+    void aPlantedFaultIsFound(Fault fault) throws Exception {
+        LongUnaryOperator faulty = load(fault.edits);
+        for (long seed = 1; seed <= MAX_SEEDS_PER_FAULT; seed++) {
+            try {
+                faulty.applyAsLong(seed);
+            } catch (RuntimeException e) {
+                System.out.println(fault + ", seed " + seed + ": " + e.getMessage());
+                if (Pattern.compile(fault.symptom).matcher(e.toString()).find()) {
+                    return;
+                }
+            }
+        }
+        fail("no seed ends in this symptom: " + fault.symptom);
+    }
+
+    private static void check(long firstSeed, long seeds) throws Exception {
+        LongUnaryOperator run = load(List.of());
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+            try {
+                long overwrites = run.applyAsLong(seed);
+                assertTrue(overwrites >= 30, "seed " + seed + " admits only " + overwrites + " overwrites");
+            } catch (RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private static LongUnaryOperator load(List<SourceEdit> fault) throws Exception {
+        return (LongUnaryOperator) new InstrumentedStorage(fault)
+                .loadClass(SpaceRun.class.getName())
+                .getConstructor()
+                .newInstance();
+    }
+}

@@ -1,0 +1,184 @@
+package org.lockstep.log.sim;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.files.DiskSpace;
+import org.lockstep.files.StorageOptions;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.state.AclList;
+import org.lockstep.state.Checkpoint;
+import org.lockstep.state.IncomingState;
+import org.lockstep.state.Node;
+import org.lockstep.state.OutgoingState;
+import org.lockstep.store.StateFiles;
+import org.lockstep.store.StateStore;
+import org.lockstep.store.lmdb.TinyState;
+import org.lockstep.store.lsm.TableLimits;
+
+/** The real state of one server on a small disk of its own. Its merges run only when they are told to. */
+final class SmallServer implements AutoCloseable {
+    private static final StorageOptions OPTIONS = new StorageOptions(16 << 20, 16 << 10, 16 << 20, 0);
+    private static final TableLimits LIMITS =
+            new TableLimits(2 << 10, 1 << 20, 4 << 20, 64 << 10, 512 << 10, 1 << 20, 8 << 20);
+    private static final int MAX_STEPS = 10_000;
+
+    private final VolatileDisk disk;
+    private final Scheduler scheduler;
+    private final long reserveBytes;
+    private final DataDirectory directory;
+    private StateStore state;
+    private long nanos;
+    private long checkpoints;
+    private long receivedChunks;
+
+    SmallServer(Random random, Path home, long diskBytes, long reserveBytes) throws IOException {
+        this.reserveBytes = reserveBytes;
+        disk = VolatileDisk.withoutPowerLoss(random);
+        scheduler = new Scheduler(random);
+        attach();
+        directory = DataDirectory.open(Files.createDirectory(home), OPTIONS, "boot");
+        directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
+        open();
+        settle();
+        disk.setFreeBytes(diskBytes);
+    }
+
+    /** Sends the file operations that follow to this server's disk. */
+    private void attach() {
+        FileCalls.attach(disk, scheduler);
+    }
+
+    private void open() {
+        try {
+            StateFiles.removeLeftovers(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        state = TinyState.open(directory, OPTIONS, LIMITS, () -> nanos += TimeUnit.SECONDS.toNanos(10));
+    }
+
+    void restart() {
+        attach();
+        state.close();
+        open();
+    }
+
+    DiskSpace measure() {
+        attach();
+        Violation.require(!disk.ranFull(), "the disk has run full");
+        return state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), reserveBytes, 0);
+    }
+
+    /** Returns whether merges have more to do. */
+    boolean merge(int steps) {
+        for (int i = 0; i < steps; i++) {
+            measure();
+            state.mergeStep();
+            if (!state.isMergeDue()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Lets merges finish. */
+    DiskSpace settle() {
+        Violation.require(!merge(MAX_STEPS), "merges do not end: %s", measure());
+        return measure();
+    }
+
+    /** @param changes the new data length of each path, or null to delete it */
+    void write(Map<String, Integer> changes) {
+        attach();
+        long zxid = ++checkpoints;
+        Checkpoint checkpoint = new Checkpoint() {
+            @Override
+            public byte[] mark() {
+                return Long.toString(zxid).getBytes(StandardCharsets.US_ASCII);
+            }
+
+            @Override
+            public int nodeCount() {
+                return changes.size();
+            }
+
+            @Override
+            public void writeTo(Sink sink) {
+                changes.forEach((path, length) -> sink.node(
+                        path,
+                        length == null ? null : new Node(1, zxid, 1, 0, 0, 0, 0, 0, 0, 0, AclList.OPEN, new byte[length])));
+            }
+        };
+        try {
+            state.writeWithoutMerging(checkpoint);
+        } finally {
+            Violation.require(!disk.ranFull(), "admitted writes do not fit");
+        }
+    }
+
+    boolean isPinned() {
+        return state.isPinned();
+    }
+
+    OutgoingState export() {
+        return state.export(64 << 10, Long.MAX_VALUE);
+    }
+
+    /** Replaces the state with {@code source}. */
+    void receive(byte[] header, OutgoingState source) {
+        measure();
+        try (IncomingState copy = state.receive(header, OPTIONS)) {
+            for (byte[] chunk = source.next(); chunk != null; chunk = source.next()) {
+                copy.write(chunk);
+                receivedChunks++;
+            }
+        } finally {
+            Violation.require(!disk.ranFull(), "a transfer has filled the disk");
+        }
+        state.close();
+        StateFiles.received(directory, OPTIONS).activate();
+        open();
+    }
+
+    long receivedChunks() {
+        return receivedChunks;
+    }
+
+    void discardState() {
+        attach();
+        state.close();
+        try {
+            StateFiles.discard(directory, OPTIONS);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        open();
+    }
+
+    /** @param bytes negative to give them back */
+    void takeByOtherProgram(long bytes) {
+        disk.setFreeBytes(disk.freeBytes() - bytes);
+    }
+
+    void verify(Map<String, Integer> lengths) {
+        int[] count = {0};
+        state.forEachChild("/", name -> count[0]++);
+        Violation.require(count[0] == lengths.size(), "%d znodes instead of %d", count[0], lengths.size());
+        lengths.forEach((path, length) ->
+                Violation.require(state.find(path).dataLength() == length, "znode %s is wrong", path));
+    }
+
+    @Override
+    public void close() {
+        attach();
+        state.close();
+        directory.close();
+    }
+}
