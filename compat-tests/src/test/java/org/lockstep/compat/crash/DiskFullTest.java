@@ -1,10 +1,10 @@
 package org.lockstep.compat.crash;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.crash.SmallDisk.run;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
@@ -42,9 +42,11 @@ class DiskFullTest {
     private static final int DATA_BYTES = 50_000;
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int PAUSE_MILLIS = 50;
+    private static final long RESERVE_BYTES = 64 << 20;
 
     @TempDir Path scratch;
     private Path mount;
+    private int created;
 
     @BeforeEach
     void mountSmallDisk() throws Exception {
@@ -92,8 +94,8 @@ class DiskFullTest {
         try (LockstepProcess server = new LockstepProcess(options)) {
             server.start();
             ZooKeeper client = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> { });
-            int count = fill(client);
-            assertEquals("1", figure(server));
+            fill(client, List.of(server));
+            int count = created;
             for (int i = 0; i < 1200 && !server.logTail().contains("The disk is nearly full"); i++) {
                 Thread.sleep(PAUSE_MILLIS);
             }
@@ -107,11 +109,13 @@ class DiskFullTest {
             for (int i = 0; i < count; i++) {
                 client.delete("/n" + i, -1);
             }
+            Files.delete(mount.resolve("ballast"));
             while (figure(server).equals("1")) {
                 assertTrue(server.isAlive(), server::logTail);
                 Thread.sleep(PAUSE_MILLIS);
             }
-            assertTrue(fill(client) > count / 4);
+            fill(client, List.of(server));
+            assertTrue(created - count > count / 4);
             client.close();
         }
     }
@@ -131,7 +135,7 @@ class DiskFullTest {
             for (int i = 0; i < 800; i++) { // on two servers as much as the disk has
                 client.setData("/again", data, -1);
             }
-            fill(client);
+            fill(client, List.of(first, ensemble.server(1)));
             assertThrows(KeeperException.SystemErrorException.class, () -> {
                 for (int i = 0; i < 800; i++) {
                     client.setData("/again", data, -1);
@@ -139,11 +143,7 @@ class DiskFullTest {
             });
             ScriptRunner script = new ScriptRunner(scratch, "zkStatus.sh");
             String status = script.run(ensemble.connectString()).out();
-            for (int refills = 0; !status.contains("A disk is nearly full"); refills++) { // merges may have freed space
-                assertTrue(refills < 5, status);
-                fill(client, "/refill" + refills + "-");
-                status = script.run(ensemble.connectString()).out();
-            }
+            assertTrue(status.contains("A disk is nearly full"), status);
             client.delete("/again", -1);
             client.close();
 
@@ -159,31 +159,17 @@ class DiskFullTest {
         return FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_disk_low");
     }
 
-    /** Creates nodes until they are refused even after merges have freed what they can; returns how many there are. */
-    private int fill(ZooKeeper client) throws Exception {
-        return fill(client, "/n");
-    }
-
-    private int fill(ZooKeeper client, String prefix) throws Exception {
-        int count = 0;
-        int countAtRest = -1;
-        while (true) {
+    private void fill(ZooKeeper client, List<ServerProcess> servers) throws Exception {
+        SmallDisk.fillForGood(mount, servers, RESERVE_BYTES, () -> {
+            int before = created;
             try {
-                client.create(prefix + count, new byte[DATA_BYTES], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-                count++;
-            } catch (KeeperException.SystemErrorException e) {
-                if (count == countAtRest) {
-                    return count;
+                while (true) {
+                    client.create("/n" + created, new byte[DATA_BYTES], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                    created++;
                 }
-                countAtRest = count;
-                LowDiskTest.awaitMerges(mount);
+            } catch (KeeperException.SystemErrorException e) {
+                return created - before;
             }
-        }
-    }
-
-    private static void run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, process.waitFor(), () -> String.join(" ", command) + ": " + output);
+        });
     }
 }

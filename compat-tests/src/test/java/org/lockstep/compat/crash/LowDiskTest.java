@@ -1,13 +1,11 @@
 package org.lockstep.compat.crash;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -54,6 +52,7 @@ class LowDiskTest {
     private final List<String> paths = new ArrayList<>();
     private final List<ServerProcess> servers = new ArrayList<>();
     private final List<ZooKeeper> clients = new ArrayList<>();
+    private SmallDisk disk;
     private Path mount;
     /** The one on the small disk. */
     private ServerProcess server;
@@ -63,22 +62,12 @@ class LowDiskTest {
 
     @BeforeEach
     void mountSmallDisk() throws Exception {
-        Path image = scratch.resolve("disk.img");
-        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
-            file.setLength((long) DISK_MEGABYTES << 20);
-        }
-        mount = Files.createDirectory(scratch.resolve("disk"));
-        // Without -m 0, root could use blocks that are not reported as usable.
-        run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-N", "1024", image.toString());
-        run("mount", "-o", "loop", image.toString(), mount.toString());
-        Files.createDirectory(mount.resolve("tmp"));
+        disk = new SmallDisk(scratch, DISK_MEGABYTES);
+        mount = disk.mount();
     }
 
     private ServerOptions onSmallDisk(ServerOptions options) {
-        return options.set("dataDir", mount.resolve("data").toString())
-                .set("diskReserveBytes", RESERVE_MEGABYTES + "m")
-                .set("maxClientCnxns", "0")
-                .jvmFlag("-Djava.io.tmpdir=" + mount.resolve("tmp"));
+        return disk.use(options).set("diskReserveBytes", RESERVE_MEGABYTES + "m").set("maxClientCnxns", "0");
     }
 
     private static ServerOptions withLongSessions(ServerOptions options) {
@@ -119,7 +108,7 @@ class LowDiskTest {
             clients.parallelStream().forEach(LowDiskTest::close);
             servers.forEach(ServerProcess::close);
         } finally {
-            run("umount", mount.toString());
+            disk.close();
         }
     }
 
@@ -172,7 +161,6 @@ class LowDiskTest {
         startStandalone();
         fillUntilRefused();
         client.close();
-        awaitMerges(mount);
         server.kill();
         fillWithForeignFile();
 
@@ -198,11 +186,19 @@ class LowDiskTest {
         awaitCreate();
     }
 
-    private void fillUntilRefused() throws InterruptedException {
+    private void fillUntilRefused() throws Exception {
         fillUntilRefused(i -> CreateMode.PERSISTENT);
     }
 
-    private void fillUntilRefused(IntFunction<CreateMode> mode) throws InterruptedException {
+    private void fillUntilRefused(IntFunction<CreateMode> mode) throws Exception {
+        SmallDisk.fillForGood(mount, List.of(server), (long) RESERVE_MEGABYTES << 20, () -> createUntilRefused(mode));
+        SmallDisk.await(server, () -> createUntilRefused(mode) == 0); // the other servers have heard of it
+        assertTrue(paths.size() > 10_000, paths.size() + " znodes");
+        Collections.shuffle(paths, new Random(1));
+    }
+
+    private int createUntilRefused(IntFunction<CreateMode> mode) throws InterruptedException {
+        int before = paths.size();
         List<String> created = Collections.synchronizedList(paths);
         Code end = pipeline(
                 Integer.MAX_VALUE,
@@ -210,7 +206,7 @@ class LowDiskTest {
                         "/n" + nextName++,
                         DATA,
                         Ids.OPEN_ACL_UNSAFE,
-                        mode.apply(i),
+                        mode.apply(nextName - 1),
                         (code, path, context, name) -> {
                             if (code == Code.OK.intValue()) {
                                 created.add(path);
@@ -219,17 +215,7 @@ class LowDiskTest {
                         },
                         null));
         assertEquals(Code.SYSTEMERROR, end, server::logTail);
-        assertTrue(paths.size() > 10_000, paths.size() + " znodes");
-        Collections.shuffle(paths, new Random(1));
-    }
-
-    /** An unfinished merge holds space that it, or a restart, gives back. An idle server looks for one every second. */
-    static void awaitMerges(Path mount) throws Exception {
-        long before;
-        do {
-            before = Files.getFileStore(mount).getUsableSpace();
-            Thread.sleep(2500);
-        } while (Files.getFileStore(mount).getUsableSpace() != before);
+        return paths.size() - before;
     }
 
     private void deleteAll() throws Exception {
@@ -240,20 +226,8 @@ class LowDiskTest {
         assertEquals(List.of("zookeeper"), client.getChildren("/", false));
     }
 
-    /** A merge may have freed space since the disk was filled. The multi is then admitted, and fails on its check. */
-    private void assertAHugeMultiIsRefused() throws InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            List<Op> multi = new ArrayList<>(List.of(Op.check("/missing", -1)));
-            multi.addAll(deletes(0, 30_000));
-            Code code = assertThrows(KeeperException.class, () -> client.multi(multi))
-                    .code();
-            if (code == Code.SYSTEMERROR) {
-                return;
-            }
-            assertEquals(Code.NONODE, code);
-            assertTrue(attempt < 5, "the multi is admitted although the disk is low");
-            fillUntilRefused();
-        }
+    private void assertAHugeMultiIsRefused() {
+        assertThrows(KeeperException.SystemErrorException.class, () -> client.multi(deletes(0, 30_000)));
     }
 
     private void deleteInMultis(int clientCount, int operations) throws Exception {
@@ -331,7 +305,7 @@ class LowDiskTest {
     private void fillWithForeignFile() throws Exception {
         byte[] block = new byte[4096];
         for (int pass = 0; pass < 3; pass++) {
-            run("sync", "-f", mount.toString());
+            SmallDisk.run("sync", "-f", mount.toString());
             try (OutputStream out = Files.newOutputStream(
                     mount.resolve("foreign"), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
                 assertThrows(IOException.class, () -> {
@@ -342,11 +316,5 @@ class LowDiskTest {
             }
         }
         assertEquals(0, Files.getFileStore(mount).getUsableSpace());
-    }
-
-    private static void run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, process.waitFor(), () -> String.join(" ", command) + ": " + output);
     }
 }

@@ -1,0 +1,102 @@
+package org.lockstep.compat.crash;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.lockstep.compat.servers.FourLetterWord;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+
+/** An ext4 file system in a file. Needs root. */
+final class SmallDisk implements AutoCloseable {
+    private static final int MONITOR_TIMEOUT_MILLIS = 60_000;
+
+    private final Path mount;
+
+    /** @param directory is created, and gets the image and the mount point */
+    SmallDisk(Path directory, int megabytes) throws IOException {
+        Path image = Files.createDirectories(directory).resolve("disk.img");
+        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+            file.setLength((long) megabytes << 20);
+        }
+        mount = Files.createDirectory(directory.resolve("disk"));
+        // Without -m 0, root could use blocks that are not reported as usable.
+        run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-N", "4096", image.toString());
+        run("mount", "-o", "loop", image.toString(), mount.toString());
+        Files.createDirectory(mount.resolve("tmp"));
+    }
+
+    Path mount() {
+        return mount;
+    }
+
+    long freeBytes() {
+        return mount.toFile().getUsableSpace();
+    }
+
+    /** Puts the server's data and temporary files on this disk. */
+    ServerOptions use(ServerOptions options) {
+        return options.set("dataDir", mount.resolve("data").toString())
+                .jvmFlag("-Djava.io.tmpdir=" + mount.resolve("tmp"));
+    }
+
+    /**
+     * Fills a disk so that no merge can end the shortage. Merges free at most the size of the runs, so this waits until
+     * those are small, and then takes more than that away with a file of its own.
+     *
+     * @param servers those that use the disk. Their znodes must be too small for value files
+     * @param fill creates znodes until one is refused, and returns how many it has created
+     */
+    static void fillForGood(Path mount, List<ServerProcess> servers, long reserveBytes, Callable<Integer> fill)
+            throws Exception {
+        await(servers.get(0), () -> {
+            boolean runsAreSmall = true;
+            for (ServerProcess server : servers) {
+                runsAreSmall &= metric(server, "zk_state_merge_backlog_bytes") <= reserveBytes / 6;
+            }
+            return fill.call() == 0 && runsAreSmall;
+        });
+        Files.write(mount.resolve("ballast"), new byte[(int) (servers.size() * reserveBytes / 4)]);
+        for (ServerProcess server : servers) {
+            await(server, () -> metric(server, "zk_disk_low") == 1);
+        }
+    }
+
+    static long metric(ServerProcess server, String name) throws IOException {
+        return Long.parseLong(FourLetterWord.monitor(server.host(), server.port(), MONITOR_TIMEOUT_MILLIS)
+                .get(name));
+    }
+
+    /** Fails with the server's log if the server ends, or the condition does not come true. */
+    static void await(ServerProcess server, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
+        while (!condition.call()) {
+            assertTrue(server.isAlive() && System.nanoTime() < deadline, server::logTail);
+            Thread.sleep(50);
+        }
+    }
+
+    static void run(String... command) throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        try {
+            assertEquals(0, process.waitFor(), () -> String.join(" ", command) + ": " + output);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(String.join(" ", command));
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        run("umount", mount.toString());
+    }
+}
