@@ -46,7 +46,6 @@ class LowDiskRejoinTest {
         third.stop();
         overwrite(120); // more than the others keep
         second.stop();
-        System.out.println("DBG " + trio.disks.stream().map(d -> d.freeBytes() >> 20).toList());
         long freeBytes = trio.disks.get(2).freeBytes();
         assertTrue(freeBytes < (long) ZNODES * VALUE.length, freeBytes + " bytes are free");
         int logLength = third.log().length();
@@ -64,7 +63,6 @@ class LowDiskRejoinTest {
     }
 
     private void overwrite(int megabytes) {
-        System.out.println("DBG " + trio.disks.stream().map(d -> d.freeBytes() >> 20).toList());
         for (long bytes = 0; bytes < (long) megabytes << 20; bytes += VALUE.length) {
             assertDoesNotThrow(() -> trio.client().setData(trio.paths.get(0), VALUE, -1), trio::logTails);
         }

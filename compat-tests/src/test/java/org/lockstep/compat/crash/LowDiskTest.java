@@ -67,7 +67,9 @@ class LowDiskTest {
     }
 
     private ServerOptions onSmallDisk(ServerOptions options) {
-        return disk.use(options).set("diskReserveBytes", RESERVE_MEGABYTES + "m").set("maxClientCnxns", "0");
+        return disk.use(options)
+                .set("diskReserveBytes", RESERVE_MEGABYTES + "m")
+                .set("maxClientCnxns", "0");
     }
 
     private static ServerOptions withLongSessions(ServerOptions options) {

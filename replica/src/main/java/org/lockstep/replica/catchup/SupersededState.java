@@ -21,9 +21,9 @@ public final class SupersededState {
     }
 
     /**
-     * True if the ensemble cannot need that state. A checkpoint in a view shows that all its members have installed it,
-     * so they have everything before it on disk. They must still be running, be more than one, and be a
-     * majority without this server.
+     * True if the ensemble cannot need that state. The members of a view that has begun have everything before it on
+     * disk. They must still be running, be more than one, and be a majority without this server. An idle view writes no
+     * checkpoint, so the offered one may be from an earlier view.
      *
      * @param decided the newest view that this server knows of
      * @param evidence from {@link #evidenceOf} at a member whose log no longer continues this server's state
@@ -36,7 +36,7 @@ public final class SupersededState {
             return false;
         }
         int members = decided.members().size();
-        return offered.viewId() == decided.viewId()
+        return offered.viewId() <= decided.viewId()
                 && offered.compareTo(own) > 0
                 && members > 1
                 && 2 * members > decided.voters().size()

@@ -34,6 +34,7 @@ class SupersededStateTest {
     @Test
     void aMajorityWithANewerStateSupersedesIt() {
         assertTrue(mayDelete(view(3, 1, 2), 3, RUNS, OWN, OFFERED));
+        assertTrue(mayDelete(view(3, 1, 2), 3, RUNS, OWN, new Position(4, 200, 0)), "the view is idle");
         assertTrue(mayDelete(view(5, 1, 2, 4), 3, RUNS, OWN, OFFERED));
     }
 
@@ -46,8 +47,8 @@ class SupersededStateTest {
     }
 
     @Test
-    void itStaysUnlessTheOfferIsNewerAndFromThatView() {
-        assertFalse(mayDelete(view(3, 1, 2), 3, RUNS, OWN, new Position(4, 200, 0)));
+    void itStaysUnlessTheOfferIsNewerAndFromAKnownView() {
+        assertFalse(mayDelete(view(3, 1, 2), 3, RUNS, OWN, new Position(4, 50, 0)));
         assertFalse(mayDelete(view(3, 1, 2), 3, RUNS, OWN, new Position(6, 10, 0)));
         assertFalse(mayDelete(view(3, 1, 2), 3, RUNS, new Position(5, 20, 0), OFFERED));
     }

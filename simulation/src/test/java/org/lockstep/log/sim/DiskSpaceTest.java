@@ -33,9 +33,11 @@ class DiskSpaceTest {
         NO_SPACE_IS_CLAIMED_FOR_CLEANING(
                 "does not let creates resume|overwrites stay refused",
                 PlantedStorageFault.edit("store/lsm/MergePolicy", "Math.max(rangeBytes(), valueBytes)", "0")),
+        THE_REST_OF_A_SPLIT_TABLE_IS_SKIPPED(
+                "merges do not end|overwrites stay refused",
+                PlantedStorageFault.edit("store/lsm/Sweep", "if (isRestOfSplit(range, pacing))", "if (false)")),
         CLEANING_IGNORES_BACKUPS(
-                "aborted a backup",
-                PlantedStorageFault.edit("store/lsm/Merger", "!versions.isBeingCopied()", "true")),
+                "aborted a backup", PlantedStorageFault.edit("store/lsm/Merger", "!versions.isBeingCopied()", "true")),
         TRANSFERS_CHECK_NO_SPACE(
                 "a transfer has filled the disk",
                 PlantedStorageFault.edit("store/GuardedImport", "announcedBytes + marginBytes > freeBytes()", "false"),

@@ -113,7 +113,9 @@ final class SmallServer implements AutoCloseable {
             public void writeTo(Sink sink) {
                 changes.forEach((path, length) -> sink.node(
                         path,
-                        length == null ? null : new Node(1, zxid, 1, 0, 0, 0, 0, 0, 0, 0, AclList.OPEN, new byte[length])));
+                        length == null
+                                ? null
+                                : new Node(1, zxid, 1, 0, 0, 0, 0, 0, 0, 0, AclList.OPEN, new byte[length])));
             }
         };
         try {

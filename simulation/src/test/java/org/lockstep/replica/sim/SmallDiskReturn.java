@@ -56,9 +56,10 @@ final class SmallDiskReturn {
         simulation.machine(2).kill(false);
         world.runUntil(world.now() + 5 * SECOND); // the survivor notices
         returning.start();
-        world.runTo(() -> returning.stored().mark() == null, 40 * SECOND);
+        world.runTo(
+                () -> returning.stored().mark() == null || returning.directory().refusedImports() > 1, 40 * SECOND);
         require(returning.stored().mark() != null, "it deletes its state although only one other server runs");
-        require(returning.directory().refusedImports() > 0, "no state was offered%n%s", simulation);
+        require(returning.directory().refusedImports() > 1, "no state was offered%n%s", simulation);
 
         returning.directory().setFitsTwoStates(true);
         new WriteProbe(simulation).requireWrites(60 * SECOND, SECOND);

@@ -268,7 +268,8 @@ public final class TableStore implements Store {
     }
 
     private PinnedReader pin(long growthBytesMax, boolean isCopy, Function<String, RuntimeException> aborted) {
-        Versions.Pin pin = versions.pin(() -> Math.min(growthBytesMax, currentSpace().extraStateBytesMax()), isCopy);
+        Versions.Pin pin =
+                versions.pin(() -> Math.min(growthBytesMax, currentSpace().extraStateBytesMax()), isCopy);
         return new PinnedReader(pin, this::report, aborted);
     }
 
