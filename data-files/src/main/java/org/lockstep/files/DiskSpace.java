@@ -56,7 +56,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
                 .matches(".*(ENOSPC|No space left|quota exceeded|not enough space).*");
     }
 
-    /** The measurement after this one. A low disk must regain more than the reserve, or each delete would admit a write. */
+    /** The next measurement. A low disk must regain more than the reserve, or each delete would admit a write. */
     public DiskSpace next(long stateBytes, long logBytes, long reserveBytes, Usage usage) {
         DiskSpace next = new DiskSpace(stateBytes, logBytes, reserveBytes, usage, isLow);
         long wanted = next.wantedBytes();
@@ -171,7 +171,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return Math.min(Math.min(2 * reserveBytes, MAX_RESERVE_FILE_BYTES), totalBytes / 10);
     }
 
-    /** What a start on a full disk takes of that file. The next start needs less, because the other files have grown. */
+    /** What a start on a full disk takes of that file. The next needs less, because the other files have grown. */
     static long startBytes(long reserveFileBytes) {
         return reserveFileBytes - reserveFileBytes / 4;
     }

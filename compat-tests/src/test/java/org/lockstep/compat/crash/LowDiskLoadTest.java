@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
- * Fills disks with values of 100 kB, and then keeps overwriting them, or deleting a few and filling up again. Both loads
+ * Fills disks with values of 100 kB, then keeps overwriting them, or deleting a few and filling up again. Both loads
  * run on one server and on three, all at once. Needs root.
  *
  * <p>{@code -DlowDisk.seconds=N} sets how long they run once their disks are full. {@code -DlowDisk.fullSize=true} uses
@@ -39,7 +39,7 @@ class LowDiskLoadTest {
     private static final int RESERVE_MEGABYTES = 16;
     private static final int DELETED_ONE_IN = 14;
 
-    /** Refusals end by themselves while merges are at work, so a disk counts as full when they have lasted this long. */
+    /** Refusals end by themselves while merges are at work, so a disk is full once they have lasted this long. */
     private static final long FULL_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     @TempDir

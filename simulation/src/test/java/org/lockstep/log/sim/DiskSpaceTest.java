@@ -14,7 +14,7 @@ import org.lockstep.replica.sim.SourceEdit;
 
 /**
  * Runs the real store on a simulated small disk: whatever is admitted fits, deletes free space, and an absent server
- * can rejoin. See {@link SpaceRun}. {@code -Dspace.firstSeed=N} and {@code -Dspace.seeds=N} choose the slow tier's seeds.
+ * can rejoin. See {@link SpaceRun}. {@code -Dspace.firstSeed=N} and {@code -Dspace.seeds=N} choose the slow seeds.
  */
 class DiskSpaceTest {
     /** One with large values, and one with small ones. */

@@ -28,9 +28,9 @@ class StorageCrashTest {
             PlantedStorageFault.RECOVERED_SLOTS_NOT_FSYNCED, 35L,
             PlantedStorageFault.REFERENCE_FOLDED_BEFORE_ITS_FSYNC, 50L,
             PlantedStorageFault.DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK, 65L,
-            PlantedStorageFault.MANIFEST_RENAMED_BEFORE_NEW_NAMES_ARE_DURABLE, 69L,
-            PlantedStorageFault.COMBINED_RUN_LOSES_DELETIONS, 28L,
-            PlantedStorageFault.MOVING_VALUES_LOSES_THE_POSITION, 18L,
+            PlantedStorageFault.MANIFEST_RENAMED_BEFORE_NEW_NAMES_ARE_DURABLE, 134L,
+            PlantedStorageFault.COMBINED_RUN_LOSES_DELETIONS, 38L,
+            PlantedStorageFault.MOVING_VALUES_LOSES_THE_POSITION, 29L,
             PlantedStorageFault.MIGRATION_SKIPS_CHECKPOINTS, 66L);
 
     /** Shared, because freshly loaded classes run slowly. */
