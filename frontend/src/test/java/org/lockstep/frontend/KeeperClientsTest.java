@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.audit.AuditLog;
 import org.lockstep.state.StateOptions;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
@@ -140,7 +141,7 @@ class KeeperClientsTest {
             client.create("/small", 0);
             client.create("/large", 0);
             addChildren(client, "/large", 1000);
-            rig.run(() -> server.frontend.setDiskLow(() -> true));
+            rig.run(() -> server.frontend.setDiskLevel(() -> DiskLevel.LOW));
             assertEquals(OpCode.REMOVE_RECURSIVE, removeTogether(client, removal("/small", 10_000)));
             assertEquals(ErrorCode.NOT_EMPTY, client.call(OpCode.REMOVE_RECURSIVE, removal("/large", 10_000)));
         }
