@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
  * whatever it has made obsolete can still be reclaimed. Three rules keep it, and each measurement checks it:
  *
  * <ol>
- *   <li>Merges reclaim obsolete data long before that, from {@link #obsoleteBytesMax} on.
+ *   <li>Merges reclaim obsolete data long before that, from {@link #obsoleteBytesMax} on. Writers that get too far
+ *       ahead of them wait.
  *   <li>Writes that add data are refused while less than the reserve is unclaimed ({@link #isLow}).
  *   <li>If merges then fall so far behind that the invariant fails, overwrites are refused too ({@link #isCritical}).
  * </ol>
@@ -37,7 +38,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
     /**
      * What the state reports about its files.
      *
-     * @param claimedBytes needed by work that cannot be refused: the end of every session, and the next merges
+     * @param claimedBytes needed by work that cannot be refused: ending sessions, deletes, and the next merges
      * @param obsoleteBytes outdated data that merges can reclaim
      * @param reusableBytes free space inside {@code state.mdb}
      */
@@ -72,7 +73,11 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
     }
 
     private long wantedBytes() {
-        return isLow ? reserveBytes + reserveBytes / 4 : reserveBytes;
+        return isLow ? recoveryBytes() : reserveBytes;
+    }
+
+    private long recoveryBytes() {
+        return reserveBytes + reserveBytes / 4;
     }
 
     public long leastBytes() {
@@ -95,7 +100,8 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
 
     /** Whether the invariant fails on a low disk, so that overwrites must be refused until merges have caught up. */
     public boolean isCritical() {
-        return isLow && usage.obsoleteBytes() > unclaimedStateBytes();
+        long negligibleBytes = Math.min(floorBytes(), stateBytes) / 4; // merges never reclaim the last bit
+        return isLow && usage.obsoleteBytes() > Math.max(unclaimedStateBytes(), negligibleBytes);
     }
 
     /** Whether most of the reserve is used up, so that no log can be kept for other servers. */
@@ -107,9 +113,10 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return reserveBytes / 4;
     }
 
-    /** Whether the state's disk would not be low with this many more free bytes. */
+    /** Whether the state's disk is low or nearly so, and this many more free bytes would end that. */
     public boolean recoversWith(long bytes) {
-        return !isLow || bytes >= wantedBytes() - unclaimedStateBytes();
+        long missingBytes = recoveryBytes() - unclaimedStateBytes();
+        return missingBytes > 0 && bytes >= missingBytes;
     }
 
     /** How much of the state's disk can be used without any risk of refusing a write. */

@@ -49,6 +49,9 @@ public interface StateBase {
         return null;
     }
 
+    /** A request may always change this many znodes. It is the default batch size of the shell's deleteall. */
+    int ALWAYS_ALLOWED_CHANGES = 1000;
+
     /** How many scattered znodes one request may change, so that its checkpoint fits on the disk. Not replicated. */
     default long maxChanges() {
         return Long.MAX_VALUE;

@@ -109,10 +109,12 @@ public final class StateStore implements Store {
     /**
      * Takes a new measurement of the free space, and returns how it is divided. One thread at a time.
      *
-     * @param ephemerals their number. The end of a session can be neither refused nor split, so they claim space
+     * @param ephemerals their number. They claim space, because the end of a session can be neither refused nor split.
+     *     So does one batch of deletes
      */
     public DiskSpace updateDiskSpace(long stateBytes, long logBytes, long reserveBytes, int ephemerals) {
-        long claimedBytes = copiedBytes(ephemerals) + ofTables(TableStore::mergeRoomBytes);
+        int unavoidableChanges = ephemerals + (current instanceof TableStore ? ALWAYS_ALLOWED_CHANGES : 0);
+        long claimedBytes = copiedBytes(unavoidableChanges) + ofTables(TableStore::mergeRoomBytes);
         var usage = new DiskSpace.Usage(claimedBytes, ofTables(TableStore::obsoleteBytes), freeBytes());
         DiskSpace space = diskSpace.next(stateBytes, logBytes, reserveBytes, usage);
         setDiskSpace(space);

@@ -276,9 +276,9 @@ class TablesTest {
         writeLargeValues("/" + "k".repeat(450), 200);
         List<Path> before = valueFiles();
         assertEquals(1, before.size());
-        // The ephemerals claim most of the space, so hardly any obsolete data is tolerated.
-        long freeBytes = 2 * tiny.store.usedBytes() + 100_000;
-        tiny.store.updateDiskSpace(freeBytes, freeBytes, TinyStore.RESERVE_BYTES, 100_000);
+        // Nearly all of the space is claimed, so hardly any obsolete data is tolerated.
+        long freeBytes = tiny.setFreeBytes(Long.MAX_VALUE).claimedBytes() + 100_000;
+        tiny.setFreeBytes(freeBytes);
         tiny.settle();
         assertEquals(before, valueFiles());
         assertTrue(tiny.setFreeBytes(freeBytes).usage().obsoleteBytes() < Node.LARGE_DATA_BYTES);
@@ -290,6 +290,24 @@ class TablesTest {
         long claimedBytes = tiny.setFreeBytes(Long.MAX_VALUE).claimedBytes();
         tiny.settle();
         assertTrue(tiny.setFreeBytes(Long.MAX_VALUE).claimedBytes() < claimedBytes - 50_000);
+    }
+
+    @Test
+    void claimsTheSpaceToRewriteTheLargestZnodesButNoMoreThanAreChanged() {
+        MapCheckpoint parents = new MapCheckpoint("parents");
+        for (int i = 0; i < 200; i++) {
+            parents.node("/n" + i, node(i, new byte[i < 10 ? 60_000 : 3000]));
+        }
+        tiny.store.write(parents);
+
+        long tenLargest = tiny.store.copiedBytes(10);
+        assertTrue(tenLargest > 600_000 && tenLargest < 640_000, tenLargest + " bytes");
+        long twentyLargest = tiny.store.copiedBytes(20);
+        assertTrue(twentyLargest > tenLargest + 30_000 && twentyLargest < tenLargest + 50_000);
+        assertTrue(tiny.store.copiedBytes(1_000_000) <= tiny.store.usedBytes());
+
+        tiny.setFreeBytes(2 * twentyLargest + 100);
+        assertEquals(20, tiny.store.maxChanges());
     }
 
     private List<Path> valueFiles() throws IOException {

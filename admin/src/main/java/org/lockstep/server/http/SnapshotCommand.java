@@ -1,6 +1,7 @@
 package org.lockstep.server.http;
 
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -13,8 +14,11 @@ import org.lockstep.replica.disk.Positions;
 import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.http.CheckedDownload.Reply;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.acl.ReadAccess;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * ZooKeeper's command {@code snapshot}: the whole state, with everything that this server had applied when it was asked. One at a time, as
@@ -22,6 +26,7 @@ import org.lockstep.state.acl.ReadAccess;
  * gives what follows. A caller gets only what it could read as a client, unless its {@link BackupAccess} is unrestricted.
  */
 final class SnapshotCommand implements Command.Work {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotCommand.class);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long PAUSE_MILLIS = 10;
 
@@ -68,8 +73,17 @@ final class SnapshotCommand implements Command.Work {
     private Map<String, Object> checkpoint(Facts facts) {
         return alone(() -> {
             OutgoingCopy copy = take(facts, (source, zxid) -> LiveSnapshot.of(source.state(), zxid));
-            return copy == null ? null : new CheckpointReceipt(copy, () -> busy.set(false));
+            return copy == null ? null : new CheckedDownload(copy, () -> receipt(copy), () -> busy.set(false));
         });
+    }
+
+    /** The headers of a snapshot, without its content. */
+    private static Reply receipt(OutgoingCopy copy) {
+        String warning = "the state is on disk, but no snapshot file was written to version-2; for a backup, omit streaming=false "
+                + "or run lockstep backup";
+        Map<String, String> headers = copy.headers();
+        LOG.warn("The snapshot command was called with streaming=false: {}", warning);
+        return Reply.of(200, headers, new TreeMap<>(Map.of("last_zxid", headers.get("last_zxid"), "warning", warning)), null);
     }
 
     /** @param taker returns null when the state on the disk is behind */
@@ -98,7 +112,7 @@ final class SnapshotCommand implements Command.Work {
 
     private Download takeSnapshot(Facts facts, BackupAccess access) {
         OutgoingCopy copy = take(facts, (source, zxid) -> LiveSnapshot.of(source.state(), zxid));
-        return copy == null ? null : new CheckedDownload(copy, () -> check(copy, access), () -> busy.set(false));
+        return copy == null ? null : new CheckedDownload(copy, () -> Reply.of(check(copy, access)), () -> busy.set(false));
     }
 
     /** Reads the same checkpoint that is sent, so ACLs that change meanwhile do not matter. Null if the caller may have it. */
@@ -138,7 +152,7 @@ final class SnapshotCommand implements Command.Work {
             if (!access.unrestricted()) {
                 readable.put(access, reader, denied == null ? new ReadableRanges.Range(copy.position(), copy.position()) : null);
             }
-            return denied == null ? instead : denied;
+            return Reply.of(denied == null ? instead : denied);
         }, () -> {
             if (allowed.get()) {
                 facts.ask(server -> {

@@ -188,6 +188,33 @@ class LowDiskTest {
         awaitCreate();
     }
 
+    @Test
+    void endingASessionMayRewriteEveryParent() throws Exception {
+        startStandalone();
+        byte[] inline = new byte[60_000];
+        SmallDisk.fillForGood(mount, List.of(server), (long) RESERVE_MEGABYTES << 20, () -> {
+            int before = paths.size();
+            try {
+                while (true) {
+                    String parent = "/n" + paths.size();
+                    client.multi(List.of(
+                            Op.create(parent, inline, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
+                            Op.create(parent + "/lock", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL)));
+                    paths.add(parent);
+                }
+            } catch (KeeperException.SystemErrorException e) {
+                return paths.size() - before;
+            }
+        });
+        assertTrue(paths.size() > 500, paths.size() + " parents");
+
+        client.close();
+        client = connect();
+
+        assertEquals(List.of(), client.getChildren(paths.get(0), false));
+        assertTrue(catchesUp(), server::logTail);
+    }
+
     private void fillUntilRefused() throws Exception {
         fillUntilRefused(i -> CreateMode.PERSISTENT);
     }

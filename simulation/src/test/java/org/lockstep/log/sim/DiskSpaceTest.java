@@ -34,10 +34,20 @@ class DiskSpaceTest {
                 "does not let creates resume|overwrites stay refused",
                 PlantedStorageFault.edit("store/lsm/MergePolicy", "Math.max(rangeBytes(), valueBytes)", "0")),
         THE_REST_OF_A_SPLIT_TABLE_IS_SKIPPED(
-                "merges do not end|overwrites stay refused",
+                "space is lost|merges do not end|overwrites stay refused",
                 PlantedStorageFault.edit("store/lsm/Sweep", "if (isRestOfSplit(range, pacing))", "if (false)")),
-        CLEANING_IGNORES_BACKUPS(
-                "aborted a backup", PlantedStorageFault.edit("store/lsm/Merger", "!versions.isBeingCopied()", "true")),
+        MERGES_WAIT_FOR_BACKUPS_ONLY_ON_A_LOW_DISK(
+                "aborted a backup",
+                PlantedStorageFault.edit(
+                        "store/lsm/Merger",
+                        "versions.bytesBeingCopied() <= space.extraStateBytesMax()",
+                        "!space.isLow() || !versions.isPinned()")),
+        NO_SPACE_IS_CLAIMED_FOR_PARENTS(
+                "admitted writes do not fit",
+                PlantedStorageFault.edit("store/lsm/TableStore", " + blocks.sumOfLargest(changedNodes)", "")),
+        WRITERS_NEVER_WAIT_FOR_MERGES(
+                "admitted writes do not fit",
+                PlantedStorageFault.edit("store/lsm/TableStore", "owedBytes >= diskSpace.changeBytesMax()", "false")),
         TRANSFERS_CHECK_NO_SPACE(
                 "a transfer has filled the disk",
                 PlantedStorageFault.edit("store/GuardedImport", "announcedBytes + marginBytes > freeBytes()", "false"),

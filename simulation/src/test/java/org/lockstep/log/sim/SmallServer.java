@@ -19,6 +19,7 @@ import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
+import org.lockstep.store.common.Store;
 import org.lockstep.store.lmdb.TinyState;
 import org.lockstep.store.lsm.TableLimits;
 
@@ -28,6 +29,9 @@ final class SmallServer implements AutoCloseable {
     private static final TableLimits LIMITS =
             new TableLimits(2 << 10, 1 << 20, 4 << 20, 64 << 10, 512 << 10, 1 << 20, 8 << 20);
     private static final int MAX_STEPS = 10_000;
+
+    /** The server claims space for this many. */
+    static final int EPHEMERALS = 300;
 
     private final VolatileDisk disk;
     private final Scheduler scheduler;
@@ -73,7 +77,7 @@ final class SmallServer implements AutoCloseable {
     DiskSpace measure() {
         attach();
         Violation.require(!disk.ranFull(), "the disk has run full");
-        return state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), reserveBytes, 0);
+        return state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), reserveBytes, EPHEMERALS);
     }
 
     /** Returns whether merges have more to do. */
@@ -96,7 +100,11 @@ final class SmallServer implements AutoCloseable {
 
     /** @param changes the new data length of each path, or null to delete it */
     void write(Map<String, Integer> changes) {
-        attach();
+        measure();
+        for (int steps = 0; state.mergeBacklog() >= Store.WRITERS_WAIT; steps++) {
+            Violation.require(steps < MAX_STEPS, "writers wait for ever: %s", measure());
+            merge(1);
+        }
         long zxid = ++checkpoints;
         Checkpoint checkpoint = new Checkpoint() {
             @Override
@@ -123,6 +131,11 @@ final class SmallServer implements AutoCloseable {
         } finally {
             Violation.require(!disk.ranFull(), "admitted writes do not fit");
         }
+    }
+
+    /** The size of the state's files, without what is reported as obsolete. */
+    long liveBytes() {
+        return state.usedBytes() - measure().usage().obsoleteBytes();
     }
 
     boolean isPinned() {

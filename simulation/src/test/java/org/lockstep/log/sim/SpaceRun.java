@@ -10,8 +10,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
 import org.lockstep.files.DiskSpace;
+import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
+import org.lockstep.state.StateBase;
 import org.lockstep.state.StateDoesNotFitException;
 import org.lockstep.store.common.StateTransferException;
 
@@ -21,6 +24,7 @@ import org.lockstep.store.common.StateTransferException;
  */
 public final class SpaceRun implements LongUnaryOperator {
     private static final int MEBIBYTE = 1 << 20;
+    private static final int MAX_OVERHEAD_BYTES = 400;
     private static final int[][] SIZES = {{70_000, 200_000}, {100_000, 100_000}, {500, 20_000}, {2000, 150_000}};
 
     private Random random;
@@ -49,7 +53,8 @@ public final class SpaceRun implements LongUnaryOperator {
             server = first;
             fill();
             rejoin(absent);
-            List<Runnable> phases = new ArrayList<>(List.of(this::deleteATwentieth, this::backUp, this::restart));
+            List<Runnable> phases = new ArrayList<>(List.of(
+                    this::deleteATwentieth, this::backUp, this::backUpOnATightDisk, this::rewriteParents, this::restart));
             long overwrites = 0;
             Collections.shuffle(phases, random);
             for (Runnable phase : phases) {
@@ -78,6 +83,13 @@ public final class SpaceRun implements LongUnaryOperator {
                 server.merge(random.nextInt(8));
             }
         }
+        long neededBytes = dataBytes() + (long) lengths.size() * MAX_OVERHEAD_BYTES;
+        Violation.require(
+                server.liveBytes() <= neededBytes, "space is lost: %d bytes hold %d", server.liveBytes(), neededBytes);
+    }
+
+    private long dataBytes() {
+        return lengths.values().stream().mapToLong(length -> length).sum();
     }
 
     /**
@@ -108,16 +120,7 @@ public final class SpaceRun implements LongUnaryOperator {
 
     private void deleteATwentieth() {
         DiskSpace before = server.settle();
-        List<String> paths = new ArrayList<>(lengths.keySet());
-        Collections.shuffle(paths, random);
-        long goal = lengths.values().stream().mapToLong(length -> length).sum() / 20;
-        Map<String, Integer> changes = new HashMap<>();
-        for (long bytes = 0; bytes < goal; ) {
-            String path = paths.remove(paths.size() - 1);
-            changes.put(path, null);
-            bytes += lengths.get(path);
-        }
-        write(changes);
+        long goal = deleteOneIn(20);
         DiskSpace after = server.settle();
         Violation.require(
                 after.stateBytes() - before.stateBytes() > goal / 2 && !after.isLow(),
@@ -127,16 +130,56 @@ public final class SpaceRun implements LongUnaryOperator {
                 after);
     }
 
-    /** Overwrites alone must not abort a backup, or none would ever be finished on a low disk. */
+    /** Deletes this part of the data, and returns about how many bytes that is. */
+    private long deleteOneIn(int parts) {
+        List<String> paths = new ArrayList<>(lengths.keySet());
+        Collections.shuffle(paths, random);
+        long goal = dataBytes() / parts;
+        Map<String, Integer> changes = new HashMap<>();
+        for (long bytes = 0; bytes < goal; ) {
+            String path = paths.remove(paths.size() - 1);
+            changes.put(path, null);
+            bytes += lengths.get(path);
+        }
+        write(changes);
+        return goal;
+    }
+
+    /** Deleting a child rewrites its parent. Batches of deletes follow each other at once, and then a session ends. */
+    private void rewriteParents() {
+        server.settle();
+        for (int batch = 0; batch < 3; batch++) {
+            rewriteLargest(StateBase.ALWAYS_ALLOWED_CHANGES);
+        }
+        rewriteLargest(SmallServer.EPHEMERALS);
+    }
+
+    /** Data that is stored apart would not be written again. */
+    private void rewriteLargest(int count) {
+        write(lengths.entrySet().stream()
+                .filter(znode -> znode.getValue() < Node.LARGE_DATA_BYTES)
+                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                .limit(count)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+
+    /** The disk is not low, but has no space for a second copy of the state. */
+    private void backUpOnATightDisk() {
+        deleteOneIn(3);
+        server.settle();
+        backUp();
+    }
+
+    /** Overwrites must not abort a backup, unless that keeps the disk from being low. */
     private void backUp() {
         try (OutgoingState backup = server.export()) {
             boolean mayGiveWay = false;
             for (int chunks = 0; ; chunks++) {
                 if (chunks % 100 == 0) {
-                    DiskSpace space = server.measure();
-                    long unmergedBytes = space.reserveBytes() / 6; // at most; merging them frees that much too
-                    mayGiveWay |= space.recoversWith(space.usage().obsoleteBytes() + unmergedBytes);
-                    overwrite(3, 2);
+                    for (int i = 0; i < 3; i++) {
+                        mayGiveWay |= needsItsSpace(server.measure());
+                        overwrite(1, 2);
+                    }
                 }
                 try {
                     if (backup.next() == null) {
@@ -148,6 +191,14 @@ public final class SpaceRun implements LongUnaryOperator {
                 }
             }
         }
+    }
+
+    /** Whether the next overwrite can make the disk nearly low, and merges could undo that. */
+    private static boolean needsItsSpace(DiskSpace space) {
+        long unmergedBytes = space.reserveBytes() / 6; // at most; merging them frees that much too
+        return space.isLow()
+                ? space.recoversWith(space.usage().obsoleteBytes() + unmergedBytes)
+                : space.spareBytes() == 0;
     }
 
     private void restart() {

@@ -1,6 +1,7 @@
 package org.lockstep.state.requests;
 
 import org.lockstep.state.HeapShare;
+import org.lockstep.state.StateBase;
 import org.lockstep.state.WriteRecord;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.cache.Entry;
@@ -20,8 +21,7 @@ import org.lockstep.wire.WriteOperation;
  * that is replicated, so servers may have other limits. Not thread-safe.
  */
 public final class RequestLimits {
-    /** The default batch size of the shell's deleteall. */
-    private static final int ALWAYS_ALLOWED_OPERATIONS = 1000;
+    private static final int ALWAYS_ALLOWED_OPERATIONS = StateBase.ALWAYS_ALLOWED_CHANGES;
     /** While a disk is nearly full: 250 kB a second, and those of one second at once. */
     private static final long OVERWRITE_NANOS_PER_BYTE = 4_000;
     private static final long OVERWRITE_DEBT_NANOS_MAX = 1_000_000_000;

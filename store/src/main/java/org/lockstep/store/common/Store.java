@@ -19,6 +19,9 @@ import org.lockstep.state.tables.ContentCheck;
  */
 @NullMarked
 public interface Store extends StateBase, AutoCloseable {
+    /** The {@link #mergeBacklog} at which no further write is admitted. */
+    long WRITERS_WAIT = Integer.MAX_VALUE;
+
     /** The mark of the last checkpoint; null before the first. */
     byte @Nullable [] mark();
 

@@ -11,6 +11,7 @@ import org.lmdbjava.Dbi;
 import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 import org.lockstep.files.LmdbEnv;
+import org.lockstep.store.common.Store;
 
 /**
  * Updates of znodes that are not in the main table yet. Updating a large tree in place would rewrite a page for each
@@ -208,7 +209,7 @@ final class Deltas {
             return 0;
         }
         if (size() - source.size() >= OVERFULL_FACTOR * fullSize()) {
-            return Integer.MAX_VALUE;
+            return Store.WRITERS_WAIT;
         }
         int remaining = merge == null ? source.size() : merge.remaining();
         if (mergeDebt < Math.min(sliceSize(source), remaining)) {

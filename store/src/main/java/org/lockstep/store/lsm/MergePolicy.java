@@ -38,9 +38,13 @@ final class MergePolicy {
     /** 1 when a sweep is due because of the runs' size; at 2, writers are slowed. */
     double pressure() {
         double ofDisk = (double) version.runBytes() / runBytesMax();
+        return Math.max(Math.max(ofDisk, valueWaste()), readPressure());
+    }
+
+    /** The part of the {@link #pressure} that is about the heap and the speed of reads. */
+    double readPressure() {
         double ofHeap = (double) version.sumOfRuns(run -> run.table().filterBytes()) / limits.filterBytes();
-        double ofCount = 2.0 * version.runs().size() / MAX_RUNS;
-        return Math.max(Math.max(ofDisk, ofHeap), Math.max(ofCount, valueWaste()));
+        return Math.max(ofHeap, 2.0 * version.runs().size() / MAX_RUNS);
     }
 
     /** Obsolete large values, relative to those in use or to what the disk tolerates. The cleaner keeps this at 1. */
@@ -70,18 +74,23 @@ final class MergePolicy {
                 + version.sumOfRuns(run -> Math.max(0, run.table().bytes() - run.addedBytes()) + run.deletedBytes());
     }
 
-    /** The free space that merges need: for a second copy of new znodes, and of the largest table or value file. */
-    long claimedBytes() {
+    /**
+     * The free space that merges need: for a second copy of new znodes, and of the largest table or value file.
+     *
+     * @param grownBytes how much the sweep in progress has added to the base
+     */
+    long claimedBytes(long grownBytes) {
         long valueBytes = version.values().values().stream()
                 .mapToLong(Version.Values::liveBytes)
                 .max()
                 .orElse(0);
-        return newBytes() + Math.max(rangeBytes(), valueBytes) + DiskSpace.MIN_MARGIN_BYTES;
+        return Math.max(0, newBytes() - grownBytes) + Math.max(rangeBytes(), valueBytes) + DiskSpace.MIN_MARGIN_BYTES;
     }
 
-    /** Whether reclaiming everything would let a low disk accept new data again. */
-    boolean canEndShortage() {
-        return space.recoversWith(obsoleteBytes() + newBytes());
+    /** Whether reclaiming space cannot wait: it would keep writes from being refused, or the disk from filling up. */
+    boolean mustReclaim() {
+        long bytes = obsoleteBytes() + newBytes();
+        return bytes > toleratedBytes() && (space.recoversWith(bytes) || space.isExhausted());
     }
 
     /** What the runs add to the base. It counts until they are dropped, because it may all go to the last range. */

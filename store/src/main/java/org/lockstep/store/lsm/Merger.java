@@ -61,6 +61,7 @@ final class Merger implements AutoCloseable {
     private volatile long owedBytes;
     private volatile long sweeps;
     private volatile long writtenBytes;
+    private volatile long grownBytes;
 
     Merger(
             Versions versions,
@@ -102,9 +103,9 @@ final class Merger implements AutoCloseable {
         return sweeps;
     }
 
-    /** The space that unfinished work has taken, and gives back when it ends. Any thread. */
-    long borrowedBytes() {
-        return writtenBytes + cleaner.writtenBytes();
+    /** The free space that merges need, apart from what unfinished ones have taken already. Any thread. */
+    long claimedBytes(DiskSpace space) {
+        return Math.max(0, policy(space).claimedBytes(grownBytes) - writtenBytes - cleaner.writtenBytes());
     }
 
     /** Any thread. */
@@ -124,6 +125,7 @@ final class Merger implements AutoCloseable {
             return true;
         } finally {
             writtenBytes = merges.stream().mapToLong(Merge::writtenBytes).sum();
+            grownBytes = sweep == null ? 0 : sweep.grownBytes();
         }
     }
 
@@ -133,8 +135,8 @@ final class Merger implements AutoCloseable {
         double pressure = policy.pressure();
         urgent = pressure >= URGENT;
         owedBytes = pressure >= BEHIND ? owedBytes : 0;
-        // Reclaiming would abort the copy, and on a low disk it would never be finished. Overwrites can wait instead.
-        boolean mayReclaim = mayRetry() && (!versions.isBeingCopied() || policy.canEndShortage());
+        boolean waitsForCopy = waitsForCopy(policy, space);
+        boolean mayReclaim = mayRetry() && !waitsForCopy;
         if (merges.isEmpty()) {
             marginBytes = space.mergeMarginBytes();
             sweep = sweep == null && mayReclaim ? chooseSweep(policy, space) : sweep;
@@ -147,7 +149,7 @@ final class Merger implements AutoCloseable {
             return true;
         }
         if (merges.isEmpty()) {
-            if (sweep == null) {
+            if (sweep == null || waitsForCopy) {
                 owedBytes = 0;
                 versions.deleteUnused(); // a snapshot may have been closed
                 return false;
@@ -156,15 +158,40 @@ final class Merger implements AutoCloseable {
         } else if (space.stateBytes() < marginBytes) {
             giveUp(space.stateBytes());
         } else {
-            continueMerge();
+            continueMerge(space);
         }
         return true;
     }
 
+    /**
+     * A backup or transfer keeps the files that merges replace, and is aborted if they take too much space. Where that
+     * could happen, merges wait for it as long as clients do not suffer. After that, this aborts it.
+     */
+    private boolean waitsForCopy(MergePolicy policy, DiskSpace space) {
+        if (versions.bytesBeingCopied() <= space.extraStateBytesMax() || policy.readPressure() >= BEHIND) {
+            return false;
+        }
+        if (policy.mustReclaim()) {
+            versions.abortCopies();
+            return false;
+        }
+        return true;
+    }
+
+    /** Writers may make as much data obsolete as the cleaner frees. */
     private boolean cleanValues(MergePolicy policy, DiskSpace space) throws IOException {
-        long movedBytes = cleaner.step(policy.toleratedBytes(), space.mergeBytesMax());
-        owedBytes = Math.max(0, owedBytes - movedBytes);
-        return movedBytes > 0;
+        long obsoleteBytes = obsoleteValueBytes();
+        boolean hasMoved = cleaner.step(policy.toleratedBytes(), space.mergeBytesMax());
+        repay(Math.max(0, obsoleteBytes - obsoleteValueBytes()));
+        return hasMoved;
+    }
+
+    private long obsoleteValueBytes() {
+        return versions.current().sumOfValues(Version.Values::obsoleteBytes);
+    }
+
+    private void repay(long bytes) {
+        owedBytes = Math.max(0, owedBytes - bytes);
     }
 
     private boolean mayRetry() {
@@ -208,9 +235,11 @@ final class Merger implements AutoCloseable {
         }
     }
 
-    private void continueMerge() throws IOException {
+    private void continueMerge(DiskSpace space) throws IOException {
         int stepBytes = versions.limits().stepBytes();
-        owedBytes = Math.max(0, owedBytes - stepBytes / MERGED_PER_WRITTEN);
+        if (!space.isExhausted()) { // a sweep frees space only at its end, and there is none to lend until then
+            repay(stepBytes / MERGED_PER_WRITTEN);
+        }
         Merge merge = merges.element();
         if (!merge.step(stepBytes)) {
             return;

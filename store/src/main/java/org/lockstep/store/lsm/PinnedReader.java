@@ -33,8 +33,8 @@ final class PinnedReader implements AutoCloseable {
 
     <T extends @Nullable Object> T read(Function<Version, T> reading) {
         if (!pin.beginRead()) {
-            throw aborted.apply(
-                    "reading the state was aborted: it kept too much outdated data on the disk, or the state was closed");
+            throw aborted.apply("reading the state was aborted: it kept too much outdated data on the disk, or the"
+                    + " state was closed; free up disk space, or try again under fewer writes");
         }
         try {
             return reading.apply(pin.version);

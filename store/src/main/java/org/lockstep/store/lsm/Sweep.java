@@ -13,6 +13,7 @@ import org.lockstep.store.table.Table;
 final class Sweep {
     private final Versions versions;
     private final long goal;
+    private final long baseBytesBefore;
     private final byte @Nullable [] end;
 
     /** Null after the last range. */
@@ -22,6 +23,7 @@ final class Sweep {
     Sweep(Versions versions, byte[] start, byte @Nullable [] end) {
         this.versions = versions;
         this.goal = versions.current().newestSequence();
+        this.baseBytesBefore = versions.current().baseBytes();
         this.position = start;
         this.end = end;
     }
@@ -29,6 +31,11 @@ final class Sweep {
     /** Runs up to this sequence are gone after a full sweep. */
     long goal() {
         return goal;
+    }
+
+    /** How much it has added to the base so far. */
+    long grownBytes() {
+        return Math.max(0, versions.current().baseBytes() - baseBytesBefore);
     }
 
     /** The merge of the next changed range; null at the end. Unchanged ranges are marked as merged on the way. */

@@ -29,6 +29,7 @@ import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.store.common.StateTransferException;
 import org.lockstep.store.common.Store;
 import org.lockstep.store.common.UncheckedMark;
+import org.lockstep.store.table.BlockSizes;
 import org.lockstep.store.table.Lookup;
 import org.lockstep.store.table.Pacing;
 import org.lockstep.store.table.Table;
@@ -39,8 +40,8 @@ public final class TableStore implements Store {
     /** Up to this size, every byte is checked before the state is used. Larger states are checked as they are read. */
     private static final long CHECKED_BYTES_MAX = 32 << 20;
 
-    /** A change can add a deletion mark, another in a small table, and a new record of the parent. */
-    private static final int BYTES_PER_CHANGE = 1 << 10;
+    /** A change can add a deletion mark, and another in a small table. It also rewrites the parent, data included. */
+    private static final int MARK_BYTES_PER_CHANGE = 1 << 10;
 
     private final DataFiles directory;
     private final Versions versions;
@@ -236,7 +237,8 @@ public final class TableStore implements Store {
 
     @Override
     public long mergeBacklog() {
-        return merger.owedBytes() / StateMachine.MIN_CHANGE_BYTES;
+        long owedBytes = merger.owedBytes();
+        return owedBytes >= diskSpace.changeBytesMax() ? WRITERS_WAIT : owedBytes / StateMachine.MIN_CHANGE_BYTES;
     }
 
     @Override
@@ -246,7 +248,7 @@ public final class TableStore implements Store {
 
     /** The free space that merges need in order to reclaim any, apart from what they have taken already. */
     public long mergeRoomBytes() {
-        return Math.max(0, merger.policy(diskSpace).claimedBytes() - merger.borrowedBytes());
+        return merger.claimedBytes(diskSpace);
     }
 
     /** About how much space merges can reclaim. */
@@ -384,13 +386,16 @@ public final class TableStore implements Store {
 
     @Override
     public long copiedBytes(int changedNodes) {
-        return Math.min((long) changedNodes * BYTES_PER_CHANGE, usedBytes());
+        BlockSizes blocks = versions.blockSizes();
+        long bytes = (long) changedNodes * MARK_BYTES_PER_CHANGE + blocks.sumOfLargest(changedNodes);
+        return Math.min(bytes, blocks.totalBytes());
     }
 
     @Override
     public long maxChanges() {
         long bytes = diskSpace.requestBytesMax();
-        return usedBytes() <= bytes ? Long.MAX_VALUE : bytes / BYTES_PER_CHANGE;
+        BlockSizes blocks = versions.blockSizes();
+        return blocks.totalBytes() <= bytes ? Long.MAX_VALUE : blocks.countWithin(bytes, MARK_BYTES_PER_CHANGE);
     }
 
     @Override

@@ -46,12 +46,12 @@ final class ValueCleaner {
     }
 
     /**
-     * Does one step, and returns how many bytes it has moved.
+     * Does one step, and returns whether it has moved anything.
      *
      * @param toleratedBytes how much obsolete data the disk has space for
      * @param maxBytes how much the step may write
      */
-    long step(long toleratedBytes, long maxBytes) throws IOException {
+    boolean step(long toleratedBytes, long maxBytes) throws IOException {
         List<Move> moves = movesOutOfWastefulFile(toleratedBytes, maxBytes);
         if (moves.isEmpty()) {
             moves = movesOutOfSmallFiles(maxBytes);
@@ -60,7 +60,7 @@ final class ValueCleaner {
             if (!moves.isEmpty()) {
                 write(moves);
             }
-            return writtenBytes;
+            return !moves.isEmpty();
         } finally {
             writtenBytes = 0;
         }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.files.LmdbEnv;
+import org.lockstep.store.table.BlockSizes;
 import org.lockstep.store.table.Pacing;
 import org.lockstep.store.table.StoredFile;
 import org.lockstep.store.table.Table;
@@ -48,6 +49,7 @@ final class Versions implements AutoCloseable {
 
     private volatile Version current;
     private volatile long usedBytes;
+    private volatile BlockSizes blockSizes = BlockSizes.of(List.of());
     private long nextNumber;
     private long cacheBytes = -1;
     private boolean closed;
@@ -105,6 +107,7 @@ final class Versions implements AutoCloseable {
         current = manifest.open();
         files.addAll(current.files());
         usedBytes = bytesOf(files);
+        blockSizes = BlockSizes.of(files);
         adaptReadAhead();
     }
 
@@ -143,6 +146,11 @@ final class Versions implements AutoCloseable {
         return usedBytes;
     }
 
+    /** Of the current version's tables. */
+    BlockSizes blockSizes() {
+        return blockSizes;
+    }
+
     /** @param filterKeys see {@link TableWriter.Layout} */
     TableWriter newTable(long filterKeys, Pacing pacing) {
         long number = nextNumber++;
@@ -167,6 +175,7 @@ final class Versions implements AutoCloseable {
                 }
             }
             replace(next);
+            blockSizes = BlockSizes.of(next.files());
             deleteUnused();
             adaptReadAhead();
         } catch (IOException e) {
@@ -218,8 +227,17 @@ final class Versions implements AutoCloseable {
         return !pins.isEmpty();
     }
 
-    boolean isBeingCopied() {
-        return pins.stream().anyMatch(pin -> pin.isCopy);
+    /** The size of the largest version that a backup or transfer is reading; 0 if none is. */
+    long bytesBeingCopied() {
+        return pins.stream()
+                .filter(pin -> pin.isCopy)
+                .mapToLong(pin -> bytesOf(pin.version.files()))
+                .max()
+                .orElse(0);
+    }
+
+    void abortCopies() {
+        pins.stream().filter(pin -> pin.isCopy).forEach(Pin::close);
     }
 
     void deleteUnused() throws IOException {

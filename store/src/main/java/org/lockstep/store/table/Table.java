@@ -21,6 +21,7 @@ public final class Table implements StoredFile {
     private final Id id;
     private final Mapping mapping;
     private final TableIndex index;
+    private final BlockSizes blockSizes;
 
     /** What the manifest says about a table. No two tables of a state have the same number. */
     public record Id(long number, long bytes, int indexBytes, int indexChecksum) {}
@@ -31,6 +32,7 @@ public final class Table implements StoredFile {
         this.id = id;
         FileInput.requireSize(path, id.bytes());
         index = TableIndex.decode(readIndex());
+        blockSizes = BlockSizes.of(index);
         mapping = new Mapping(path, id.bytes());
     }
 
@@ -95,6 +97,10 @@ public final class Table implements StoredFile {
 
     TableIndex index() {
         return index;
+    }
+
+    BlockSizes blockSizes() {
+        return blockSizes;
     }
 
     public Id id() {

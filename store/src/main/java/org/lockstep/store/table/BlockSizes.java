@@ -1,0 +1,83 @@
+package org.lockstep.store.table;
+
+import java.util.Collection;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A histogram of the sizes of blocks, by powers of two. No entry is larger than its block, so this bounds the size of
+ * any number of entries without reading them. Immutable.
+ */
+@NullMarked
+public final class BlockSizes {
+    private final long[] counts = new long[Integer.SIZE];
+    private final long[] totals = new long[Integer.SIZE];
+    private final long[] largest = new long[Integer.SIZE];
+
+    /** Lower buckets, which stand for larger blocks, are empty. */
+    private int first = Integer.SIZE;
+
+    private long totalBytes;
+
+    private BlockSizes() {}
+
+    static BlockSizes of(TableIndex index) {
+        BlockSizes sizes = new BlockSizes();
+        for (int block = 0; block < index.blockCount(); block++) {
+            int bytes = index.blockBytes(block);
+            sizes.add(Integer.numberOfLeadingZeros(bytes | 1), 1, bytes, bytes);
+        }
+        return sizes;
+    }
+
+    public static BlockSizes of(Collection<? extends StoredFile> files) {
+        BlockSizes sizes = new BlockSizes();
+        for (StoredFile file : files) {
+            if (file instanceof Table table) {
+                BlockSizes own = table.blockSizes();
+                for (int bucket = own.first; bucket < Integer.SIZE; bucket++) {
+                    sizes.add(bucket, own.counts[bucket], own.totals[bucket], own.largest[bucket]);
+                }
+            }
+        }
+        return sizes;
+    }
+
+    private void add(int bucket, long count, long bytes, long largestBytes) {
+        counts[bucket] += count;
+        totals[bucket] += bytes;
+        totalBytes += bytes;
+        largest[bucket] = Math.max(largest[bucket], largestBytes);
+        first = Math.min(first, bucket);
+    }
+
+    public long totalBytes() {
+        return totalBytes;
+    }
+
+    /** At least the total size of the {@code count} largest blocks, and less than twice that. */
+    public long sumOfLargest(long count) {
+        long bytes = 0;
+        long left = count;
+        for (int bucket = first; bucket < Integer.SIZE && left > 0; bucket++) {
+            long taken = Math.min(left, counts[bucket]);
+            bytes += Math.min(totals[bucket], taken * largest[bucket]);
+            left -= taken;
+        }
+        return bytes;
+    }
+
+    /** How many of the largest blocks fit into {@code bytes}, if each needs {@code extraBytes} beside it. */
+    public long countWithin(long bytes, int extraBytes) {
+        long count = 0;
+        long left = bytes;
+        for (int bucket = first; bucket < Integer.SIZE; bucket++) {
+            long bucketBytes = totals[bucket] + counts[bucket] * extraBytes;
+            if (bucketBytes > left) {
+                return count + left / (largest[bucket] + extraBytes);
+            }
+            count += counts[bucket];
+            left -= bucketBytes;
+        }
+        return count + left / extraBytes;
+    }
+}
