@@ -163,9 +163,10 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return Math.max(shareBytes() * 2, spareBytes());
     }
 
-    /** The same for the log that is kept for absent and slow servers. */
+    /** The same for the log that is kept for other servers. Its file never shrinks, so it must not make the disk low. */
     public long extraLogBytesMax() {
-        return Math.max(changeBytesMax() * 2, spareOf(unclaimedBytes(), reserveBytes));
+        long untilLow = unclaimedBytes() < reserveBytes ? Long.MAX_VALUE : unclaimedBytes() - reserveBytes;
+        return Math.max(Math.min(changeBytesMax() * 2, untilLow), spareOf(unclaimedBytes(), reserveBytes));
     }
 
     /** The free space that must be left beside another server's state while it is received. */

@@ -79,7 +79,7 @@ final class Incarnations {
                 parts.pacing::appliedBytes,
                 parts.options.logKeptBytes(),
                 parts.medium::heldBytesMax,
-                created.core()::view);
+                (serverId, from) -> TransferHolds.hasCaughtUp(created.core(), serverId, from));
         StateTransfers states = new StateTransfers(
                 parts.loop,
                 parts.resources,

@@ -280,9 +280,9 @@ final class Medium {
         }
     }
 
-    /** How much log may be held for a state transfer. A low disk slows the writers, so it limits this only at the very end. */
+    /** How much log may be held for a state transfer. */
     long heldBytesMax() {
-        return roomIsScarce.getAsBoolean() ? store.extraLogBytesMax() : Long.MAX_VALUE;
+        return store.extraLogBytesMax();
     }
 
     /** Keeps what follows {@code from} in the log until the answer is run. */

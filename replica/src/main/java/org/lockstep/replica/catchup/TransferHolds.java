@@ -1,19 +1,21 @@
 package org.lockstep.replica.catchup;
 
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.loop.MainLoop;
 
 /**
  * Keeps the log after a state that another server is copying, because that server needs it next. The log may grow by a
- * fixed allowance plus twice the size of the state, which suffices under {@link CatchUpPacing}. A server that needs
- * more copies a newer state. On the main event loop.
+ * fixed allowance plus twice the size of the state, which suffices under {@link CatchUpPacing}, and never by more than
+ * the disk can spare, because its file does not shrink. A server that needs more copies a newer state. On the main
+ * event loop.
  */
 @NullMarked
 public final class TransferHolds {
@@ -29,13 +31,13 @@ public final class TransferHolds {
     private final LongSupplier appliedBytes;
     private final long allowanceBytes;
     private final LongSupplier roomBytes;
-    private final Supplier<@Nullable ViewRecord> view;
+    private final BiPredicate<Integer, Position> hasCaughtUp;
 
     /**
      * @param keepLog keeps the log after a position, until its result is run
      * @param appliedBytes the size of all slots applied so far
      * @param roomBytes how much log the disk has space for, which overrides the allowance
-     * @param view the view that this server is a member of
+     * @param hasCaughtUp as {@link #hasCaughtUp(EnsembleMember, int, Position)}
      */
     public TransferHolds(
             MainLoop loop,
@@ -43,8 +45,8 @@ public final class TransferHolds {
             LongSupplier appliedBytes,
             long logKeptBytes,
             LongSupplier roomBytes,
-            Supplier<@Nullable ViewRecord> view) {
-        this.view = view;
+            BiPredicate<Integer, Position> hasCaughtUp) {
+        this.hasCaughtUp = hasCaughtUp;
         this.roomBytes = roomBytes;
         this.loop = loop;
         this.keepLog = keepLog;
@@ -53,28 +55,34 @@ public final class TransferHolds {
     }
 
     Hold hold(Position from, int serverId) {
-        Hold hold = new Hold(keepLog.apply(from), () -> hasRejoined(serverId, from));
+        Hold hold = new Hold(keepLog.apply(from), () -> hasCaughtUp.test(serverId, from));
         hold.check();
         return hold;
     }
 
-    private boolean hasRejoined(int serverId, Position from) {
-        ViewRecord now = view.get();
-        return now != null
-                && now.viewId() > from.viewId()
-                && now.members().stream().anyMatch(member -> member.serverId() == serverId);
+    /**
+     * Whether a server that has copied the state as of {@code from} is back: as a member, or serving clients from
+     * outside the view. It need not follow this member, so its own reports decide.
+     */
+    public static boolean hasCaughtUp(EnsembleMember core, int serverId, Position from) {
+        ViewRecord now = core.view();
+        if (now != null && now.members().stream().anyMatch(member -> member.serverId() == serverId)) {
+            return now.viewId() > from.viewId();
+        }
+        Standing standing = core.standing();
+        return standing.observers().contains(serverId) || standing.standbys().containsKey(serverId);
     }
 
     /** The hold of one transfer. */
     final class Hold {
         private final Runnable release;
-        private final BooleanSupplier hasRejoined;
+        private final BooleanSupplier isBack;
         private final long startBytes = appliedBytes.getAsLong();
         private long limitBytes = allowanceBytes;
         private long endsAt = Long.MAX_VALUE;
 
-        private Hold(Runnable release, BooleanSupplier hasRejoined) {
-            this.hasRejoined = hasRejoined;
+        private Hold(Runnable release, BooleanSupplier isBack) {
+            this.isBack = isBack;
             this.release = release;
         }
 
@@ -88,7 +96,7 @@ public final class TransferHolds {
         }
 
         private void check() {
-            boolean isOver = loop.nanoTime() > endsAt || endsAt != Long.MAX_VALUE && hasRejoined.getAsBoolean();
+            boolean isOver = loop.nanoTime() > endsAt || endsAt != Long.MAX_VALUE && isBack.getAsBoolean();
             long keptBytes = appliedBytes.getAsLong() - startBytes;
             if (keptBytes > Math.min(limitBytes, roomBytes.getAsLong()) || isOver) {
                 release.run();

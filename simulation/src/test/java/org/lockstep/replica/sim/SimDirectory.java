@@ -41,6 +41,7 @@ final class SimDirectory implements Storage, OwnerRecord {
     private boolean stateCondemned;
     private boolean fitsTwoStates = true;
     private int refusedImports;
+    private long extraLogBytesMax = Long.MAX_VALUE;
     private boolean discardsState;
 
     /** Stored data fails its checks. */
@@ -110,6 +111,15 @@ final class SimDirectory implements Storage, OwnerRecord {
 
     void setFitsTwoStates(boolean value) {
         fitsTwoStates = value;
+    }
+
+    /** How much log the disk can spare for other servers. */
+    void setExtraLogBytesMax(long bytes) {
+        extraLogBytesMax = bytes;
+    }
+
+    long extraLogBytesMax() {
+        return extraLogBytesMax;
     }
 
     int refusedImports() {

@@ -20,7 +20,17 @@ record SimStoredState(Simulation simulation, Machine machine, StateDisk stored) 
     @Override
     public CheckpointStore checkpoints() {
         SimConfig config = simulation.config();
-        CheckpointStore store = this::write;
+        CheckpointStore store = new CheckpointStore() {
+            @Override
+            public void write(Checkpoint checkpoint) {
+                SimStoredState.this.write(checkpoint);
+            }
+
+            @Override
+            public long extraLogBytesMax() {
+                return machine.directory().extraLogBytesMax();
+            }
+        };
         return config.hasBacklogs() ? new CompactedStore(store, config.hasLowDisk(machine.serverId())) : store;
     }
 
