@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
@@ -170,18 +171,24 @@ final class Incarnations {
         });
     }
 
-    private boolean discardStateFor(Position evidence, Position offered) {
+    private Optional<String> discardStateFor(Position evidence, Position offered) {
         EnsembleMember core = parts.core();
-        int selfId = core.self().serverId();
-        if (!SupersededState.mayDelete(core.decided(), selfId, evidence, parts.applier.applied(), offered)) {
-            return false;
+        Optional<String> reasonToKeep = SupersededState.reasonToKeep(
+                core.decided(),
+                core.self().serverId(),
+                core.heardProcesses(),
+                evidence,
+                parts.applier.applied(),
+                offered);
+        if (reasonToKeep.isPresent()) {
+            return reasonToKeep;
         }
         int exclusions = endReplica("it is reinitializing, to make room for the state of another server");
         parts.log.execute(log -> {
             parts.resources.discardStateOnClose();
             parts.resources.startOver(exclusions);
         });
-        return true;
+        return Optional.empty();
     }
 
     /** Reopens everything as a restart would, which finds out what on this disk is still of use. */

@@ -2,6 +2,7 @@ package org.lockstep.replica.catchup;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.IntConsumer;
@@ -70,9 +71,9 @@ public final class StateTransfers {
         /**
          * Ends the incarnation and deletes the state, if {@link SupersededState} allows that.
          *
-         * @return whether it does
+         * @return why it does not
          */
-        boolean discardFor(Position evidence, Position offered);
+        Optional<String> discardFor(Position evidence, Position offered);
     }
 
     /**
@@ -214,12 +215,13 @@ public final class StateTransfers {
     }
 
     private void makeRoomOrWait(Effect.FetchState asked, Position evidence, StateDoesNotFitException lack) {
-        if (lack.fitsInstead() && own.discardFor(evidence, Positions.ofMark(lack.mark()))) {
+        Optional<String> kept = lack.fitsInstead() ? own.discardFor(evidence, Positions.ofMark(lack.mark())) : Optional.empty();
+        if (lack.fitsInstead() && kept.isEmpty()) {
             LOG.warn("Deleting this server's outdated state to make room for that of server {}, because {}. A majority of the other "
                     + "servers has newer data", asked.feederId(), lack.getMessage());
         } else {
             LOG.warn("Waiting for disk space to copy the state of server {}: {}. Free up disk space{}", asked.feederId(),
-                    lack.getMessage(), lack.fitsInstead() ? ". This server keeps its own state unless a majority of the others runs" : "");
+                    lack.getMessage(), kept.map(reason -> ". This server keeps its own state " + reason).orElse(""));
             retryLater(asked, SPACE_RETRY_MILLIS);
         }
     }

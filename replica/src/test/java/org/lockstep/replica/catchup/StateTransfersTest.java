@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +53,7 @@ class StateTransfersTest {
             OutgoingState export = store.export(1024, 1 << 20);
             StateTransfers transfers = new StateTransfers(loop, new OneExport(export), 
                     new TransferHolds(loop, from -> () -> {}, () -> 0, 0, () -> Long.MAX_VALUE, (id, from) -> false), bytes -> {}, LostWrites.decode(null),
-                    (at, lost) -> {}, (evidence, offered) -> false, stream -> {});
+                    (at, lost) -> {}, (evidence, offered) -> Optional.of("always"), stream -> {});
             transfers.start(new DeafTransport());
             loop.runAndWait(() -> transfers.send(new MemberId(2, new UUID(2, 0), 1),
                     new BulkHead(BulkHead.Kind.STATE_WANTED, Position.START, new Message.Behind(1)), Position.START));

@@ -1,10 +1,12 @@
 package org.lockstep.replica.catchup;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.lockstep.replica.catchup.SupersededState.mayDelete;
+import static org.lockstep.replica.catchup.SupersededState.reasonToKeep;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,29 @@ class SupersededStateTest {
                 .toList();
         return new ViewRecord(
                 5, new UUID(7, 7), members, voters, ViewRecord.Origin.SURVIVORS, members.get(0), Trim.nothing(3));
+    }
+
+    /** While every member is heard. */
+    private static boolean mayDelete(ViewRecord view, int selfId, Position evidence, Position own, Position offered) {
+        List<MemberId> heard = view == null ? List.of() : view.members();
+        return reasonToKeep(view, selfId, heard, evidence, own, offered).isEmpty();
+    }
+
+    @Test
+    void itStaysIfAMemberHasRestartedSinceTheOffer() {
+        ViewRecord view = view(3, 1, 2);
+        List<MemberId> heard = List.of(view.members().get(0), new MemberId(2, new UUID(2, 1), 2));
+
+        assertEquals(Optional.of("unless a majority of the others runs"), reasonToKeep(view, 3, heard, RUNS, OWN, OFFERED));
+    }
+
+    @Test
+    void anObserverOfASoleVoterIsNotToldToWaitForAMajority() {
+        ViewRecord view = view(1, 1);
+
+        assertEquals(
+                Optional.of("because only one other voter has the data"),
+                reasonToKeep(view, 3, view.members(), RUNS, OWN, OFFERED));
     }
 
     @Test

@@ -95,7 +95,7 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
                 case DEATH_DURING_WARM_UP -> SafeRestarts.runWithDeathDuringWarmUp(seed);
                 case RETURNING_VOTER -> ReturningVoter.run(seed);
                 case RESTORED_STATS -> RestoredStats.run(seed);
-                case SMALL_DISK -> SmallDiskReturn.besideOneServer(seed);
+                case SMALL_DISK -> SmallDiskReturn.whileAServerDies(seed);
                 case SOLE_VOTER -> SoleVoter.run(seed);
                 case REMOVALS_IN_REPLAY -> RemovalBacklog.run(seed, RemovalBacklog.Route.REPLAY);
                 case REMOVALS_IN_FEED -> RemovalBacklog.run(seed, RemovalBacklog.Route.FEED);

@@ -35,6 +35,26 @@ final class SmallDiskReturn {
         run.simulation.runScript(run::waitForSpace);
     }
 
+    /** One of the other two dies after the offer, and before the copy turns out not to fit. */
+    static void whileAServerDies(long number) {
+        SmallDiskReturn run = new SmallDiskReturn(number);
+        run.simulation.runScript(run::outliveTheOffer);
+    }
+
+    private Void outliveTheOffer() {
+        fallBehind();
+        returning.start();
+        require(world.runTo(() -> returning.directory().refusedImports() > 0, 30 * SECOND), "no state was offered");
+        returning.disk().stick(true);
+        int senderId = returning.replica().status().standing().feederId();
+        simulation.machine(senderId == 1 ? 2 : 1).kill(false);
+        world.runUntil(world.now() + 15 * SECOND); // longer than any failure timeout
+        returning.disk().stick(false);
+        world.runTo(() -> returning.stored().mark() == null, 5 * SECOND);
+        require(returning.stored().mark() != null, "it deletes its state although only one other server runs");
+        return null;
+    }
+
     private Void rejoin() {
         fallBehind();
         returning.start();

@@ -21,11 +21,17 @@ class SmallDiskReturnTest {
         SmallDiskReturn.besideOneServer(number);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void itKeepsItsStateIfAServerDiesAfterTheOffer(long number) {
+        SmallDiskReturn.whileAServerDies(number);
+    }
+
     @Tag("slow")
     @Test
     void theSimulatorFindsAStateThatIsDeletedWithoutAMajority() throws Exception {
         Path directory = Path.of("../replica/src/main/java/org/lockstep/replica");
-        new FaultSearch(Mode.SMALL_DISK, directory, "catchup/SupersededState", "return runs ?", "return view != null ?")
+        new FaultSearch(Mode.SMALL_DISK, directory, "catchup/SupersededState", "heard.containsAll(members)", "true")
                 .assertDetected("it deletes its state", 1);
     }
 }

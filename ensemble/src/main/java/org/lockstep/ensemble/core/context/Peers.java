@@ -90,6 +90,11 @@ public final class Peers {
         return listedIds;
     }
 
+    /** The other processes that have sent something recently. A server that restarts is another process. */
+    public List<MemberId> heardProcesses(long now) {
+        return serverIds.stream().filter(id -> hears(id, now)).map(id -> of(id).member).toList();
+    }
+
     /** The guests, ascending. */
     public List<Integer> guestIds() {
         return serverIds.stream().skip(listedIds.size()).sorted().toList();

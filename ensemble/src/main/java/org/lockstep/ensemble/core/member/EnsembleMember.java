@@ -132,6 +132,11 @@ public final class EnsembleMember {
         return context.peers.hears(serverId, context.now);
     }
 
+    /** The other processes that have sent something recently. */
+    public List<MemberId> heardProcesses() {
+        return context.peers.heardProcesses(context.now);
+    }
+
     /** Whether that server has recently reported that it knows no view. Always true for the own one. */
     public boolean hearsWithoutView(int serverId) {
         return context.peers.hearsWithoutView(serverId, context.now);
