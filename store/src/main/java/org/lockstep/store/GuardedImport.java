@@ -62,7 +62,8 @@ final class GuardedImport implements IncomingState {
                 + (neededBytes + MEBIBYTE - 1) / MEBIBYTE + " MB of free space in " + directory.path() + ", but only "
                 + freeBytes / MEBIBYTE + " MB are free";
         boolean fitsInstead = announcedBytes > 0 && ownBytes > 0 && neededBytes - ownBytes <= freeBytes;
-        return new StateDoesNotFitException(message, mark, fitsInstead);
+        return new StateDoesNotFitException(
+                message, mark, fitsInstead, () -> announcedBytes > 0 || freeBytes() >= neededBytes);
     }
 
     @Override

@@ -40,6 +40,7 @@ final class SimDirectory implements Storage, OwnerRecord {
     private boolean stateDamaged;
     private boolean stateCondemned;
     private boolean fitsTwoStates = true;
+    private boolean knowsSize = true;
     private int refusedImports;
     private long extraLogBytesMax = Long.MAX_VALUE;
     private boolean discardsState;
@@ -113,6 +114,11 @@ final class SimDirectory implements Storage, OwnerRecord {
         fitsTwoStates = value;
     }
 
+    /** Whether senders announce the size of their state, which release 0.4.0 does not. */
+    void setKnowsSize(boolean value) {
+        knowsSize = value;
+    }
+
     /** How much log the disk can spare for other servers. */
     void setExtraLogBytesMax(long bytes) {
         extraLogBytesMax = bytes;
@@ -181,7 +187,7 @@ final class SimDirectory implements Storage, OwnerRecord {
         imported = null;
         if (!fitsTwoStates && stored.mark() != null) {
             refusedImports++;
-            throw new StateDoesNotFitException("the disk is too small", header, true);
+            throw new StateDoesNotFitException("the disk is too small", header, knowsSize, () -> knowsSize || fitsTwoStates);
         }
         return StateDisk.copyIn(header, machine.process(), whole -> imported = whole);
     }

@@ -27,6 +27,11 @@ class SmallDiskReturnTest {
         SmallDiskReturn.whileAServerDies(number);
     }
 
+    @Test
+    void itFillsItsDiskOnlyOnceWithAStateOfUnknownSize() {
+        SmallDiskReturn.besideAnOlderRelease(1);
+    }
+
     @Tag("slow")
     @Test
     void theSimulatorFindsAStateThatIsDeletedWithoutAMajority() throws Exception {
