@@ -127,11 +127,12 @@ final class Medium {
     }
 
     /**
-     * Whether the next slot must wait for a checkpoint, or the one after it might not fit. A member never waits, because the others'
-     * writes in flight are limited. Outside a view nobody waits for this server, so any number of slots can arrive at once.
+     * Whether the next slot must wait for a checkpoint or for merges, or the checkpoint after it might not fit. A member never waits,
+     * because the others' writes in flight are limited. Outside a view nobody waits for this server, so any number of slots can
+     * arrive at once.
      */
     boolean mustCheckpointFirst() {
-        return view == null && (diskNeedBytes() >= diskBudgetBytes() || removalsMayFillHeap());
+        return view == null && (Math.max(diskNeedBytes(), checkpointer.compactionBytes()) >= diskBudgetBytes() || removalsMayFillHeap());
     }
 
     /** The limit on received bytes does not bound what recursive removals leave on the heap. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
+import org.lockstep.state.StateBase;
 import org.lockstep.store.StoreFixtures.MapCheckpoint;
 import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.store.common.StateTransferException;
@@ -298,6 +299,7 @@ class TablesTest {
         for (int i = 0; i < 200; i++) {
             parents.node("/n" + i, node(i, new byte[i < 10 ? 60_000 : 3000]));
         }
+        parents.entry(StateBase.Table.META, "not a znode", new byte[200_000]);
         tiny.store.write(parents);
 
         long tenLargest = tiny.store.copiedBytes(10);

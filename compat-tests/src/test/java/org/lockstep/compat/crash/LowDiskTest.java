@@ -38,7 +38,8 @@ import org.lockstep.compat.servers.ServerProcess;
 /** A server with a large tree survives on an ext4 file system that is nearly or completely full. Needs root. */
 @Tag("slow")
 class LowDiskTest {
-    private static final int DISK_MEGABYTES = Integer.getInteger("lowDisk.megabytes", 200);
+    private static final int DISK_MEGABYTES = Integer.getInteger("lowDisk.megabytes", 240);
+    private static final int OCCUPIED_MEGABYTES = 200;
     private static final int RESERVE_MEGABYTES = Integer.getInteger("lowDisk.reserveMegabytes", 40);
     private static final byte[] DATA = new byte[1000];
     private static final int WINDOW = 1000;
@@ -62,8 +63,10 @@ class LowDiskTest {
 
     @BeforeEach
     void mountSmallDisk() throws Exception {
-        disk = new SmallDisk(scratch, DISK_MEGABYTES);
+        // The reserve file takes at most a tenth of a disk, and must make room for a merge.
+        disk = new SmallDisk(scratch, DISK_MEGABYTES + OCCUPIED_MEGABYTES);
         mount = disk.mount();
+        SmallDisk.run("fallocate", "-l", OCCUPIED_MEGABYTES + "M", mount.resolve("occupied").toString());
     }
 
     private ServerOptions onSmallDisk(ServerOptions options) {

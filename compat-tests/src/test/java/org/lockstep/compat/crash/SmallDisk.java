@@ -58,11 +58,15 @@ final class SmallDisk implements AutoCloseable {
     static void fillForGood(Path mount, List<ServerProcess> servers, long reserveBytes, Callable<Integer> fill)
             throws Exception {
         await(servers.get(0), () -> {
-            boolean runsAreSmall = true;
+            boolean isFull = fill.call() == 0;
             for (ServerProcess server : servers) {
-                runsAreSmall &= metric(server, "zk_state_merge_backlog_bytes") <= reserveBytes / 6;
+                // Refusals and the measurement both lag behind a merge that has just ended.
+                isFull = isFull
+                        && metric(server, "zk_state_merge_backlog_bytes") <= reserveBytes / 6
+                        && metric(server, "zk_disk_free_bytes") == mount.toFile().getUsableSpace()
+                        && metric(server, "zk_disk_low") == 1;
             }
-            return fill.call() == 0 && runsAreSmall;
+            return isFull;
         });
         Files.write(mount.resolve("ballast"), new byte[(int) (servers.size() * reserveBytes / 4)]);
         for (ServerProcess server : servers) {

@@ -27,6 +27,7 @@ class DiskSpaceTest {
         OVERWRITES_ARE_NEITHER_RECLAIMED_NOR_REFUSED(
                 "admitted writes do not fit|the disk has run full",
                 onlyMostlyObsoleteFiles(),
+                PlantedStorageFault.edit("store/lsm/MergePolicy", "Math.max(rangeBytes(), valueBytes)", "0"),
                 PlantedStorageFault.edit("files/DiskSpace", "return isLow && usage", "return false && usage")),
         FILES_WITH_FEW_OBSOLETE_VALUES_ARE_SKIPPED(
                 "does not let creates resume|overwrites stay refused", onlyMostlyObsoleteFiles()),

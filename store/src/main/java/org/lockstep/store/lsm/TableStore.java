@@ -388,14 +388,14 @@ public final class TableStore implements Store {
     public long copiedBytes(int changedNodes) {
         BlockSizes blocks = versions.blockSizes();
         long bytes = (long) changedNodes * MARK_BYTES_PER_CHANGE + blocks.sumOfLargest(changedNodes);
-        return Math.min(bytes, blocks.totalBytes());
+        return Math.min(bytes, blocks.tableBytes());
     }
 
     @Override
     public long maxChanges() {
         long bytes = diskSpace.requestBytesMax();
         BlockSizes blocks = versions.blockSizes();
-        return blocks.totalBytes() <= bytes ? Long.MAX_VALUE : blocks.countWithin(bytes, MARK_BYTES_PER_CHANGE);
+        return blocks.tableBytes() <= bytes ? Long.MAX_VALUE : blocks.countWithin(bytes, MARK_BYTES_PER_CHANGE);
     }
 
     @Override

@@ -2,10 +2,11 @@ package org.lockstep.store.table;
 
 import java.util.Collection;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.store.common.EntrySink;
 
 /**
- * A histogram of the sizes of blocks, by powers of two. No entry is larger than its block, so this bounds the size of
- * any number of entries without reading them. Immutable.
+ * A histogram of the sizes of the blocks of znodes, by powers of two. No record is larger than its block, so this bounds
+ * the size of any number of records without reading them. Immutable.
  */
 @NullMarked
 public final class BlockSizes {
@@ -16,17 +17,23 @@ public final class BlockSizes {
     /** Lower buckets, which stand for larger blocks, are empty. */
     private int first = Integer.SIZE;
 
-    private long totalBytes;
+    private long tableBytes;
 
     private BlockSizes() {}
 
     static BlockSizes of(TableIndex index) {
         BlockSizes sizes = new BlockSizes();
-        for (int block = 0; block < index.blockCount(); block++) {
+        for (int block = 0; block < index.blockCount() && hasOnlyZnodes(index, block); block++) {
             int bytes = index.blockBytes(block);
-            sizes.add(Integer.numberOfLeadingZeros(bytes | 1), 1, bytes, bytes);
+            sizes.add(Integer.numberOfLeadingZeros(bytes), 1, bytes, bytes);
         }
         return sizes;
+    }
+
+    /** Znodes come first. Their last block is left out, because it may also have a large page of the event journal. */
+    private static boolean hasOnlyZnodes(TableIndex index, int block) {
+        boolean isLast = block + 1 == index.blockCount();
+        return (isLast ? index.lastKey()[0] : index.separators().firstByteOf(block + 1)) == EntrySink.ZNODES;
     }
 
     public static BlockSizes of(Collection<? extends StoredFile> files) {
@@ -34,6 +41,7 @@ public final class BlockSizes {
         for (StoredFile file : files) {
             if (file instanceof Table table) {
                 BlockSizes own = table.blockSizes();
+                sizes.tableBytes += table.bytes();
                 for (int bucket = own.first; bucket < Integer.SIZE; bucket++) {
                     sizes.add(bucket, own.counts[bucket], own.totals[bucket], own.largest[bucket]);
                 }
@@ -45,13 +53,13 @@ public final class BlockSizes {
     private void add(int bucket, long count, long bytes, long largestBytes) {
         counts[bucket] += count;
         totals[bucket] += bytes;
-        totalBytes += bytes;
         largest[bucket] = Math.max(largest[bucket], largestBytes);
         first = Math.min(first, bucket);
     }
 
-    public long totalBytes() {
-        return totalBytes;
+    /** The whole size of the files' tables. */
+    public long tableBytes() {
+        return tableBytes;
     }
 
     /** At least the total size of the {@code count} largest blocks, and less than twice that. */

@@ -33,6 +33,10 @@ final class SortedKeys {
         return index == 0 ? 0 : ends[index - 1];
     }
 
+    byte firstByteOf(int index) {
+        return bytes[start(index)];
+    }
+
     /** Pads with zeros, so a lower head means a lower key. */
     private static long head(byte[] key, int from, int end) {
         long head = 0;
