@@ -66,7 +66,11 @@ class LowDiskTest {
         // The reserve file takes at most a tenth of a disk, and must make room for a merge.
         disk = new SmallDisk(scratch, DISK_MEGABYTES + OCCUPIED_MEGABYTES);
         mount = disk.mount();
-        SmallDisk.run("fallocate", "-l", OCCUPIED_MEGABYTES + "M", mount.resolve("occupied").toString());
+        SmallDisk.run(
+                "fallocate",
+                "-l",
+                OCCUPIED_MEGABYTES + "M",
+                mount.resolve("occupied").toString());
     }
 
     private ServerOptions onSmallDisk(ServerOptions options) {

@@ -63,7 +63,8 @@ final class SmallDisk implements AutoCloseable {
                 // Refusals and the measurement both lag behind a merge that has just ended.
                 isFull = isFull
                         && metric(server, "zk_state_merge_backlog_bytes") <= reserveBytes / 6
-                        && metric(server, "zk_disk_free_bytes") == mount.toFile().getUsableSpace()
+                        && metric(server, "zk_disk_free_bytes")
+                                == mount.toFile().getUsableSpace()
                         && metric(server, "zk_disk_low") == 1;
             }
             return isFull;

@@ -20,7 +20,11 @@ import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.store.StateStore;
+import org.lockstep.store.common.StateChunks;
+import org.lockstep.wire.JuteReader;
+import org.lockstep.wire.JuteWriter;
 import org.lockstep.zkfiles.ZooKeeperFilesRecord;
 
 /** The views, log entries and stored records of feature level 4, and which peers receive them. */
@@ -73,6 +77,23 @@ class Level4FormatsTest {
 
         Files.writeString(file, Files.readString(file).replace("format 1", "format 2"));
         assertEquals(Optional.empty(), record.change());
+    }
+
+    /** Older releases ignore these trailing fields, so they are sent at every level. */
+    @Test
+    void whatServersTellEachOtherAboutDiskSpace() throws Exception {
+        GoldenFile golden = GoldenFile.of("disk-space", 5);
+        for (DiskLevel level : DiskLevel.values()) {
+            JuteWriter out = new JuteWriter();
+            level.write(out);
+            byte[] bytes = out.toByteArray();
+            golden.add(level.name(), bytes);
+            assertEquals(level, DiskLevel.read(new JuteReader().wrap(bytes, 0, bytes.length)));
+        }
+        var header = new StateChunks.Header("disk", 7, 3, Positions.toMark(Samples.POSITION));
+        golden.add("state header with its size", header.encode(5_000_000_000L)).verify();
+        assertEquals(5_000_000_000L, StateChunks.Header.sizeIn(golden.stored("state header with its size")));
+        assertEquals(0, StateChunks.Header.sizeIn(header.encode()));
     }
 
     @Test

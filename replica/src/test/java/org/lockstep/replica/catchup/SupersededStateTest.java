@@ -44,7 +44,8 @@ class SupersededStateTest {
         ViewRecord view = view(3, 1, 2);
         List<MemberId> heard = List.of(view.members().get(0), new MemberId(2, new UUID(2, 1), 2));
 
-        assertEquals(Optional.of("unless a majority of the others runs"), reasonToKeep(view, 3, heard, RUNS, OWN, OFFERED));
+        assertEquals(
+                Optional.of("unless a majority of the others runs"), reasonToKeep(view, 3, heard, RUNS, OWN, OFFERED));
     }
 
     @Test

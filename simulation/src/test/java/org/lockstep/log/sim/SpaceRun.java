@@ -54,7 +54,11 @@ public final class SpaceRun implements LongUnaryOperator {
             fill();
             rejoin(absent);
             List<Runnable> phases = new ArrayList<>(List.of(
-                    this::deleteATwentieth, this::backUp, this::backUpOnATightDisk, this::rewriteParents, this::restart));
+                    this::deleteATwentieth,
+                    this::backUp,
+                    this::backUpOnATightDisk,
+                    this::rewriteParents,
+                    this::restart));
             long overwrites = 0;
             Collections.shuffle(phases, random);
             for (Runnable phase : phases) {

@@ -187,7 +187,8 @@ final class SimDirectory implements Storage, OwnerRecord {
         imported = null;
         if (!fitsTwoStates && stored.mark() != null) {
             refusedImports++;
-            throw new StateDoesNotFitException("the disk is too small", header, knowsSize, () -> knowsSize || fitsTwoStates);
+            throw new StateDoesNotFitException(
+                    "the disk is too small", header, knowsSize, () -> knowsSize || fitsTwoStates);
         }
         return StateDisk.copyIn(header, machine.process(), whole -> imported = whole);
     }
