@@ -105,6 +105,20 @@ class MemoryPressureTest {
     }
 
     @Test
+    void evenASmallMultiWaitsForAReplicaThatIsBehind() throws Exception {
+        RawClient client = connect();
+        rig.server(1).shortOfMemory(true);
+        int before = rig.orderedCount();
+        JuteWriter emptyMulti = new JuteWriter().writeInt(-1).writeBoolean(true).writeInt(-1);
+        client.ask(OpCode.MULTI, emptyMulti);
+        rig.server(1).awaitQueued(client, 1);
+        assertEquals(before, rig.orderedCount());
+
+        rig.server(1).shortOfMemory(false);
+        assertEquals(ErrorCode.OK, client.answer().err());
+    }
+
+    @Test
     void clientsThatReadSlowlyStayConnectedWhileOthersWait() throws Exception {
         RawClient waiting = connect();
         assertEquals(ErrorCode.OK, waiting.call(OpCode.SET_DATA, set(LARGE_BYTES)));

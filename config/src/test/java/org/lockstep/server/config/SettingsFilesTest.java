@@ -57,7 +57,7 @@ class SettingsFilesTest {
         |---|---|---|
         | Requests being received, and large unanswered ones | 5%, and 5% of direct memory | From half full, requests above 2 KiB wait in their sockets |
         | Queued requests | 4% | Their connections are not read |
-        | Writes being replicated | 3% | Writers are not read, and writes of 2 KiB or more wait |
+        | Writes being replicated | 3% | Writers are not read, and multis and writes of 2 KiB or more wait |
         | Changes not yet checkpointed, and the event journal | 20% | As above. The journal takes at most half; the rest of it is extra |
         | Indexes of the [stored state](internals/storage.md#the-state) | 4% | Blocks grow, and runs are merged |
         | `cacheBytes`, and large child lists | 8% and 4% | Entries are evicted |
