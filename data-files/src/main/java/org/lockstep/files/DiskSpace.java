@@ -41,9 +41,10 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
      * @param claimedBytes needed by work that cannot be refused: ending sessions, deletes, and the next merges
      * @param obsoleteBytes outdated data that merges can reclaim
      * @param reusableBytes free space inside {@code state.mdb}
+     * @param servers how many admit writes, observers included
      */
-    public record Usage(long claimedBytes, long obsoleteBytes, long reusableBytes) {
-        public static final Usage NONE = new Usage(0, 0, 0);
+    public record Usage(long claimedBytes, long obsoleteBytes, long reusableBytes, int servers) {
+        public static final Usage NONE = new Usage(0, 0, 0, 1);
     }
 
     /** Free space without a reserve or claims. */
@@ -138,9 +139,9 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return Math.max(MIN_CHANGE_BYTES, Math.min(shareBytes(), logBytes / SHARES));
     }
 
-    /** How much a single request may need, since it cannot be split between checkpoints. */
+    /** How much a single request may need. It cannot be split between checkpoints, and each server may admit one. */
     public long requestBytesMax() {
-        return stateBytes / 2;
+        return stateBytes / 2 / usage.servers();
     }
 
     /** How much obsolete data of one kind is tolerated: large values, overwritten znodes or deleted ones. */
@@ -163,7 +164,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return Math.max(shareBytes() * 2, spareBytes());
     }
 
-    /** The same for the log that is kept for other servers. Its file never shrinks, so it must not make the disk low. */
+    /** The same for the log that is kept for other servers. Its file never shrinks, so it may not make a disk low. */
     public long extraLogBytesMax() {
         long untilLow = unclaimedBytes() < reserveBytes ? Long.MAX_VALUE : unclaimedBytes() - reserveBytes;
         return Math.max(Math.min(changeBytesMax() * 2, untilLow), spareOf(unclaimedBytes(), reserveBytes));

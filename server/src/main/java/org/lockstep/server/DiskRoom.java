@@ -39,6 +39,7 @@ final class DiskRoom implements AutoCloseable {
     private final StateStore store;
     private final Thread thread = new Thread(this::watch, "lockstep-disk-room");
     private final IntSupplier ephemerals;
+    private final IntSupplier servers;
     private final ReserveKeeper reserveKeeper;
     private volatile DiskSpace space = new DiskSpace(0, 0);
     private volatile DirectorySizes sizes;
@@ -53,8 +54,11 @@ final class DiskRoom implements AutoCloseable {
      * @param data dataDir and dataLogDir, which may be the same
      * @param reserveBytes {@code diskReserveBytes}, which may change
      * @param ephemerals how many there are
+     * @param servers the size of the ensemble
      */
-    DiskRoom(DataDirectory data, StateStore store, LongSupplier reserveBytes, IntSupplier ephemerals, MetricRegistry metrics) {
+    DiskRoom(DataDirectory data, StateStore store, LongSupplier reserveBytes, IntSupplier ephemerals, IntSupplier servers,
+            MetricRegistry metrics) {
+        this.servers = servers;
         this.ephemerals = ephemerals;
         this.data = data;
         this.directories = Stream.of(data.path(), data.logPath()).distinct().toList();
@@ -134,7 +138,7 @@ final class DiskRoom implements AutoCloseable {
             }
             DiskSpace before = space;
             space = store.updateDiskSpace(stateDisk.getUsableSpace(), logDisk.getUsableSpace(), reserveBytes.getAsLong(),
-                    ephemerals.getAsInt());
+                    ephemerals.getAsInt(), Math.max(1, servers.getAsInt()));
             logChange(before, space);
         } catch (IOException e) {
             LOG.debug("Cannot determine the free disk space", e);
@@ -142,10 +146,10 @@ final class DiskRoom implements AutoCloseable {
     }
 
     private void logChange(DiskSpace before, DiskSpace now) {
-        long freeMegabytes = now.unclaimedBytes() / MEBIBYTE;
+        long freeMegabytes = now.leastBytes() / MEBIBYTE;
         if (now.isLow() && !before.isLow()) {
             LOG.error("The disk is nearly full: {} MB free in {}. Requests that add data are refused; reads and deletes still "
-                    + "work. Free up disk space or delete znodes (diskReserveBytes={}; another {} MB are kept for merges and for deleting ephemerals)",
+                    + "work. Free up disk space or delete znodes (diskReserveBytes={}; another {} MB are needed for merges and deletes)",
                     freeMegabytes, directories, now.reserveBytes(), now.claimedBytes() / MEBIBYTE);
         } else if (!now.isLow() && before.isLow()) {
             LOG.info("Disk space has recovered, {} MB free: all requests are accepted again", freeMegabytes);

@@ -110,12 +110,12 @@ public final class StateStore implements Store {
      * Takes a new measurement of the free space, and returns how it is divided. One thread at a time.
      *
      * @param ephemerals their number. They claim space, because the end of a session can be neither refused nor split.
-     *     So does one batch of deletes
+     * @param servers how many admit writes. Each may admit a batch of deletes at the same moment
      */
-    public DiskSpace updateDiskSpace(long stateBytes, long logBytes, long reserveBytes, int ephemerals) {
-        int unavoidableChanges = ephemerals + (current instanceof TableStore ? ALWAYS_ALLOWED_CHANGES : 0);
+    public DiskSpace updateDiskSpace(long stateBytes, long logBytes, long reserveBytes, int ephemerals, int servers) {
+        int unavoidableChanges = ephemerals + (current instanceof TableStore ? servers * ALWAYS_ALLOWED_CHANGES : 0);
         long claimedBytes = copiedBytes(unavoidableChanges) + ofTables(TableStore::mergeRoomBytes);
-        var usage = new DiskSpace.Usage(claimedBytes, ofTables(TableStore::obsoleteBytes), freeBytes());
+        var usage = new DiskSpace.Usage(claimedBytes, ofTables(TableStore::obsoleteBytes), freeBytes(), servers);
         DiskSpace space = diskSpace.next(stateBytes, logBytes, reserveBytes, usage);
         setDiskSpace(space);
         return space;

@@ -312,6 +312,22 @@ class TablesTest {
         assertEquals(20, tiny.store.maxChanges());
     }
 
+    @Test
+    void everyServerMayAdmitABatchOfDeletesAtOnce() {
+        MapCheckpoint parents = new MapCheckpoint("parents");
+        for (int i = 0; i < 5000; i++) {
+            parents.node("/n" + i, node(i, new byte[3000]));
+        }
+        tiny.store.write(parents);
+
+        long alone = tiny.setFreeBytes(24 << 20).claimedBytes();
+        long changesAlone = tiny.store.maxChanges();
+        long ofThree = tiny.store.updateDiskSpace(24 << 20, 24 << 20, TinyStore.RESERVE_BYTES, 0, 3).claimedBytes();
+
+        assertTrue(ofThree - alone >= 2 * StateBase.ALWAYS_ALLOWED_CHANGES * 3000L, alone + " and " + ofThree);
+        assertTrue(3 * tiny.store.maxChanges() <= changesAlone);
+    }
+
     private List<Path> valueFiles() throws IOException {
         return tiny.files().stream()
                 .filter(file -> file.toString().endsWith(".values"))

@@ -55,7 +55,7 @@ final class TinyStore implements AutoCloseable {
     }
 
     DiskSpace setFreeBytes(long bytes) {
-        return store.updateDiskSpace(bytes, bytes, RESERVE_BYTES, 0);
+        return store.updateDiskSpace(bytes, bytes, RESERVE_BYTES, 0, 1);
     }
 
     /** Replaces this state with a copy of {@code source}. */

@@ -77,7 +77,7 @@ final class SmallServer implements AutoCloseable {
     DiskSpace measure() {
         attach();
         Violation.require(!disk.ranFull(), "the disk has run full");
-        return state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), reserveBytes, EPHEMERALS);
+        return state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), reserveBytes, EPHEMERALS, 1);
     }
 
     /** Returns whether merges have more to do. */

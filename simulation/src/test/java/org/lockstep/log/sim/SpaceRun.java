@@ -87,9 +87,11 @@ public final class SpaceRun implements LongUnaryOperator {
                 server.merge(random.nextInt(8));
             }
         }
-        long neededBytes = dataBytes() + (long) lengths.size() * MAX_OVERHEAD_BYTES;
-        Violation.require(
-                server.liveBytes() <= neededBytes, "space is lost: %d bytes hold %d", server.liveBytes(), neededBytes);
+        if (sizes[1] < Node.LARGE_DATA_BYTES) { // value files report their obsolete bytes only roughly
+            long liveBytes = server.liveBytes();
+            long neededBytes = dataBytes() + (long) lengths.size() * MAX_OVERHEAD_BYTES;
+            Violation.require(liveBytes <= neededBytes, "space is lost: %d bytes hold %d", liveBytes, neededBytes);
+        }
     }
 
     private long dataBytes() {

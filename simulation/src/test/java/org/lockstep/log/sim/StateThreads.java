@@ -144,7 +144,7 @@ final class StateThreads implements AutoCloseable {
     /** @param stable the position up to which slots may be applied, or null */
     Step nextOnCheckpointThread(Position stable) {
         if (random.nextInt(4) == 0) {
-            state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), RESERVE_BYTES, 0);
+            state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), RESERVE_BYTES, 0, 1);
         }
         if (random.nextInt(100) == 0) {
             return new Step(() -> history.state.verify(state), false);
