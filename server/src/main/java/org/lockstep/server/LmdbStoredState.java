@@ -61,7 +61,12 @@ final class LmdbStoredState implements StoredState {
         StateMachine machine = newStateMachine(config.get());
         // The watcher reads the count without synchronization: an outdated one is good enough.
         room = closer.add(new DiskRoom(
-                directory, store, () -> config.get().diskReserveBytes(), machine::ephemeralCount, () -> config.get().ensemble().size(), metrics));
+                directory,
+                store,
+                () -> config.get().diskReserveBytes(),
+                machine::ephemeralCount,
+                () -> config.get().ensemble().size(),
+                metrics));
         return machine;
     }
 

@@ -322,7 +322,9 @@ class TablesTest {
 
         long alone = tiny.setFreeBytes(24 << 20).claimedBytes();
         long changesAlone = tiny.store.maxChanges();
-        long ofThree = tiny.store.updateDiskSpace(24 << 20, 24 << 20, TinyStore.RESERVE_BYTES, 0, 3).claimedBytes();
+        long ofThree = tiny.store
+                .updateDiskSpace(24 << 20, 24 << 20, TinyStore.RESERVE_BYTES, 0, 3)
+                .claimedBytes();
 
         assertTrue(ofThree - alone >= 2 * StateBase.ALWAYS_ALLOWED_CHANGES * 3000L, alone + " and " + ofThree);
         assertTrue(3 * tiny.store.maxChanges() <= changesAlone);
