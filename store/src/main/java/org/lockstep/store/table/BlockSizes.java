@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.store.common.EntrySink;
 
 /**
- * A histogram of the sizes of the blocks of znodes, by powers of two. No record is larger than its block, so this bounds
- * the size of any number of records without reading them. Immutable.
+ * A histogram of the sizes of the blocks of znodes, by powers of two. No record is larger than its block, so this
+ * bounds the size of any number of records without reading them. Immutable.
  */
 @NullMarked
 public final class BlockSizes {
