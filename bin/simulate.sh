@@ -16,7 +16,7 @@ Runs the deterministic simulator of the replication protocol. Without options, i
   --hours H     Run as many seeds as fit into H hours of CPU time.
   --seconds N   Simulated seconds per seed (default: 30).
   --voters N    Simulate N servers and change the set of voters during the run.
-  --bug NAME    Enable a bug from PlantedBug.java, which the simulator should find.
+  --bug NAME    Plant a bug from PlantedBug.java, which the simulator should find. Needs Maven and a JDK.
   --focus       With --bug: inject only the faults that can expose that bug.
   --sound       With --bug: run the same scenario without the bug, as a control.
   --stop        Stop at the first failure.
@@ -40,5 +40,12 @@ done
 if [[ ! -d $LOCKSTEP_HOME/ensemble/target/test-classes/org/lockstep/ensemble/sim ]]; then
     command -v mvn >/dev/null || die 1 "Error: the simulator is not built and mvn is not in PATH; install Maven."
     (cd "$LOCKSTEP_HOME" && mvn -q -B test-compile -pl ensemble -am >&2) || die 1 "Error: the simulator does not build."
+fi
+cd "$LOCKSTEP_HOME/ensemble" || exit 1
+if [[ " $* " == *" --bug "* ]]; then
+    # The bug is compiled into the core's source, which needs the module's class path.
+    mvn -q -B -f ../pom.xml -pl ensemble -am test-compile dependency:build-classpath -Dmdep.outputFile=target/simulate.classpath >&2 ||
+        die 1 "Error: --bug needs Maven, and the simulator must build."
+    classes+=$(<target/simulate.classpath)
 fi
 exec "$JAVA" -XX:+UseSerialGC -Xmx"${ZK_SIMULATOR_HEAP:-512}"m -cp "$classes" org.lockstep.ensemble.sim.SimulatorMain "$@"

@@ -15,6 +15,8 @@
 
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>server</artifactId><scope>test</scope></dependency>
+    <!-- For planting bugs. -->
+    <dependency><groupId>org.lockstep</groupId><artifactId>ensemble</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId><scope>test</scope></dependency>
   </dependencies>
 

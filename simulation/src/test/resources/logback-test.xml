@@ -1,4 +1,6 @@
 <configuration>
+  <!-- The ensemble's tests are on the class path with a file of the same name, which Logback would report at length. -->
+  <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
     <encoder><pattern>      %level %logger{0} %msg%n</pattern></encoder>
   </appender>

@@ -66,7 +66,10 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
         return view != null && view.featureLevel() >= SharedSettings.LEVEL_REPLICATED;
     }
 
-    /** The fsync policy of {@code view}, which may be null, on a server that started with {@code configured}. */
+    /**
+     * The fsync policy of {@code view}, which may be null, on a server that started with {@code configured}. All members must use it:
+     * one that fsynced less than the others expect would lose their writes.
+     */
     public static FsyncPolicy policyOf(ViewRecord view, FsyncPolicy configured) {
         return view == null || view.settings == null ? configured : view.settings.fsyncPolicy();
     }
@@ -95,6 +98,11 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
     public MemberId memberOf(MemberId process) {
         MemberId member = memberOn(process.serverId());
         return member != null && member.diskId().equals(process.diskId()) ? member : null;
+    }
+
+    /** Whether this process may vote on the successor. Only a listed disk may, because a blank one has forgotten its promises. */
+    public boolean mayVote(MemberId process) {
+        return listsDisk(process.serverId(), process.diskId());
     }
 
     /** Whether this disk may vote on the successor. */

@@ -60,7 +60,10 @@ class LivenessTest {
 
     @Test
     void theSimulatorFindsADemotionThatDoesNotPay() {
-        assertThrows(SimulationFailure.class, () -> pauseOnSlowDisks(PlantedBug.VIEW_CHANGES_ARE_FREE));
+        assertThrows(
+                SimulationFailure.class,
+                () -> PlantedCore.with(PlantedBug.VIEW_CHANGES_ARE_FREE)
+                        .run(() -> pauseOnSlowDisks(PlantedBug.VIEW_CHANGES_ARE_FREE)));
     }
 
     @ParameterizedTest
@@ -145,8 +148,7 @@ class LivenessTest {
     @ParameterizedTest
     @EnumSource(names = {"FIXED_DEADLINES", "SLOW_SPARE_REFUSED"})
     void randomLastingFaultsFind(PlantedBug bug) {
-        assertThrows(
-                SimulationFailure.class, () -> LongStream.rangeClosed(1, SEEDS).forEach(seed -> run(seed, bug)));
+        assertThrows(SimulationFailure.class, () -> PlantedCore.with(bug).search(SEEDS, seed -> run(seed, bug)));
     }
 
     /**

@@ -37,8 +37,7 @@ class OutdatedDiskSimulationTest {
     @EnumSource(names = {"OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
     void theSimulatorFinds(PlantedBug bug) {
         SimulationFailure failure = assertThrows(
-                SimulationFailure.class,
-                () -> LongStream.rangeClosed(1, SEARCH_SEEDS).forEach(seed -> run(seed, bug)));
+                SimulationFailure.class, () -> PlantedCore.with(bug).search(SEARCH_SEEDS, seed -> run(seed, bug)));
 
         Pattern violation = Pattern.compile(PlantedBugTest.DELIVERED_SLOTS_LOST);
         assertTrue(violation.matcher(failure.getMessage()).find(), failure::getMessage);

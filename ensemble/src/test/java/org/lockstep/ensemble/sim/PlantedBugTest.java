@@ -3,7 +3,11 @@ package org.lockstep.ensemble.sim;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import java.nio.file.Files;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.member.PlantedBug;
@@ -40,75 +44,94 @@ class PlantedBugTest {
             case OUTDATED_DISK_BELIEVED, OWN_PROGRESS_NOT_AWAITED ->
                 throw new IllegalArgumentException("OutdatedDiskSimulationTest finds " + bug);
             case TRIM_AT_FIRST_HOLE -> new Expected(DELIVERED_SLOTS_LOST, 1);
-            case TRANSFERS_DELIVERED_PART -> new Expected(DELIVERED_SLOTS_LOST, 125);
-            case FIRST_DISK_BELIEVED -> new Expected(DELIVERED_SLOTS_LOST, 3);
+            case TRANSFERS_DELIVERED_PART -> new Expected(DELIVERED_SLOTS_LOST, 127);
+            case FIRST_DISK_BELIEVED -> new Expected(DELIVERED_SLOTS_LOST, 4);
             case LONGEST_INSTEAD_OF_INTACT -> new Expected(DELIVERED_SLOTS_LOST, 3);
-            case DAMAGE_TAKEN_FOR_END -> new Expected(DELIVERED_SLOTS_LOST, 2);
-            case FLUSHES_BY_MAJORITY_OF_VIEW -> new Expected(DELIVERED_SLOTS_LOST, 38);
-            case TRIM_FROM_ROWS -> new Expected(DELIVERED_SLOTS_LOST, 53);
+            case DAMAGE_TAKEN_FOR_END -> new Expected(DELIVERED_SLOTS_LOST, 3);
+            case FLUSHES_BY_MAJORITY_OF_VIEW -> new Expected(DELIVERED_SLOTS_LOST, 50);
+            case TRIM_FROM_ROWS -> new Expected(DELIVERED_SLOTS_LOST, 54);
             case HOLES_TAKEN_FOR_EMPTY -> new Expected(LOGS_DIFFER, 4);
             case GAPS_PASSED_OVER -> new Expected(LOGS_DIFFER, 4);
-            case KEEPS_SLOTS_ABOVE_TRIM -> new Expected(LOGS_DIFFER, 9);
-            case TRIM_MAX_WITHOUT_SHIPPING -> new Expected(LOGS_DIFFER, 9);
+            case KEEPS_SLOTS_ABOVE_TRIM -> new Expected(LOGS_DIFFER, 16);
+            case TRIM_MAX_WITHOUT_SHIPPING -> new Expected(LOGS_DIFFER, 16);
             case SECURES_AFTER_REPORT -> new Expected(REPORT_TOO_SHORT, 30);
-            case COUNTS_OWN_BEFORE_LOG -> new Expected(REPORT_TOO_SHORT, 25);
+            case COUNTS_OWN_BEFORE_LOG -> new Expected(REPORT_TOO_SHORT, 29);
             case DECIDES_BEFORE_JOINER_READY -> new Expected(BASE_MISSING, 1);
             case SOURCE_FROM_OUTSIDE -> new Expected(BASE_MISSING, 4);
-            case FORWARDS_BEFORE_CLOSED -> new Expected(REQUEST_OUT_OF_ORDER, 1);
-            case RESENDS_OWN_TWICE -> new Expected(REQUEST_OUT_OF_ORDER, 1);
-            case CLOSED_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 26);
+            case FORWARDS_BEFORE_CLOSED -> new Expected(REQUEST_OUT_OF_ORDER, 3);
+            case RESENDS_OWN_TWICE -> new Expected(REQUEST_OUT_OF_ORDER, 2);
+            case CLOSED_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 27);
             case READS_DO_NOT_WAIT -> new Expected(STALE_READ, 3);
-            case READS_WITHOUT_LEASE -> new Expected(STALE_READ, 81);
+            case READS_WITHOUT_LEASE -> new Expected(STALE_READ, 129);
             case LEASES_NOT_AWAITED -> new Expected(STALE_READ, 2);
-            case DISCONNECT_ENDS_LEASE -> new Expected(STALE_READ, 2);
-            case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 117);
+            case DISCONNECT_ENDS_LEASE -> new Expected(STALE_READ, 3);
+            case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 130);
             case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 112);
-            case STANDBY_FORGETS_SENT_SLOTS -> new Expected("delivers .* as its own", 1);
+            case STANDBY_FORGETS_SENT_SLOTS -> new Expected("delivers .* as its own", 6);
             case JOINERS_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 75);
-            case FENCE_AFTER_GAP -> new Expected(REQUEST_OUT_OF_ORDER, 11);
+            case FENCE_AFTER_GAP -> new Expected(REQUEST_OUT_OF_ORDER, 14);
             case OWN_FSYNC_POLICY -> new Expected("forgets the tail under durable", 4);
             case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 7);
             case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 68);
             case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did|would be delivered after", 16);
-            case ACCEPTED_IGNORED -> new Expected("is chosen twice", 5);
+            case ACCEPTED_IGNORED -> new Expected("is chosen twice", 15);
             case PROMISE_NOT_STORED -> new Expected("promises in ballot .* after it promised", 10);
-            case ACCEPT_NOT_STORED -> new Expected("has forgotten what it accepted", 3);
+            case ACCEPT_NOT_STORED -> new Expected("has forgotten what it accepted", 5);
             case WIPED_DISK_VOTES -> new Expected("with a disk that view \\d+ does not list", 2);
             case OLD_VOTERS_NOT_ASKED -> new Expected("is decided before majorities of the old and the new voters", 4);
             case GUESTS_IGNORED -> new Expected(NO_RECOVERY, 1);
             case ABSENT_VOTER_COUNTED -> new Expected(NO_RECOVERY, 4);
             case CLONES_ADMITTED -> new Expected("lists disk .* twice", 4);
-            case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 149);
+            case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 159);
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected("forgets a tail .* not all disks were heard", 2);
             case FOLDS_BY_ARRIVAL -> new Expected("does not begin with a prefix of what was delivered", 1);
             case STAGING_REPLACES -> new Expected("is to install what it has not staged", 452);
         };
     }
 
+    /** Each bug in the core needs the compiler and a cold JVM, so the quick tier searches only for these. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "CUT_IGNORES_STANDBY", "SOURCE_PASSES_CUT", "CUT_IGNORES_RETURN",
-        "DEMOTIONS_ALWAYS_GAIN", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES", "SLOW_SPARE_REFUSED", "LAGGING_SPARE_COUNTED",
-        "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
+    @EnumSource(names = {"PROMISE_NOT_STORED", "TRIM_AT_FIRST_HOLE"})
     void theSimulatorFinds(PlantedBug bug) {
         Expected expected = expected(bug);
         Pattern violation = Pattern.compile(expected.violation());
+        PlantedCore planted = PlantedCore.with(bug);
         for (long i = 0; i < SEEDS; i++) {
-            SimConfig config = SimConfig.of((expected.seed() - 1 + i) % SEEDS + 1, bug, RUN_NANOS).focused();
-            if (endsIn(violation, config)) {
-                assertDoesNotThrow(() -> new Simulation(config.without(), null).run(), "seed " + config.seed() + " fails without the bug");
+            long seed = (expected.seed() - 1 + i) % SEEDS + 1;
+            if (endsIn(violation, planted, bug, seed)) {
+                assertDoesNotThrow(() -> new Simulation(config(bug, seed).without(), null).run(), "seed " + seed + " fails without the bug");
                 return;
             }
         }
         fail("with " + bug + ", none of " + SEEDS + " seeds ends in this violation: " + violation);
     }
 
-    private static boolean endsIn(Pattern violation, SimConfig config) {
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "PROMISE_NOT_STORED", "TRIM_AT_FIRST_HOLE", "CUT_IGNORES_STANDBY",
+        "SOURCE_PASSES_CUT", "CUT_IGNORES_RETURN", "DEMOTIONS_ALWAYS_GAIN", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES",
+        "SLOW_SPARE_REFUSED", "LAGGING_SPARE_COUNTED", "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
+    void theSimulatorFindsTheRemainingBugs(PlantedBug bug) {
+        theSimulatorFinds(bug);
+    }
+
+    @Test
+    void everyEditMatchesTheSource() {
+        Stream.of(PlantedBug.values()).flatMap(bug -> bug.edits().stream())
+                .forEach(edit -> assertDoesNotThrow(() -> edit.applyTo(Files.readString(edit.file()))));
+    }
+
+    private static SimConfig config(PlantedBug bug, long seed) {
+        return SimConfig.of(seed, bug, RUN_NANOS).focused();
+    }
+
+    private static boolean endsIn(Pattern violation, PlantedCore planted, PlantedBug bug, long seed) {
         try {
-            new Simulation(config, null).run();
+            planted.run(() -> new Simulation(config(bug, seed), null).run());
             return false;
         } catch (SimulationFailure | IllegalStateException e) { // the core also checks its own invariants
             String message = e.getMessage().lines().findFirst().orElse("");
-            System.out.println(config.bug() + ", seed " + config.seed() + ": " + message);
+            System.out.println(bug + ", seed " + seed + ": " + message);
             return violation.matcher(message).find();
         }
     }

@@ -21,7 +21,6 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.ensemble.core.member.PlantedBug;
-import org.lockstep.ensemble.core.member.PlantedRules;
 
 /** One server: a process that runs the core, its disk, its clock, its clients' requests. */
 final class SimNode {
@@ -130,7 +129,7 @@ final class SimNode {
         self = new MemberId(serverId, disk.diskId, incarnations);
         EnsembleOptions options = simulation.settings().options(serverId);
         disk.configure(options.policy());
-        core = PlantedRules.member(self, options, disk.recover(), config.bug());
+        core = new EnsembleMember(self, options, disk.recover());
         simulation.settings().configure(serverId, core);
         core.setExclusions(exclusions);
         exclusions = 0;

@@ -82,8 +82,11 @@ public final class SimulatorMain {
             System.exit(2);
             return;
         }
-        simulator.run();
-        System.exit(simulator.failed == 0 ? 0 : 1);
+        PlantedCore.with(simulator.sound ? PlantedBug.NONE : simulator.bug).run(() -> {
+            SimulatorMain planted = new SimulatorMain(args);
+            planted.run();
+            System.exit(planted.failed == 0 ? 0 : 1);
+        });
     }
 
     private void run() {

@@ -38,8 +38,8 @@ class SpareSimulationTest {
     void theSimulatorFindsASpareThatIsFarBehind() {
         SimulationFailure failure = assertThrows(
                 SimulationFailure.class,
-                () -> LongStream.rangeClosed(1, SEARCH_SEEDS)
-                        .forEach(seed -> run(seed, PlantedBug.LAGGING_SPARE_COUNTED)));
+                () -> PlantedCore.with(PlantedBug.LAGGING_SPARE_COUNTED)
+                        .search(SEARCH_SEEDS, seed -> run(seed, PlantedBug.LAGGING_SPARE_COUNTED)));
 
         assertTrue(failure.getMessage().contains("counts on a spare that lacks"), failure::getMessage);
     }

@@ -32,7 +32,8 @@ class StandbyRecoveryTest {
     void theSimulatorFindsACutThatIgnoresTheStandby() {
         SimulationFailure failure = assertThrows(
                 SimulationFailure.class,
-                () -> LongStream.rangeClosed(1, SEEDS).forEach(seed -> run(seed, PlantedBug.CUT_IGNORES_STANDBY)));
+                () -> PlantedCore.with(PlantedBug.CUT_IGNORES_STANDBY)
+                        .search(SEEDS, seed -> run(seed, PlantedBug.CUT_IGNORES_STANDBY)));
 
         assertTrue(failure.getMessage().contains("the standby had applied"), failure::getMessage);
     }
@@ -45,8 +46,10 @@ class StandbyRecoveryTest {
 
     @Test
     void theSimulatorFindsACutThatIgnoresTheReturnedMember() {
-        SimulationFailure failure =
-                assertThrows(SimulationFailure.class, () -> returnWhileStaging(PlantedBug.CUT_IGNORES_RETURN, true));
+        SimulationFailure failure = assertThrows(
+                SimulationFailure.class,
+                () -> PlantedCore.with(PlantedBug.CUT_IGNORES_RETURN)
+                        .run(() -> returnWhileStaging(PlantedBug.CUT_IGNORES_RETURN, true)));
 
         assertTrue(failure.getMessage().contains("the absent member had applied"), failure::getMessage);
     }
@@ -77,8 +80,10 @@ class StandbyRecoveryTest {
 
     @Test
     void theSimulatorFindsASourceThatPassesItsCut() {
-        SimulationFailure failure =
-                assertThrows(SimulationFailure.class, () -> returnWhileAccepting(PlantedBug.SOURCE_PASSES_CUT));
+        SimulationFailure failure = assertThrows(
+                SimulationFailure.class,
+                () -> PlantedCore.with(PlantedBug.SOURCE_PASSES_CUT)
+                        .run(() -> returnWhileAccepting(PlantedBug.SOURCE_PASSES_CUT)));
 
         assertTrue(failure.getMessage().contains("has passed its cut"), failure::getMessage);
     }

@@ -173,9 +173,12 @@ class StandbyTest {
 
     @Test
     void theSimulatorFindsDemotionsThatGainNothing() {
-        startWithHiccups(PlantedBug.DEMOTIONS_ALWAYS_GAIN);
+        PlantedCore.with(PlantedBug.DEMOTIONS_ALWAYS_GAIN).run(() -> {
+            StandbyTest planted = new StandbyTest();
+            planted.startWithHiccups(PlantedBug.DEMOTIONS_ALWAYS_GAIN);
 
-        assertTrue(runWithHiccups(60) > 2);
+            assertTrue(planted.runWithHiccups(60) > 2);
+        });
     }
 
     @Test

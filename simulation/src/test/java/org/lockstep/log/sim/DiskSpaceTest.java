@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.lockstep.replica.sim.SourceEdit;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /**
  * Runs the real store on a simulated small disk: whatever is admitted fits, deletes free space, and an absent server

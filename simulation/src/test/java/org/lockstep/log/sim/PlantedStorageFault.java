@@ -6,7 +6,7 @@ import static org.lockstep.log.sim.StateFormat.TABLES;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.lockstep.replica.sim.SourceEdit;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /** Bugs in the storage code that the crash test must find, each with the symptom that must expose it. */
 enum PlantedStorageFault {

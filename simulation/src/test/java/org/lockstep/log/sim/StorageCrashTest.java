@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.lockstep.replica.sim.SourceEdit;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /**
  * Crashes the real log and state at any file operation, and compares what a restart finds with what was acknowledged.

@@ -3,11 +3,14 @@ package org.lockstep.replica.sim;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /** Whole servers stay available while faults last. {@code -Dreplica.livenessSeeds=N} sets the number of runs. */
@@ -19,20 +22,8 @@ class AvailabilityTest {
 
     /** A safeguard, the text that removes it, the violation that must follow, and where the search starts. */
     enum Removed {
-        ADAPTIVE_DEADLINES(
-                Mode.LASTING_FAULTS,
-                CORE + "/context/Rules",
-                "waitsForNeededServers() {\n        return true;",
-                "waitsForNeededServers() { return false;",
-                NO_WRITES,
-                109),
-        SLOW_SPARE_JOINS(
-                Mode.LASTING_FAULTS,
-                CORE + "/context/Rules",
-                "slowSpareAsksToJoin() {\n        return true;",
-                "slowSpareAsksToJoin() { return false;",
-                NO_WRITES,
-                6),
+        ADAPTIVE_DEADLINES(Mode.LASTING_FAULTS, PlantedBug.FIXED_DEADLINES.edits(), NO_WRITES, 109),
+        SLOW_SPARE_JOINS(Mode.LASTING_FAULTS, PlantedBug.SLOW_SPARE_REFUSED.edits(), NO_WRITES, 6),
         HUNG_DISK_IS_REPLACED(
                 Mode.LASTING_FAULTS,
                 CORE + "/election/LagWatch",
@@ -55,12 +46,7 @@ class AvailabilityTest {
                 "expires \\d+ ms after an answer",
                 176),
         CUT_COUNTS_THE_STANDBY(
-                Mode.STANDBY_POWER_LOSS,
-                CORE + "/context/Rules",
-                "countsCopies() {\n        return true;",
-                "countsCopies() { return false;",
-                "which the standby had applied",
-                1),
+                Mode.STANDBY_POWER_LOSS, PlantedBug.CUT_IGNORES_STANDBY.edits(), "which the standby had applied", 1),
         WRITERS_ARE_SLOWED(
                 Mode.RETURNING_VOTER,
                 "replica/src/main/java/org/lockstep/replica/RequestIntake",
@@ -74,9 +60,11 @@ class AvailabilityTest {
         private final long firstSeed;
 
         Removed(Mode mode, String file, String original, String faulty, String violation, long firstSeed) {
-            Path path = Path.of("..", file);
-            this.search =
-                    new FaultSearch(mode, path.getParent(), path.getFileName().toString(), original, faulty);
+            this(mode, List.of(new SourceEdit(Path.of("..", file + ".java"), original, faulty)), violation, firstSeed);
+        }
+
+        Removed(Mode mode, List<SourceEdit> edits, String violation, long firstSeed) {
+            this.search = new FaultSearch(mode, edits);
             this.violation = violation;
             this.firstSeed = firstSeed;
         }

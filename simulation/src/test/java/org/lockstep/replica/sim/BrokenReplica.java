@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /**
  * The replica, the log and their simulator once more, with a {@link PlantedFault} compiled in. Nothing in the product knows of the
@@ -21,8 +22,12 @@ final class BrokenReplica extends ClassLoader {
 
     /** In the class {@code name} of {@code room}, {@code broken} stands for {@code sound}. */
     BrokenReplica(Path room, String name, String sound, String broken) throws IOException {
+        this(List.of(new SourceEdit(room.resolve(name + ".java"), sound, broken)));
+    }
+
+    BrokenReplica(List<SourceEdit> edits) throws IOException {
         super(BrokenReplica.class.getClassLoader());
-        changed = SourceEdit.compile(List.of(new SourceEdit(room.resolve(name + ".java"), sound, broken)));
+        changed = SourceEdit.compile(edits);
         boolean isUsual = changed.keySet().stream().allMatch(type -> USUAL.stream().anyMatch(type::startsWith));
         packages = isUsual ? USUAL : List.of("org.lockstep.");
     }

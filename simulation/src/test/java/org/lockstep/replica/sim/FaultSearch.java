@@ -7,19 +7,26 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /**
  * Shows that the simulator detects a fault: some seed must end in the expected violation with the fault compiled in,
  * and pass with the original source compiled and loaded in the same way.
- *
- * @param directory the source directory of the package that holds {@code className}
- * @param original text that occurs once in that class
- * @param faulty its replacement
  */
-record FaultSearch(Mode mode, Path directory, String className, String original, String faulty) {
+record FaultSearch(Mode mode, List<SourceEdit> edits) {
     private static final long RUN_NANOS = 30 * World.SECOND;
+
+    /**
+     * @param directory the source directory of the package that holds {@code className}
+     * @param original text that occurs once in that class
+     * @param faulty its replacement
+     */
+    FaultSearch(Mode mode, Path directory, String className, String original, String faulty) {
+        this(mode, List.of(new SourceEdit(directory.resolve(className + ".java"), original, faulty)));
+    }
 
     /** Where the fault is, and how many seeds a search may try. The real log runs only for its own faults. */
     enum Mode {
@@ -59,13 +66,16 @@ record FaultSearch(Mode mode, Path directory, String className, String original,
      */
     void assertDetected(String violation, long firstSeed) throws IOException, ReflectiveOperationException {
         Pattern expected = Pattern.compile(violation);
-        ClassLoader withFault = new BrokenReplica(directory, className, original, faulty);
+        ClassLoader withFault = new BrokenReplica(edits);
         for (long i = 0; i < mode.seeds; i++) {
             long seed = mode.seedOffset + (firstSeed - 1 + i) % mode.seeds + 1;
             Optional<String> found = run(withFault, seed);
-            found.ifPresent(message -> System.out.println(className + ", seed " + seed + ": " + message));
+            found.ifPresent(message ->
+                    System.out.println(edits.get(0).file().getFileName() + ", seed " + seed + ": " + message));
             if (found.filter(expected.asPredicate()).isPresent()) {
-                ClassLoader control = new BrokenReplica(directory, className, original, original);
+                ClassLoader control = new BrokenReplica(edits.stream()
+                        .map(edit -> new SourceEdit(edit.file(), edit.original(), edit.original()))
+                        .toList());
                 assertEquals(Optional.empty(), run(control, seed), "seed " + seed + " also fails without the fault");
                 return;
             }

@@ -34,8 +34,7 @@ public final class Clones {
     /** These processes without the clones among them, by server id. For the first view, when no disk is listed yet. */
     public List<MemberId> originals(List<MemberId> processes) {
         return processes.stream()
-                .filter(process -> !context.rules.keepsClonesOut()
-                        || processes.stream().noneMatch(other -> takesPrecedence(other, process)))
+                .filter(process -> processes.stream().noneMatch(other -> takesPrecedence(other, process)))
                 .sorted(Comparator.comparingInt(MemberId::serverId))
                 .toList();
     }
@@ -44,9 +43,6 @@ public final class Clones {
      * The id of the server that owns the disk id of {@code process}, or {@link Peers#NOBODY} if that is its own server.
      */
     private int originalOf(MemberId process) {
-        if (!context.rules.keepsClonesOut()) {
-            return Peers.NOBODY;
-        }
         ViewRecord decided = context.electorate.decided();
         if (decided != null) {
             if (decided.listsDisk(process.serverId(), process.diskId())) {

@@ -11,7 +11,6 @@ import org.lockstep.ensemble.core.Message;
 public final class Context {
     public final MemberId self;
     public final EnsembleOptions options;
-    public final Rules rules;
     public final Effects out = new Effects();
     public final Electorate electorate;
     public final JoinHorizon joinHorizon;
@@ -24,13 +23,12 @@ public final class Context {
     public final DiskPace diskPace = new DiskPace(this);
     public long now;
 
-    public Context(MemberId self, EnsembleOptions options, Rules rules) {
+    public Context(MemberId self, EnsembleOptions options) {
         this.self = self;
         this.options = options;
-        this.rules = rules;
         this.electorate = new Electorate(options);
         this.clones = new Clones(this);
-        this.joinHorizon = new JoinHorizon(options.windowBytes(), rules);
+        this.joinHorizon = new JoinHorizon(options.windowBytes());
         this.peers = new Peers(self, options, electorate, clones, joinHorizon);
         this.leases = new Leases(this);
         this.settings = new SettingsExchange(this);

@@ -48,9 +48,9 @@ public final class DiskPace {
         return sorted[SAMPLES / 2];
     }
 
-    /** For how long a view change would stop writes because of this disk. */
+    /** For how long a view change would stop writes because of this disk. A shorter pause is better waited out. */
     public long viewChangeNanos() {
-        return context.rules.countsCostOfViewChange() ? WAITS_PER_VIEW_CHANGE * usualNanos() : 0;
+        return WAITS_PER_VIEW_CHANGE * usualNanos();
     }
 
     /** How long a disk may make no progress: {@code slowTimeout}, unless this server's disk usually needs as long. */

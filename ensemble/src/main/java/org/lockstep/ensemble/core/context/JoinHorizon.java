@@ -21,7 +21,6 @@ public final class JoinHorizon {
     private static final int WINDOWS = 4;
 
     private final long windowBytes;
-    private final Rules rules;
 
     /** Where each of the windows after the horizon ends. */
     private final ArrayDeque<Position> windowEnds = new ArrayDeque<>();
@@ -29,9 +28,8 @@ public final class JoinHorizon {
     private long bytesInWindow;
     private Position horizon = Position.START;
 
-    JoinHorizon(long windowBytes, Rules rules) {
+    JoinHorizon(long windowBytes) {
         this.windowBytes = windowBytes;
-        this.rules = rules;
     }
 
     /** This member has delivered {@code slot}. */
@@ -48,6 +46,6 @@ public final class JoinHorizon {
 
     /** @param applied null if the server did not say, in which case its own judgement counts */
     boolean isReachedBy(@Nullable Position applied) {
-        return applied == null || applied.compareTo(horizon) >= 0 || !rules.checksPositionOfJoiners();
+        return applied == null || applied.compareTo(horizon) >= 0;
     }
 }

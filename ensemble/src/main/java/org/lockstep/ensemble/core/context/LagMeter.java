@@ -187,7 +187,7 @@ public final class LagMeter {
      */
     public long timeoutOf(int serverId, ViewRecord view) {
         long shortest = shortestTimeoutOf(serverId, view);
-        if (context.options.lag().timeoutNanos() != LagOptions.MEASURED || !context.rules.countsGainOfDemotion()) {
+        if (context.options.lag().timeoutNanos() != LagOptions.MEASURED) {
             return shortest;
         }
         long hiccup = hiccupWithout(serverId, view);

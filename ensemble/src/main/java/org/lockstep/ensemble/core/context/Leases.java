@@ -22,6 +22,9 @@ import org.lockstep.ensemble.core.ViewRecord;
  * directory, which is locked while the first one lives. Leases are therefore short, because a fail-over waits for one. They grow
  * when grants arrive late. A restarted voter does not know what it granted before, and assumes the longest possible lease until
  * the member states its own.
+ *
+ * <p>A closed connection does not end a lease, because a proxy can close it while the process still reads. Nor does a demotion,
+ * because a slow or distant member reads until it learns of it.
  */
 public final class Leases {
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -193,8 +196,8 @@ public final class Leases {
         other.asked = 0;
         if (decided != null && decided.rankOf(from) >= 0) { // another process on that server says nothing about the member's lease
             other.asked = lease.asked();
-            other.askedNanos = lease.nanos() == 0 ? unstatedNanos()
-                : context.rules.leaseNanos(lease.nanos(), context.options.failureTimeoutNanos());
+            // The holder's stated duration counts, because this voter's own timeouts may be shorter.
+            other.askedNanos = lease.nanos() == 0 ? unstatedNanos() : lease.nanos();
             other.boundUntil = lease.asked() == 0 && lease.granted() == 0 ? NEVER : other.boundUntil;
         }
         boolean forThis = lease.granted() > ignoredUpTo && lease.grantedTo() == context.self.incarnation();
@@ -217,7 +220,7 @@ public final class Leases {
     }
 
     /** Whether reads may be answered at this time, by the clock of {@code EnsembleMember.tick}. */
-    boolean mayRead(long nowNanos) {
+    public boolean mayRead(long nowNanos) {
         return others.length == 0 || nowNanos < readsUntil && nowNanos >= lastTick;
     }
 
@@ -237,16 +240,8 @@ public final class Leases {
         }
     }
 
-    /** Stops waiting for the lease of {@code member}; safe only if it cannot read any more. */
-    public void revoke(MemberId member) {
-        Other other = of(member.serverId());
-        if (other != null) {
-            other.boundUntil = NEVER;
-        }
-    }
-
     /** Whether a member of {@code previous} that {@code next} leaves out may read still, by a lease of this voter. */
-    boolean bind(ViewRecord previous, ViewRecord next) {
+    public boolean bind(ViewRecord previous, ViewRecord next) {
         if (previous == null) {
             return false;
         }

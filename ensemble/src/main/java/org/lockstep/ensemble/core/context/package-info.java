@@ -1,2 +1,2 @@
-/** What a process has in every phase: who the others are, who votes, leases, and the {@code Rules} that safety hangs on. */
+/** What a process has in every phase: who the others are, who votes, and leases. */
 package org.lockstep.ensemble.core.context;

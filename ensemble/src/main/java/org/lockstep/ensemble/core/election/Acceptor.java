@@ -14,7 +14,6 @@ import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.Rules;
 import org.lockstep.ensemble.core.steady.ActiveView;
 
 /**
@@ -77,9 +76,8 @@ public final class Acceptor {
     /** This disk is to tell {@code report} of the last view, whatever its next process finds there; unless it has told something. */
     void freeze(Report report) {
         if (record.promised().equals(Ballot.NONE)) {
-            record = record.promise(Ballot.NONE, report);
             lostBase = false;
-            recordNumber = context.out.store(record);
+            store(record.promise(Ballot.NONE, report));
         }
     }
 
@@ -99,7 +97,7 @@ public final class Acceptor {
     }
 
     private boolean mayVote() {
-        return record.previous() == null || context.rules.mayVote(record.previous(), context.self);
+        return record.previous() == null || record.previous().mayVote(context.self);
     }
 
     /** A prepare for {@link #viewId}; {@code active} is the live view, or null outside. */
@@ -127,9 +125,10 @@ public final class Acceptor {
         }
         Report stored = disk.report(record.viewId() - 1);
         boolean hasLastView = active != null || stored.holdsBase() && stored.viewId() == record.viewId() - 1;
-        if (!hasLastView || !context.rules.flushesBeforePromise()) {
+        if (!hasLastView) {
             promiseAwaited(active);
         } else if (flushToken == 0) {
+            // A restart after a power loss relies on the report, so everything that it lists must be fsynced first.
             flushToken = context.out.flushAll();
         }
     }
@@ -153,11 +152,17 @@ public final class Acceptor {
     }
 
     private void promise(int from, Ballot ballot, Report report) {
-        record = record.promise(ballot, report);
-        if (context.rules.storesPromises()) {
-            recordNumber = context.out.store(record);
-        }
+        store(record.promise(ballot, report));
         answer(from);
+    }
+
+    /**
+     * Answers wait until the record is fsynced. A forgotten promise would let two ballots choose, and a forgotten acceptance would let
+     * a decided value be replaced.
+     */
+    private void store(AcceptorRecord next) {
+        record = next;
+        recordNumber = context.out.store(record);
     }
 
     private void answer(int from) {
@@ -169,7 +174,7 @@ public final class Acceptor {
 
     /** Whether a restart may have to cut the log of the last view. */
     private boolean mayBeCut() {
-        return record.previous() != null && context.rules.fsyncPolicy(record.previous(), context.options.policy()).isLazy();
+        return record.previous() != null && ViewRecord.policyOf(record.previous(), context.options.policy()).isLazy();
     }
 
     private Progress progress() {
@@ -185,7 +190,7 @@ public final class Acceptor {
      */
     private OptionalLong formerMark(ViewRecord last) {
         boolean hadMark = lostBase && record.report().kept() == Kept.STABLE
-                && context.rules.isSource(last, new Rules.Candidate(context.self, record.report()));
+                && RestartReports.isSource(last, context.self, record.report());
         LongStream own = hadMark ? LongStream.of(record.report().flushedMark()) : LongStream.empty();
         return LongStream.concat(own, disk.stagedCuts(record.viewId())).min();
     }
@@ -234,12 +239,12 @@ public final class Acceptor {
 
     private void accept(int from, Message.Accept accept) {
         if (!accept.ballot().equals(record.acceptedBallot())) {
-            boolean guards = accept.value().origin() == ViewRecord.Origin.RESTART_CUT && context.rules.sourceGuardsCut();
+            boolean guards = accept.value().origin() == ViewRecord.Origin.RESTART_CUT;
             if (guards && failsAsSource(accept.value())) {
                 answer(from); // the promise shows the coordinator why
                 return;
             }
-            if (mayVote() && context.rules.awaitsLeases(context.leases, record.previous(), accept.value())) {
+            if (mayVote() && context.leases.bind(record.previous(), accept.value())) {
                 if (!guards) { // otherwise they could accept the cut before its source
                     tellWhoLeaves(accept);
                 }
@@ -251,12 +256,9 @@ public final class Acceptor {
                 disk.acceptedCut(record.viewId());
                 context.out.add(new Effect.StopFetching());
             }
-            record = record.accept(accept.ballot(), accept.value());
             context.electorate.accepted(accept.value());
             context.followElectorate();
-            if (context.rules.storesAcceptances()) {
-                recordNumber = context.out.store(record);
-            }
+            store(record.accept(accept.ballot(), accept.value()));
         }
         context.out.sendAfter(recordNumber, from, new Message.Accepted(record.viewId(), accept.ballot()));
     }

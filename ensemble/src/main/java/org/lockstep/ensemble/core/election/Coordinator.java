@@ -116,9 +116,13 @@ final class Coordinator {
         return value.origin() == ViewRecord.Origin.SURVIVORS && value.voters().equals(previous.voters()) && choice.membersSuffice();
     }
 
-    /** See {@code Rules#sourceGuardsCut}. */
+    /**
+     * A state that has passed a cut cannot begin the view, and a returning member can feed every state past it. So the source accepts
+     * a cut first, and only while it holds the base and its state is within it. A voter that has accepted a cut keeps its state until
+     * the view is decided. Every cut that can be decided therefore has a member that can begin it.
+     */
     private boolean waitsForSource(int serverId) {
-        return isNewCut && serverId != value.source().serverId() && context.rules.sourceGuardsCut();
+        return isNewCut && serverId != value.source().serverId();
     }
 
     /** Those who vote on this view, and, when it is known, on the next. */
@@ -150,9 +154,12 @@ final class Coordinator {
         }
     }
 
-    /** Whether the attempt waits only for running servers without which there can be no view. */
+    /**
+     * Whether the attempt waits only for running servers without which there can be no view. Giving up on them would only start the
+     * wait again, because a new ballot needs new fsyncs.
+     */
     private boolean awaitsNeededServer() {
-        if (!context.peers.hearsMajority(context.now) || !context.rules.waitsForNeededServers()) {
+        if (!context.peers.hearsMajority(context.now)) {
             return false;
         }
         if (phase != Phase.STAGE) {
@@ -188,7 +195,7 @@ final class Coordinator {
     }
 
     void onPromise(MemberId from, Message.Promise promise) {
-        if (!promise.ballot().equals(ballot) || previous != null && !context.rules.mayVote(previous, from)) {
+        if (!promise.ballot().equals(ballot) || previous != null && !previous.mayVote(from)) {
             return;
         }
         ViewChoice.Vote vote = new ViewChoice.Vote(from, promise);
@@ -204,11 +211,12 @@ final class Coordinator {
 
     /** A promise has come after the choice. While staging, nothing is proposed yet, so this ballot may still choose again. */
     private void reconsider(ViewChoice.Vote vote) {
-        boolean losesWrites = isNewCut && context.rules.reconsidersCut() && choice.outdates(vote, value);
+        // A cut that nobody has accepted gives way to a promise that would lose fewer writes.
+        boolean losesWrites = isNewCut && choice.outdates(vote, value);
         if (phase == Phase.STAGE) {
             // A joiner that has accepted a cut cannot copy a state for another value.
             boolean mayBeStuck = vote.promise().accepted() != null && isMissing(vote.from()) && awaitsNeededServer();
-            if (losesWrites || mayBeStuck && context.rules.keepsAccepted()) {
+            if (losesWrites || mayBeStuck) {
                 isNewCut = false;
                 begin(Phase.GATHER);
             }
@@ -249,10 +257,10 @@ final class Coordinator {
         joiners = needStaging;
         attempt++;
         ready.clear();
-        if (joiners.isEmpty() || !context.rules.waitsForJoiners()) {
+        if (joiners.isEmpty()) {
             begin(Phase.ACCEPT);
-            requestTransfers();
         } else {
+            // Every joiner must hold the base first, so that a decided view can serve without its survivors.
             begin(Phase.STAGE);
             stageSince = context.now;
         }
@@ -331,13 +339,14 @@ final class Coordinator {
         if (previous == null) {
             return count(value) == value.members().size();
         }
-        return (count(previous) >= previous.majority() || !context.rules.asksOldVoters()) && count(value) >= value.majority();
+        // A coordinator that has not heard of a change of voters asks only the old ones, and could decide another successor.
+        return count(previous) >= previous.majority() && count(value) >= value.majority();
     }
 
     private int count(ViewRecord view) {
         int count = 0;
         for (MemberId member : accepted.values()) {
-            count += context.rules.mayVote(view, member) ? 1 : 0;
+            count += view.mayVote(member) ? 1 : 0;
         }
         return count;
     }

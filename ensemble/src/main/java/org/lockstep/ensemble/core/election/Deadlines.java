@@ -34,7 +34,7 @@ final class Deadlines {
 
     /** This server's own promise has arrived. */
     void ownPromise() {
-        if (!hasOwnPromise && context.rules.waitsForNeededServers()) {
+        if (!hasOwnPromise) {
             allowanceNanos = ALLOWANCE_FACTOR * (context.now - startedAt);
         }
         hasOwnPromise = true;
@@ -68,7 +68,7 @@ final class Deadlines {
     /** @param awaitsNeededServer whether the attempt waits only for running servers that no view can do without */
     boolean isOver(boolean awaitsNeededServer) {
         long nanos = Coordinator.longest(context.options);
-        if (awaitsNeededServer && context.rules.waitsForNeededServers()) {
+        if (awaitsNeededServer) {
             nanos <<= Math.min(DOUBLINGS_MAX, earlierTimeouts + 2);
         }
         return waitedInPhaseNanos() > nanos;

@@ -45,8 +45,8 @@ public final class Joining {
         } else if (mayGive && isOwn) {
             sayReady(request.ballot(), request.attempt(), request.value());
         } else if (mayGive) {
-            long delivered = active == null ? Long.MAX_VALUE : active.sequencer().delivered();
-            context.out.add(new Effect.SendTransfer(request, context.rules.transferCut(request.value(), delivered), fromCopy));
+            // The joiner needs everything up to the trim, also what is not delivered yet, because the others will deliver it.
+            context.out.add(new Effect.SendTransfer(request, request.value().trim(), fromCopy));
         }
     }
 

@@ -200,9 +200,6 @@ final class LagWatch {
             int rank = Long.numberOfTrailingZeros(left);
             StandbyReason reason = report.getOrDefault(view.serverId(rank), StandbyReason.STALLED);
             context.out.note("is moving server " + view.serverId(rank) + " to standby: " + reason.description());
-            if (context.rules.demotionEndsLease()) {
-                context.leases.revoke(view.record().members().get(rank));
-            }
         }
         return lagging;
     }

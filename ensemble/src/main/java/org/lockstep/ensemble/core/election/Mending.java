@@ -41,7 +41,7 @@ public final class Mending {
 
     /** Whether the log here holds the whole of the view before {@code value}; if not, the others are asked for the rest. */
     boolean holdsAll(ViewRecord value) {
-        if (value.origin() != ViewRecord.Origin.RESTART || covers(value.trim()) || !context.rules.mendsSource()) {
+        if (value.origin() != ViewRecord.Origin.RESTART || covers(value.trim())) {
             return true;
         }
         wanted = value.trim();

@@ -10,14 +10,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.Rules;
+import org.lockstep.ensemble.core.election.RestartReports.Candidate;
+import org.lockstep.ensemble.core.election.RestartReports.Cut;
 import org.lockstep.ensemble.core.steady.ActiveView;
 
 /**
@@ -58,8 +58,8 @@ public final class ViewChoice {
             return from.equals(promise.report().writer());
         }
 
-        Rules.Candidate asCandidate() {
-            return new Rules.Candidate(from, promise.report(), promise.progress());
+        Candidate asCandidate() {
+            return new Candidate(from, promise.report(), promise.progress());
         }
     }
 
@@ -81,7 +81,7 @@ public final class ViewChoice {
             return null;
         }
         Vote accepted = highestAccepted(votes);
-        if (accepted != null && context.rules.keepsAccepted()) {
+        if (accepted != null) {
             return new Proposal(accepted.promise().accepted(), List.of());
         }
         boolean patient = waitedNanos < context.options.failureTimeoutNanos();
@@ -107,11 +107,11 @@ public final class ViewChoice {
 
     /** Whether this promise offers writes that {@code cut} drops. */
     boolean outdates(Vote vote, ViewRecord cut) {
-        List<Rules.Candidate> alone = List.of(vote.asCandidate());
-        Rules.Cut offered = context.rules.furthestCut(previous, alone);
-        long copied = context.rules.countsCopies() ? vote.promise().progress().applied() : Order.NONE;
-        long furthest = offered == null ? copied : offered.order();
-        return context.rules.coverAll(previous, alone) || !cut.trim().reaches(Trim.upTo(furthest, cut.trim().ranks()));
+        Candidate candidate = vote.asCandidate();
+        RestartReports alone = new RestartReports(previous, List.of(candidate));
+        Cut offered = alone.furthestCut();
+        long furthest = offered == null ? candidate.copied() : offered.order();
+        return alone.coverAll() || !cut.trim().reaches(Trim.upTo(furthest, cut.trim().ranks()));
     }
 
     /** Whether the members that are expected to answer are a majority of the voters. */
@@ -191,15 +191,18 @@ public final class ViewChoice {
         if (members.size() < minView(voterIds, members, settings)) {
             return null;
         }
-        List<Trim> reports = survivors.stream().map(vote -> vote.promise().report().last()).toList();
-        List<Trim> rows = new ArrayList<>();
-        for (Vote vote : survivors) {
-            rows.add(active.tableRows().get(previous.rankOf(vote.from())));
-        }
         ViewRecord value = new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
-                voters(previous.voters(), voterIds, members), ViewRecord.Origin.SURVIVORS, context.self,
-                context.rules.trim(reports, rows), roster, settings);
+                voters(previous.voters(), voterIds, members), ViewRecord.Origin.SURVIVORS, context.self, trimOf(survivors), roster, settings);
         return new Proposal(value, joiners);
+    }
+
+    /**
+     * The view ends at the least that all survivors have appended of each sender. Every member appended each delivered slot before it
+     * froze its report, so the minimum covers it. Every survivor also has everything up to the minimum, so nothing needs to be sent.
+     * The rows of the shared table would not do, because they can be stale.
+     */
+    private Trim trimOf(List<Vote> survivors) {
+        return Trim.min(survivors.stream().map(vote -> vote.promise().report().last()).toList());
     }
 
     /** The fewest members that a view needs if it gives the disks of {@code admitted} a vote. */
@@ -265,22 +268,23 @@ public final class ViewChoice {
         if (patient && awaitsPromise) {
             return null;
         }
-        List<Rules.Candidate> candidates = votes.stream().map(Vote::asCandidate).toList();
+        RestartReports reports = new RestartReports(previous, votes.stream().map(Vote::asCandidate).toList());
         boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
-        if (context.rules.coverAll(previous, candidates)) {
-            boolean sure = context.rules.oneMayBeShort(previous, candidates) || graceIsOver || allReported(votes);
-            boolean waits = !sure || awaitsOwnProgress(votes) || dropsAppliedWrites(candidates, allReported(votes));
-            return waits ? null : restartWhole(candidates, around);
+        if (reports.coverAll()) {
+            boolean sure = reports.coverAllWithoutAnyOne() || graceIsOver || allReported(votes);
+            boolean waits = !sure || awaitsOwnProgress(votes) || dropsAppliedWrites(reports, allReported(votes));
+            return waits ? null : restartWhole(reports, around);
         }
-        boolean mayForget = context.rules.mayForgetTail(allReported(votes) && !awaitsPromise, graceIsOver);
-        Rules.Cut cut = mayForget ? context.rules.furthestCut(previous, candidates) : null;
+        // A disk that has not reported may have the lost writes, so all are awaited for as long as the grace period allows.
+        boolean mayForget = allReported(votes) && !awaitsPromise || graceIsOver;
+        Cut cut = mayForget ? reports.furthestCut() : null;
         return cut == null ? null : restartFrom(cut.source(), ViewRecord.Origin.RESTART_CUT,
                 Trim.upTo(cut.order(), previous.members().size()), !cut.fromCopy(), around);
     }
 
-    /** Whether this process is a voter outside the view, and has not yet promised and so said what it has applied. */
+    /** Whether this process is a voter outside the view whose promise is missing. That promise may prove a disk outdated. */
     private boolean awaitsOwnProgress(List<Vote> votes) {
-        return context.rules.awaitsOwnProgress() && previous.memberOf(context.self) == null && context.rules.mayVote(previous, context.self)
+        return previous.memberOf(context.self) == null && previous.mayVote(context.self)
                 && votes.stream().noneMatch(vote -> vote.from().equals(context.self));
     }
 
@@ -288,11 +292,11 @@ public final class ViewChoice {
      * Whether a voter has applied writes that the disks lack; warns once if so. A missing member may have them. Once all members have
      * reported, only a voter outside the view holds up the restart, because the members can go on without it if it is stopped.
      */
-    private boolean dropsAppliedWrites(List<Rules.Candidate> candidates, boolean allReported) {
-        Trim end = context.rules.furthest(previous, candidates);
-        MemberId ahead = candidates.stream().filter(candidate -> context.rules.hasAppliedBeyond(candidate, end))
+    private boolean dropsAppliedWrites(RestartReports reports, boolean allReported) {
+        Trim end = reports.furthest();
+        MemberId ahead = reports.candidates().stream().filter(candidate -> candidate.hasAppliedBeyond(end))
                 .filter(candidate -> !allReported || previous.memberOf(candidate.member()) == null)
-                .max(Comparator.comparingLong(candidate -> candidate.progress().applied())).map(Rules.Candidate::member).orElse(null);
+                .max(Comparator.comparingLong(candidate -> candidate.progress().applied())).map(Candidate::member).orElse(null);
         if (ahead != null && !hasWarned) {
             hasWarned = true;
             String remedy = allReported ? "To keep them, recover from that server (docs/recovery.md). To give them up, stop it"
@@ -304,10 +308,11 @@ public final class ViewChoice {
         return ahead != null;
     }
 
-    private Proposal restartWhole(List<Rules.Candidate> candidates, List<MemberId> around) {
-        Trim end = context.rules.furthest(previous, candidates);
-        Rules.Candidate source = context.rules.nearestSource(previous, candidates, end);
-        boolean holdsAll = source.report().last().equals(end) || !context.rules.mendsSource();
+    private Proposal restartWhole(RestartReports reports, List<MemberId> around) {
+        Trim end = reports.furthest();
+        Candidate source = reports.nearestSource(end);
+        // The source must fetch what it lacks before anything is proposed, or those slots would count as empty.
+        boolean holdsAll = source.report().last().equals(end);
         return restartFrom(source.member(), ViewRecord.Origin.RESTART, end, holdsAll, around);
     }
 

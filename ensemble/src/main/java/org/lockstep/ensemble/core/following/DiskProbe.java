@@ -41,9 +41,9 @@ final class DiskProbe {
         return context.now - answeredAt < context.options.failureTimeoutNanos();
     }
 
-    /** Whether the disk has completed an fsync, however slowly, and the next one is not overdue. */
+    /** Whether the disk has completed an fsync, and the next one is not overdue. A slow member is better than no view. */
     boolean works() {
-        return answers() || context.now < worksUntil && context.rules.slowSpareAsksToJoin();
+        return answers() || context.now < worksUntil;
     }
 
     /** Everything asked for up to the flush {@code done} is on the medium. */

@@ -71,9 +71,9 @@ final class Follower {
         fedAt = context.now;
     }
 
-    /** Whether everything that came in this stream was applied. */
+    /** Whether this stream was applied whole. If not, a fence would make this process forward the skipped writes again. */
     boolean hasNoGap() {
-        return !skipped || context.rules.trustsFenceAfterGap();
+        return !skipped;
     }
 
     /** Who is followed, or {@link Peers#NOBODY}. */

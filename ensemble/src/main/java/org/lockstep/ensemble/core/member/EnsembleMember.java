@@ -16,7 +16,6 @@ import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.Rules;
 import org.lockstep.ensemble.core.election.Acceptor;
 import org.lockstep.ensemble.core.election.DiskState;
 import org.lockstep.ensemble.core.election.Election;
@@ -47,17 +46,13 @@ public final class EnsembleMember {
     private boolean firstViewHeld;
 
     public EnsembleMember(MemberId self, EnsembleOptions options, Recovered found) {
-        this(self, options, found, new Rules());
-    }
-
-    EnsembleMember(MemberId self, EnsembleOptions options, Recovered found, Rules rules) {
-        context = new Context(self, options, rules);
+        context = new Context(self, options);
         DiskState disk = new DiskState(self, found);
         election = new Election(context, new Acceptor(context, disk, found.acceptor(), found.decided(), this::followed));
         joining = new Joining(context, disk, this::followed);
         news = new News(context);
         diskWatch = new DiskWatch(context);
-        own = new OwnSlots(options, rules);
+        own = new OwnSlots(options);
         lifecycle = new Lifecycle(context, disk, election, own, found);
     }
 
@@ -169,7 +164,7 @@ public final class EnsembleMember {
      * Whether this process certainly is in the newest view at the time {@code nowNanos} of {@link #tick}'s clock: it may read.
      */
     public boolean mayRead(long nowNanos) {
-        return lifecycle.active() != null && context.rules.mayRead(context.leases, nowNanos);
+        return lifecycle.active() != null && context.leases.mayRead(nowNanos);
     }
 
     /** Whether a slot given now would go out at once: else the driver gathers a larger batch meanwhile. */
@@ -279,7 +274,8 @@ public final class EnsembleMember {
             return;
         }
         if (from.serverId() != context.self.serverId()) {
-            if (context.peers.of(from.serverId()) == null && !(context.rules.hearsGuests() && context.peers.addGuest(from.serverId()))) {
+            // An unlisted server is heard too, because it may be a removed member that still believes in an old view.
+            if (context.peers.of(from.serverId()) == null && !context.peers.addGuest(from.serverId())) {
                 return;
             }
             context.peers.heard(from, context.now);
@@ -603,9 +599,6 @@ public final class EnsembleMember {
 
     /** The process {@code member} has probably exited: it is suspected at once, but its lease is waited out. */
     public void processGone(MemberId member) {
-        if (context.rules.disconnectEndsLease()) {
-            context.leases.revoke(member);
-        }
         lifecycle.processGone(member);
     }
 

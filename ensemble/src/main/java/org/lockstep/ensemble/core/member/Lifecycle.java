@@ -302,7 +302,8 @@ final class Lifecycle {
     }
 
     private void install(ViewRecord view, MemberId as, Effect.Base base, String cause) {
-        long recordNumber = context.out.install(view, as, base, context.rules.installCut(view));
+        // The log is cut at the trim, because no slot above it will ever be delivered.
+        long recordNumber = context.out.install(view, as, base, view.trim());
         role.become(new Role.Installing(recordNumber, role.get()), cause, view);
     }
 
@@ -335,7 +336,7 @@ final class Lifecycle {
      * would pass for whole: so this disk vouches for no more than one that has lost its power.
      */
     private Kept keptOfPast() {
-        return context.rules.fsyncPolicy(decided, context.options.policy()).isLazy() ? Kept.STABLE : Kept.FLUSHED;
+        return ViewRecord.policyOf(decided, context.options.policy()).isLazy() ? Kept.STABLE : Kept.FLUSHED;
     }
 
     /** Everything asked for up to the flush {@code token} is on the medium. */
@@ -364,7 +365,7 @@ final class Lifecycle {
             outside = null;
             liveSince = context.now;
         } else {
-            active.end(context.rules.installCut(decided), decided.trim());
+            active.end(decided.trim());
         }
         context.electorate.lives(true);
         context.followElectorate();

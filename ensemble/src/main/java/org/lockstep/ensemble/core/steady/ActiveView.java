@@ -1,6 +1,5 @@
 package org.lockstep.ensemble.core.steady;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -58,8 +57,9 @@ public final class ActiveView {
         this.feeder = feeder;
         me = record.rankOf(context.self);
         ranks = record.members().size();
-        policy = context.rules.fsyncPolicy(record, context.options.policy());
-        table = new SharedTable(ranks, policy.isLazy() ? 0 : context.rules.flushesNeeded(ranks, record.majority()));
+        policy = ViewRecord.policyOf(record, context.options.policy());
+        // A majority of the voters must fsync a slot, so that any other majority finds it after a full-cluster restart.
+        table = new SharedTable(ranks, policy.isLazy() ? 0 : Math.min(ranks, record.majority()));
         sequencer = new Sequencer(ranks);
         row = new OwnRow(ranks, me);
         linked = new boolean[ranks];
@@ -153,9 +153,6 @@ public final class ActiveView {
         own.sent(slot);
         lastDataIndex = index;
         claim = index;
-        if (context.rules.countsOwnSlotAtOnce()) {
-            table.raiseSecured(me, me, index);
-        }
     }
 
     private boolean awaitsLog() {
@@ -186,7 +183,7 @@ public final class ActiveView {
         Slot slot = data.slot();
         boolean isNext = data.previousIndex() == sequencer.received(rank)
                 && slot.position().index() > sequencer.received(rank);
-        if (!isNext || !context.rules.receives(wedged)) {
+        if (!isNext || wedged) {
             return;
         }
         sequencer.add(slot);
@@ -201,12 +198,17 @@ public final class ActiveView {
         progress();
     }
 
+    /** A claim counts only once all data before it is here. Otherwise a slot in flight would be skipped here and delivered elsewhere. */
     private void takeClaim(int rank) {
-        if (context.rules.claimCounts(sequencer.received(rank), table.lastDataIndex(rank))) {
+        if (sequencer.received(rank) >= table.lastDataIndex(rank)) {
             sequencer.raiseClaim(rank, table.claim(rank));
         }
     }
 
+    /**
+     * The log has this slot. An own slot also counts only from now on, because any member can be the only survivor. After the wedge
+     * nothing more counts, because a slot beyond this member's report must never become stable.
+     */
     public void onSecured(int rank, long index) {
         securedHere[rank] = Math.max(securedHere[rank], index);
         if (timedRank < 0 && !policy.isLazy()) {
@@ -214,7 +216,7 @@ public final class ActiveView {
             timedIndex = index;
             fsyncRequestedAt = context.diskPace.now();
         }
-        if (context.rules.receives(wedged)) {
+        if (!wedged) {
             table.raiseSecured(me, rank, index);
             if (policy.isLazy()) {
                 table.raiseFlushed(me, rank, index);
@@ -287,12 +289,11 @@ public final class ActiveView {
 
     /** The place up to which no member's medium lacks anything, as far as it is known here. */
     public Position flushedByAll() {
-        return Position.of(record.viewId(), context.rules.flushedEverywhere(table.flushedMarks()));
+        return Position.of(record.viewId(), table.flushedByAll());
     }
 
     private void noteFlushedEverywhere() {
-        long least = policy.isLazy()
-                ? context.rules.flushedEverywhere(table.flushedMarks()) : sequencer.delivered();
+        long least = policy.isLazy() ? table.flushedByAll() : sequencer.delivered();
         if (least > flushedEverywhere) {
             flushedEverywhere = least;
             feeder.flushedEverywhere(least);
@@ -383,25 +384,15 @@ public final class ActiveView {
         return Trim.of(securedHere);
     }
 
-    /** What the shared table shows of each member: stale by nature. */
-    public List<Trim> tableRows() {
-        List<Trim> rows = new ArrayList<>();
-        for (int m = 0; m < ranks; m++) {
-            rows.add(Trim.of(table.securedRow(m)));
-        }
-        return rows;
-    }
-
     /** The view is over: delivers the rest of its final sequence; own slots that it left out wait for the next. */
-    public void end(Trim cut, Trim trim) {
-        List<Slot> mine = sequencer.pending(me);
-        sequencer.deliverRest(cut, deliver);
-        own.endView(context.rules.resend(mine, trim));
+    public void end(Trim trim) {
+        sequencer.deliverRest(trim, deliver);
+        own.endView(sequencer.pending(me));
     }
 
-    /** This member is not in the next view. Returns what it has submitted and not delivered, in order. */
+    /** This member is not in the next view. Returns its undelivered writes in order, sent ones too: the trim may cut them. */
     public List<byte[]> leave() {
-        return own.leave(context.rules.forwardsSentSlots() ? sequencer.pending(me) : List.of());
+        return own.leave(sequencer.pending(me));
     }
 
     /** The position of the last slot delivered here, or the beginning of the view. */

@@ -65,10 +65,9 @@ public final class Feeder {
     /** A view has begun at this member; {@code follows} the one it lived in before. */
     public void viewBegan(ActiveView view, boolean follows) {
         record = view.record();
-        if (context.rules.dropsForwardsOfMembers()) {
-            followers.values().removeIf(follow -> record.rankOf(follow.follower) >= 0);
-            record.members().forEach(handover::drop);
-        }
+        // A joiner submits again what it has forwarded and the base lacks, so its forwards must not be ordered here.
+        followers.values().removeIf(follow -> record.rankOf(follow.follower) >= 0);
+        record.members().forEach(handover::drop);
         if (follows && !followers.isEmpty()) {
             recent.add(view.record());
         } else {

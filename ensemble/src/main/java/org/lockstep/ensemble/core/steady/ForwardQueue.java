@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Slot;
-import org.lockstep.ensemble.core.context.Rules;
 
 /**
  * What observers write through this member: what waits for a slot, and which own slots carry it. A stream that is closed here
@@ -17,7 +16,6 @@ final class ForwardQueue {
     /** Observer processes whose closed streams are remembered; older ones are long dead. */
     private static final int CLOSED_MAX = 256;
 
-    private final Rules rules;
     private final ArrayDeque<Item> waiting = new ArrayDeque<>();
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
     private final Map<MemberId, Long> lastIndexes = new LinkedHashMap<>();
@@ -31,10 +29,6 @@ final class ForwardQueue {
     private record Item(byte[] payload, MemberId observer, long stream) {}
 
     private record Sent(long index, Item item) {}
-
-    ForwardQueue(Rules rules) {
-        this.rules = rules;
-    }
 
     boolean isEmpty() {
         return waiting.isEmpty();
@@ -68,8 +62,9 @@ final class ForwardQueue {
         return true;
     }
 
+    /** The sender of a closed stream is told that its waiting writes will never be ordered, in this view or a later one. */
     private boolean isClosed(MemberId observer, long stream) {
-        return !rules.keepsClosed() && stream < closedBelow.getOrDefault(observer, 0L);
+        return stream < closedBelow.getOrDefault(observer, 0L);
     }
 
     /** Whether the own slot {@code index}, which is not delivered yet, carries a forward. */

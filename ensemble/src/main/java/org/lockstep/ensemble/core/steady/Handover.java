@@ -124,9 +124,7 @@ final class Handover {
         }
         for (int k = 0; k < claim.lastIndexes.length; k++) {
             long last = claim.lastIndexes[k];
-            if (last == NOT_KNOWN && !context.rules.awaitsClosing()) {
-                continue;
-            }
+            // A member that has not closed the earlier streams could still order a write twice, or after a later one.
             if (last == NOT_KNOWN || new Position(view.record().viewId(), last, last < 0 ? 0 : k).compareTo(fedUpTo) > 0) {
                 return false;
             }

@@ -6,7 +6,6 @@ import java.util.List;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Slot;
-import org.lockstep.ensemble.core.context.Rules;
 
 /**
  * This member's own slots: what waits for a slot, and what was sent and is not applied everywhere yet. The window bounds the
@@ -18,14 +17,13 @@ import org.lockstep.ensemble.core.context.Rules;
 public final class OwnSlots {
     private final EnsembleOptions options;
     private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
-    private final ForwardQueue forwards;
+    private final ForwardQueue forwards = new ForwardQueue();
     private final ArrayDeque<Slot> sent = new ArrayDeque<>();
     private long sentBytes;
     private boolean forwardsTurn;
 
-    public OwnSlots(EnsembleOptions options, Rules rules) {
+    public OwnSlots(EnsembleOptions options) {
         this.options = options;
-        forwards = new ForwardQueue(rules);
     }
 
     ForwardQueue forwards() {

@@ -105,8 +105,17 @@ public final class SharedTable {
     }
 
     long appliedByAll() {
+        return least(applied);
+    }
+
+    /** A barrier is complete only when every member has fsynced it, because any one of them may be the source of a restart. */
+    long flushedByAll() {
+        return least(flushedMarks);
+    }
+
+    private static long least(long[] orders) {
         long least = Long.MAX_VALUE;
-        for (long order : applied) {
+        for (long order : orders) {
             least = Math.min(least, order);
         }
         return least;

@@ -15,6 +15,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Trim;
@@ -22,7 +23,8 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.ViewRecord.Origin;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.Rules;
+import org.lockstep.ensemble.core.election.RestartReports.Candidate;
+import org.lockstep.ensemble.core.election.RestartReports.Cut;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -38,22 +40,22 @@ class AcceptorTest {
             new ViewRecord(2, ENSEMBLE, List.of(MEMBER, server(3)), VOTERS, Origin.SURVIVORS, MEMBER, Trim.nothing(3));
     private static final long FIRST_CUT = Order.of(7, 1);
 
-    private final Context context = new Context(
-            STANDBY, EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.WRITE_BARRIER, ENSEMBLE), new Rules());
+    private final Context context =
+            new Context(STANDBY, EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.WRITE_BARRIER, ENSEMBLE));
     private final DiskState disk = new DiskState(STANDBY, Recovered.BLANK);
 
     @Test
     void aCutThatWasStagedCanBeChosenAgain() {
         disk.staged(cutView(3));
 
-        assertEquals(new Rules.Cut(STANDBY, FIRST_CUT, true), cutWithStandbyAt(FIRST_CUT));
+        assertEquals(new Cut(STANDBY, FIRST_CUT, true), cutWithStandbyAt(FIRST_CUT));
     }
 
     @Test
     void aStandbyThatRestartedBelowTheStagedCutStillOffersIt() {
         disk.staged(cutView(3));
 
-        assertEquals(new Rules.Cut(STANDBY, FIRST_CUT, true), cutWithStandbyAt(Order.of(7, 0)));
+        assertEquals(new Cut(STANDBY, FIRST_CUT, true), cutWithStandbyAt(Order.of(7, 0)));
     }
 
     @Test
@@ -88,16 +90,17 @@ class AcceptorTest {
         assertEquals(accepts ? Message.Accepted.class : Message.Promise.class, answer.getClass());
     }
 
-    private Rules.Cut cutWithStandbyAt(long applied) {
+    private Cut cutWithStandbyAt(long applied) {
         Acceptor acceptor = new Acceptor(context, disk, null, LAST, () -> Position.of(LAST.viewId(), applied));
         acceptor.onPrepare(1, new Message.Prepare(3, new Ballot(2, 1, 1), LAST), null);
         acceptor.onFlushedAll(context.out.flushToken(), null);
         Message.Promise promise = (Message.Promise) ((Effect.Send) context.out.get(context.out.size() - 1)).message();
-        return context.rules.furthestCut(
-                LAST,
-                List.of(
-                        new Rules.Candidate(STANDBY, promise.report(), promise.progress()),
-                        new Rules.Candidate(MEMBER, Report.withoutBase(LAST.viewId()))));
+        return new RestartReports(
+                        LAST,
+                        List.of(
+                                new Candidate(STANDBY, promise.report(), promise.progress()),
+                                new Candidate(MEMBER, Report.withoutBase(LAST.viewId()), Progress.NONE)))
+                .furthestCut();
     }
 
     private static ViewRecord cutView(long viewId) {

@@ -11,14 +11,13 @@ import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.Rules;
 import org.lockstep.ensemble.core.member.Bench;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** The failure timeout is 1000 ms here. */
 class DiskProbeTest {
     private final Context context = new Context(new MemberId(1, new UUID(1, 0), 1),
-            EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.DURABLE, new UUID(9, 9)), new Rules());
+            EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.DURABLE, new UUID(9, 9)));
     private final DiskProbe probe = new DiskProbe(context);
 
     private void at(long millis) {

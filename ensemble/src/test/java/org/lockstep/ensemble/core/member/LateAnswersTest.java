@@ -16,7 +16,6 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.Rules;
 import org.lockstep.ensemble.core.election.ViewChoice;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -36,7 +35,7 @@ class LateAnswersTest {
     @Test
     void ofTwoAcceptedValuesThatOfTheHigherBallotIsProposedAgain() {
         MemberId self = new MemberId(3, new UUID(3, 0), 1);
-        Context context = new Context(self, EnsembleOptions.of(Bench.ids(3), FsyncPolicy.DURABLE, new UUID(9, 9)), new Rules());
+        Context context = new Context(self, EnsembleOptions.of(Bench.ids(3), FsyncPolicy.DURABLE, new UUID(9, 9)));
         ViewRecord older = view(2, 3);
         ViewRecord newer = view(2, 2);
         Ballot ballot = new Ballot(7, 3, 1);

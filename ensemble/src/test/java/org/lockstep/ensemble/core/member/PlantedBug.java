@@ -1,79 +1,133 @@
 package org.lockstep.ensemble.core.member;
 
-/** Errors that the simulator must find; each replaces one decision of {@code Rules}, or one of the simulated server's. */
+import java.nio.file.Path;
+import java.util.List;
+import org.lockstep.ensemble.sim.SourceEdit;
+
+/**
+ * Bugs that the simulator must find. A bug in the core is a list of edits to its source, which {@code PlantedCore} compiles. A bug
+ * without edits is in the simulated server.
+ */
 public enum PlantedBug {
     NONE,
-    TRIM_AT_FIRST_HOLE,
-    SECURES_AFTER_REPORT,
-    TRIM_FROM_ROWS,
-    CLAIM_BEFORE_DATA,
-    ACCEPTED_IGNORED,
-    PROMISE_NOT_STORED,
-    ACCEPT_NOT_STORED,
-    WIPED_DISK_VOTES,
-    DECIDES_BEFORE_JOINER_READY,
+    TRIM_AT_FIRST_HOLE(
+            edit("election/ViewChoice", "return Trim.min(", "Trim all = Trim.min("),
+            edit("election/ViewChoice", ".last()).toList());", """
+            .last()).toList());
+            long hole = IntStream.range(0, all.ranks()).mapToLong(k -> (all.lastIndex(k) + 1) * all.ranks() + k).min().orElseThrow();
+            return Trim.of(IntStream.range(0, all.ranks()).mapToLong(k -> Math.floorDiv(hole - 1 - k, all.ranks())).toArray());""")),
+    SECURES_AFTER_REPORT(
+            edit("steady/ActiveView", "!isNext || wedged", "!isNext"),
+            edit("steady/ActiveView", "if (!wedged) {", "if (true) {")),
+    TRIM_FROM_ROWS(
+            edit("election/ViewChoice", "vote.promise().report().last()", """
+            Trim.of(IntStream.range(0, previous.members().size())
+            .mapToLong(k -> active.table().secured(previous.rankOf(vote.from()), k)).toArray())""")),
+    CLAIM_BEFORE_DATA(edit("steady/ActiveView", "sequencer.received(rank) >= table.lastDataIndex(rank)", "true")),
+    ACCEPTED_IGNORED(
+            edit("election/ViewChoice", "if (accepted != null)", "if (false)"),
+            edit("election/Coordinator", "losesWrites || mayBeStuck", "losesWrites")),
+    PROMISE_NOT_STORED(edit("election/Acceptor", "store(record.promise(ballot, report));", "record = record.promise(ballot, report);")),
+    ACCEPT_NOT_STORED(edit("election/Acceptor", "store(record.accept(", "record = (record.accept(")),
+    WIPED_DISK_VOTES(
+            edit("ViewRecord", "listsDisk(process.serverId(), process.diskId())",
+                    "voters.stream().anyMatch(voter -> voter.serverId() == process.serverId())")),
+    DECIDES_BEFORE_JOINER_READY(edit("election/Coordinator", "begin(Phase.STAGE);", "begin(Phase.ACCEPT); requestTransfers();")),
     /** Other voters decide on their own that they are the voters. */
-    OLD_VOTERS_NOT_ASKED,
+    OLD_VOTERS_NOT_ASKED(edit("election/Coordinator", "count(previous) >= previous.majority()", "true")),
     /** Messages from servers outside the roster are dropped. */
-    GUESTS_IGNORED,
+    GUESTS_IGNORED(edit("member/EnsembleMember", "!context.peers.addGuest(from.serverId())", "true")),
     /** In the simulated server: it stays at feature level 1, where a voter that has never caught up raises the majority. */
     ABSENT_VOTER_COUNTED,
-    CLONES_ADMITTED,
-    TRANSFERS_DELIVERED_PART,
-    SOURCE_FROM_OUTSIDE,
-    LAZY_PROMISE_WITHOUT_FLUSH,
-    BARRIER_BY_MAJORITY,
-    KEEPS_SLOTS_ABOVE_TRIM,
-    TRIM_MAX_WITHOUT_SHIPPING,
-    RESENDS_OWN_TWICE,
-    COUNTS_OWN_BEFORE_LOG,
-    LONGEST_INSTEAD_OF_INTACT,
-    FORGETS_TAIL_WITHOUT_WAITING,
+    CLONES_ADMITTED(
+            edit("context/Clones", "takesPrecedence(other, process)", "false"),
+            edit("context/Clones", "int originalOf(MemberId process) {",
+                    "int originalOf(MemberId process) { if (true) { return Peers.NOBODY; }")),
+    TRANSFERS_DELIVERED_PART(
+            edit("election/Joining", "request.value().trim()",
+                    "active == null ? request.value().trim() : Trim.upTo(active.sequencer().delivered(), request.value().trim().ranks())")),
+    SOURCE_FROM_OUTSIDE(edit("election/RestartReports", " && report.viewId() == last.viewId() && last.memberOf(voter) != null", "")),
+    LAZY_PROMISE_WITHOUT_FLUSH(edit("election/Acceptor", "if (!hasLastView)", "if (true)")),
+    BARRIER_BY_MAJORITY(
+            edit("steady/SharedTable", "least(flushedMarks)", "Arrays.stream(flushedMarks).sorted().toArray()[(ranks - 1) / 2]")),
+    KEEPS_SLOTS_ABOVE_TRIM(
+            edit("member/Lifecycle", "base, view.trim())", "base, Trim.upTo(Long.MAX_VALUE, view.trim().ranks()))"),
+            edit("steady/ActiveView", "sequencer.deliverRest(trim, deliver);", """
+            List<Slot> cut = sequencer.pending(me).stream().filter(slot -> !trim.covers(slot.position().index(), me)).toList();
+            sequencer.deliverRest(Trim.upTo(Long.MAX_VALUE, ranks), deliver);"""),
+            edit("steady/ActiveView", "own.endView(sequencer.pending(me))", "own.endView(cut)")),
+    TRIM_MAX_WITHOUT_SHIPPING(edit("election/ViewChoice", "Trim.min(", "Trim.max(")),
+    RESENDS_OWN_TWICE(
+            edit("steady/ActiveView", "sequencer.deliverRest(", "List<Slot> all = sequencer.pending(me); sequencer.deliverRest("),
+            edit("steady/ActiveView", "own.endView(sequencer.pending(me))", "own.endView(all)")),
+    COUNTS_OWN_BEFORE_LOG(edit("steady/ActiveView", "claim = index;", "claim = index; table.raiseSecured(me, me, index);")),
+    LONGEST_INSTEAD_OF_INTACT(edit("election/RestartReports", "source.report().kept() == Kept.ALL", "true")),
+    FORGETS_TAIL_WITHOUT_WAITING(edit("election/ViewChoice", "allReported(votes) && !awaitsPromise || graceIsOver", "true")),
     /** In a restart of all the first disk that has a base is taken for the truth. */
-    FIRST_DISK_BELIEVED,
-    /** The source of a restart is proposed before it has got what it lacks: the holes end as empty slots. */
-    HOLES_TAKEN_FOR_EMPTY,
+    FIRST_DISK_BELIEVED(
+            edit("election/RestartReports", "Trim furthest() {",
+                    "Trim furthest() { if (true) { return sources().get(0).report().last(); }")),
+    /** The source of a restart does not fetch what it lacks. The first disk is the source, because the best one rarely lacks any. */
+    HOLES_TAKEN_FOR_EMPTY(
+            edit("election/ViewChoice", "source.report().last().equals(end)", "true"),
+            edit("election/Mending", "|| covers(value.trim())", "|| true"),
+            edit("election/RestartReports", ".min(nearest)", ".findFirst()")),
     /** Flushes are counted against the members of the view, not against the configured voters. */
-    FLUSHES_BY_MAJORITY_OF_VIEW,
+    FLUSHES_BY_MAJORITY_OF_VIEW(edit("steady/ActiveView", "record.majority()", "ranks / 2 + 1")),
     /** In the simulated disk: damage in the midst of the log is taken for its end. */
     DAMAGE_TAKEN_FOR_END,
-    FORWARDS_BEFORE_CLOSED,
-    CLOSED_FORWARDS_KEPT,
-    READS_WITHOUT_LEASE,
-    LEASES_NOT_AWAITED,
-    DISCONNECT_ENDS_LEASE,
+    FORWARDS_BEFORE_CLOSED(edit("steady/Handover", "last == NOT_KNOWN ||", "last != NOT_KNOWN &&")),
+    CLOSED_FORWARDS_KEPT(edit("steady/ForwardQueue", "stream < closedBelow.getOrDefault(observer, 0L)", "false")),
+    READS_WITHOUT_LEASE(edit("context/Leases", "others.length == 0 ||", "true ||")),
+    LEASES_NOT_AWAITED(edit("election/Acceptor", "context.leases.bind(record.previous(), accept.value())", "false")),
+    DISCONNECT_ENDS_LEASE(
+            addRevoke(),
+            edit("member/Lifecycle", "causes.exited(process);", "context.leases.revoke(process.serverId()); causes.exited(process);")),
     /** A voter derives the duration of a lease from its own failure timeout. */
-    LEASE_BY_OWN_TIMEOUT,
+    LEASE_BY_OWN_TIMEOUT(edit("context/Leases", ": lease.nanos();", ": context.options.failureTimeoutNanos() * 8 / 10;")),
     /** A member uses the fsync policy of its configuration instead of the view's. */
-    OWN_FSYNC_POLICY,
+    OWN_FSYNC_POLICY(
+            edit("steady/ActiveView", "policyOf(record,", "policyOf(null,"),
+            edit("election/Acceptor", "policyOf(record.previous(),", "policyOf(null,"),
+            edit("member/Lifecycle", "policyOf(decided,", "policyOf(null,")),
     /** A demoted member's lease is not waited for. */
-    DEMOTION_ENDS_LEASE,
+    DEMOTION_ENDS_LEASE(
+            addRevoke(),
+            edit("election/LagWatch", "context.out.note(\"is moving",
+                    "context.leases.revoke(view.serverId(rank)); context.out.note(\"is moving")),
     /** A member that becomes standby forwards only what it has not sent yet. */
-    STANDBY_FORGETS_SENT_SLOTS,
+    STANDBY_FORGETS_SENT_SLOTS(edit("steady/ActiveView", "own.leave(sequencer.pending(me))", "own.leave(List.of())")),
     /** The members go on ordering what a joiner has forwarded. */
-    JOINERS_FORWARDS_KEPT,
+    JOINERS_FORWARDS_KEPT(
+            edit("steady/Feeder", "record.rankOf(follow.follower) >= 0", "false"),
+            edit("steady/Feeder", "record.members().forEach(handover::drop);", "")),
     /** A follower that has skipped a feed forwards its writes again. */
-    FENCE_AFTER_GAP,
+    FENCE_AFTER_GAP(edit("following/Follower", "return !skipped;", "return true;")),
     /** A restart cuts the log at a member's fsynced mark, although a standby has applied more. */
-    CUT_IGNORES_STANDBY,
+    CUT_IGNORES_STANDBY(edit("election/RestartReports", "return progress.applied();", "return Order.NONE;")),
     /** A cut is accepted although its source has followed a returning member past it. */
-    SOURCE_PASSES_CUT,
+    SOURCE_PASSES_CUT(
+            edit("election/Acceptor", "accept.value().origin() == ViewRecord.Origin.RESTART_CUT", "false"),
+            edit("election/Coordinator", "serverId != value.source().serverId()", "false")),
     /** A cut goes ahead although a member has returned with the writes that it drops. */
-    CUT_IGNORES_RETURN,
+    CUT_IGNORES_RETURN(edit("election/Coordinator", "choice.outdates(vote, value)", "false")),
     /** A member is demoted for a pause although the others pause just as much. */
-    DEMOTIONS_ALWAYS_GAIN,
+    DEMOTIONS_ALWAYS_GAIN(
+            edit("context/LagMeter", "long hiccup = hiccupWithout(serverId, view);", "if (true) { return shortest; } long hiccup = 0;")),
     /** A member is demoted after a short pause, however long a view change takes. */
-    VIEW_CHANGES_ARE_FREE,
+    VIEW_CHANGES_ARE_FREE(edit("context/DiskPace", "WAITS_PER_VIEW_CHANGE * usualNanos()", "0")),
     /** A coordinator gives up after a fixed time, even on a server that the view needs. */
-    FIXED_DEADLINES,
+    FIXED_DEADLINES(
+            edit("election/Coordinator", "!context.peers.hearsMajority(context.now)", "true"),
+            edit("election/Deadlines", "if (!hasOwnPromise)", "if (false)")),
     /** A standby with a slow disk never asks to join. */
-    SLOW_SPARE_REFUSED,
+    SLOW_SPARE_REFUSED(edit("following/DiskProbe", "context.now < worksUntil", "false")),
     /** A standby counts as a spare until its request to join expires, however far behind it has fallen. */
-    LAGGING_SPARE_COUNTED,
+    LAGGING_SPARE_COUNTED(edit("context/JoinHorizon", "applied.compareTo(horizon) >= 0", "true")),
     /** A restart believes an outdated disk, although a standby has applied more. */
-    OUTDATED_DISK_BELIEVED,
+    OUTDATED_DISK_BELIEVED(edit("election/ViewChoice", "candidate.hasAppliedBeyond(end)", "false")),
     /** A standby that coordinates a restart chooses before its own promise is stored. */
-    OWN_PROGRESS_NOT_AWAITED,
+    OWN_PROGRESS_NOT_AWAITED(edit("election/ViewChoice", "|| awaitsOwnProgress(votes)", "")),
     /** In the simulated server: a read does not wait for what is secured and not applied. */
     READS_DO_NOT_WAIT,
     /** In the simulated disk. */
@@ -83,5 +137,25 @@ public enum PlantedBug {
     /** In the simulated disk: staging for one value forgets what was staged for another. */
     STAGING_REPLACES,
     /** In the simulated disk: what another disk lacks is sent from where the log begins, be it behind a gap. */
-    GAPS_PASSED_OVER
+    GAPS_PASSED_OVER;
+
+    private final List<SourceEdit> edits;
+
+    PlantedBug(SourceEdit... edits) {
+        this.edits = List.of(edits);
+    }
+
+    public List<SourceEdit> edits() {
+        return edits;
+    }
+
+    /** The path is relative to any module's directory. */
+    private static SourceEdit edit(String className, String original, String faulty) {
+        return new SourceEdit(Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core", className + ".java"), original, faulty);
+    }
+
+    private static SourceEdit addRevoke() {
+        return edit("context/Leases", "private void forget() {",
+                "public void revoke(int id) { if (of(id) != null) { of(id).boundUntil = NEVER; } } private void forget() {");
+    }
 }

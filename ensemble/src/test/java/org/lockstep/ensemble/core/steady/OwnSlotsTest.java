@@ -13,14 +13,13 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
-import org.lockstep.ensemble.core.context.Rules;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** The window of own slots, and the turns that own clients and observers take. */
 class OwnSlotsTest {
     private static final MemberId OBSERVER = new MemberId(9, new UUID(9, 0), 1);
     private final EnsembleOptions options = EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.DURABLE, new UUID(1, 1));
-    private final OwnSlots own = new OwnSlots(options, new Rules());
+    private final OwnSlots own = new OwnSlots(options);
     private final List<Integer> sent = new ArrayList<>();
     private final List<Slot> slots = new ArrayList<>();
 

@@ -1,4 +1,4 @@
-package org.lockstep.replica.sim;
+package org.lockstep.ensemble.sim;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,7 +46,8 @@ public record SourceEdit(Path file, String original, String replacement) {
         return classes;
     }
 
-    private String applyTo(String source) {
+    /** @throws IllegalStateException if the file does not contain the original text exactly once */
+    String applyTo(String source) {
         int at = source.indexOf(original);
         if (at < 0 || source.indexOf(original, at + 1) >= 0) {
             throw new IllegalStateException(file + " must contain this text exactly once: " + original);

@@ -1,0 +1,123 @@
+package org.lockstep.ensemble.core.election;
+
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Kept;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Progress;
+import org.lockstep.ensemble.core.Report;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+
+/** What the voters' disks hold of the view {@code last}, none of whose members is running, and where it can end. */
+@NullMarked
+record RestartReports(ViewRecord last, List<Candidate> candidates) {
+    /** A voter and what it has reported. */
+    record Candidate(MemberId member, Report report, Progress progress) {
+        /** How far its copy of the log reaches. A standby acknowledges what it applies, so a cut must keep that. */
+        long copied() {
+            return progress.applied();
+        }
+
+        /**
+         * Whether it has applied a slot beyond {@code end}, which proves that a disk is outdated. A voter with a former
+         * mark proves nothing, because it may report a staged cut, which can lie at an empty slot.
+         */
+        boolean hasAppliedBeyond(Trim end) {
+            return progress.applied() != Order.NONE
+                    && progress.formerMark().isEmpty()
+                    && !end.covers(progress.applied());
+        }
+    }
+
+    /**
+     * The last position that a restart keeps, and the server that has the log up to it.
+     *
+     * @param fromCopy whether the source has it in the copy that it keeps outside the view
+     */
+    record Cut(MemberId source, long order, boolean fromCopy) {}
+
+    /** Only a member's own, undamaged log of {@code last} shows what was appended in that view. */
+    static boolean isSource(ViewRecord last, MemberId voter, Report report) {
+        return report.holdsBase() && report.viewId() == last.viewId() && last.memberOf(voter) != null;
+    }
+
+    private List<Candidate> sources() {
+        return candidates.stream()
+                .filter(voter -> isSource(last, voter.member(), voter.report()))
+                .toList();
+    }
+
+    /**
+     * Whether these disks together hold every slot that any member can have delivered. One disk that has lost nothing
+     * is enough, because every member appended every delivered slot. Otherwise each such slot was fsynced by as many
+     * members as make a majority of the voters, so it is here if fewer disks than that are missing.
+     */
+    boolean coverAll() {
+        List<Candidate> sources = sources();
+        long flushed = sources.stream()
+                .filter(source -> source.report().kept() == Kept.FLUSHED)
+                .count();
+        int members = last.members().size();
+        return sources.stream().anyMatch(source -> source.report().kept() == Kept.ALL)
+                || flushed > members - Math.min(members, last.majority());
+    }
+
+    /** A disk can lose the end of its log unnoticed, so a restart waits a while for one report more than it needs. */
+    boolean coverAllWithoutAnyOne() {
+        return candidates.stream().allMatch(doubted -> without(doubted).coverAll());
+    }
+
+    private RestartReports without(Candidate doubted) {
+        return new RestartReports(
+                last, candidates.stream().filter(voter -> voter != doubted).toList());
+    }
+
+    /**
+     * Where the view ends if the disks {@link #coverAll}: at the furthest that any of them has of each sender. No
+     * single disk is trusted, because it may have lied about an fsync, and a damaged record looks like a torn one. More
+     * than was acknowledged may survive, but never less.
+     */
+    Trim furthest() {
+        return Trim.max(sources().stream().map(source -> source.report().last()).toList());
+    }
+
+    /** The disk that lacks least before {@code end}. The others send it the rest. */
+    Candidate nearestSource(Trim end) {
+        Comparator<Candidate> nearest =
+                Comparator.comparing(source -> source.report().last().distanceTo(end));
+        return sources().stream().min(nearest).orElseThrow();
+    }
+
+    /**
+     * Where to cut if a non-durable policy has lost writes: at the furthest fsynced mark of a member, or at what a
+     * voter outside the view has applied if that is further. Both are stable prefixes.
+     *
+     * <p>Every member has fsynced each completed barrier, so a cut is safe if it reaches the mark of one member. Null
+     * if there is no such cut. The {@code durable} policy has no marks, and waits for the other disks.
+     */
+    @Nullable
+    Cut furthestCut() {
+        Cut furthest = sources().stream()
+                .filter(source -> source.report().kept() == Kept.STABLE)
+                .map(source -> new Cut(source.member(), source.report().flushedMark(), false))
+                .max(Comparator.comparing(Cut::order))
+                .orElse(null);
+        for (Candidate candidate : candidates) {
+            long copied = candidate.copied();
+            if (furthest != null ? copied > furthest.order() : copied != Order.NONE && reachesFormerMark(copied)) {
+                furthest = new Cut(candidate.member(), copied, true);
+            }
+        }
+        return furthest;
+    }
+
+    private boolean reachesFormerMark(long order) {
+        return candidates.stream()
+                .flatMapToLong(voter -> voter.progress().formerMark().stream())
+                .anyMatch(mark -> mark <= order);
+    }
+}

@@ -1,0 +1,96 @@
+package org.lockstep.ensemble.sim;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
+import org.lockstep.ensemble.core.member.PlantedBug;
+
+/** A second copy of the core and its simulator, with a bug compiled in. */
+final class PlantedCore extends ClassLoader {
+    /** Code to run in the copy. It is serialized to get there, so it can capture only numbers, strings and enums. */
+    interface Scenario extends Runnable, Serializable {}
+
+    /** A {@link Scenario} that takes a seed. */
+    interface SeededScenario extends LongConsumer, Serializable {}
+
+    private final Map<String, byte[]> edited;
+
+    private PlantedCore(List<SourceEdit> edits) {
+        super(PlantedCore.class.getClassLoader());
+        try {
+            edited = SourceEdit.compile(edits);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static PlantedCore with(PlantedBug bug) {
+        return new PlantedCore(bug.edits());
+    }
+
+    /** Runs {@code scenario} with the bug, and throws whatever it throws. */
+    void run(Scenario scenario) {
+        try {
+            (edited.isEmpty() ? scenario : copy(scenario)).run();
+        } catch (IOException | ClassNotFoundException e) {
+            throw new AssertionError("cannot pass the scenario to the planted core", e);
+        }
+    }
+
+    /** Runs seeds 1 to {@code seeds} with the bug, until one throws. */
+    void search(long seeds, SeededScenario scenario) {
+        run(() -> LongStream.rangeClosed(1, seeds).forEach(scenario));
+    }
+
+    private Runnable copy(Scenario scenario) throws IOException, ClassNotFoundException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
+            out.writeObject(scenario);
+        }
+        try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())) {
+            @Override
+            protected Class<?> resolveClass(ObjectStreamClass type) throws ClassNotFoundException {
+                return Class.forName(type.getName(), false, PlantedCore.this);
+            }
+        }) {
+            return (Runnable) in.readObject();
+        }
+    }
+
+    /** {@link SimulationFailure} is shared, so that the caller can catch it. */
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (!name.startsWith("org.lockstep.ensemble.") || name.equals(SimulationFailure.class.getName())) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> known = findLoadedClass(name);
+            if (known != null) {
+                return known;
+            }
+            byte[] code = edited.containsKey(name) ? edited.get(name) : read(name);
+            return defineClass(name, code, 0, code.length);
+        }
+    }
+
+    private byte[] read(String name) throws ClassNotFoundException {
+        try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+            if (in == null) {
+                throw new ClassNotFoundException(name);
+            }
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+}
