@@ -9,6 +9,7 @@ import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -25,7 +26,7 @@ final class PlantedCore extends ClassLoader {
 
     private final Map<String, byte[]> edited;
 
-    private PlantedCore(List<SourceEdit> edits) {
+    PlantedCore(List<SourceEdit> edits) {
         super(PlantedCore.class.getClassLoader());
         try {
             edited = SourceEdit.compile(edits);
@@ -34,8 +35,13 @@ final class PlantedCore extends ClassLoader {
         }
     }
 
+    /** The core's own {@code Invariants} are turned off, so that the simulator has to find the bug by itself. */
     static PlantedCore with(PlantedBug bug) {
-        return new PlantedCore(bug.edits());
+        List<SourceEdit> edits = new ArrayList<>(bug.edits());
+        if (!edits.isEmpty()) {
+            edits.add(PlantedBug.edit("Invariants", "throw new", "new"));
+        }
+        return new PlantedCore(edits);
     }
 
     /** Runs {@code scenario} with the bug, and throws whatever it throws. */

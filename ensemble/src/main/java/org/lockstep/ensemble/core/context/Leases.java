@@ -3,6 +3,7 @@ package org.lockstep.ensemble.core.context;
 import java.util.Arrays;
 import java.util.List;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -42,6 +43,8 @@ public final class Leases {
     private long lastTick;
     private ViewRecord decided;
     private boolean mayGrant;
+    /** The last view in whose election this process has promised. Only for checking {@link #mayGrant}. */
+    private long promisedViewId;
     /** Time as it passed here for certain: a clock that leaps, or a process that slept, counts for one long tick. */
     private long passed;
     private long sentAt = NEVER;
@@ -157,6 +160,11 @@ public final class Leases {
         }
     }
 
+    /** This voter has promised in the election of that view, so it must grant no more leases in the view before. */
+    public void promised(long viewId) {
+        promisedViewId = viewId;
+    }
+
     private boolean isMember() {
         return decided != null && decided.rankOf(context.self) >= 0;
     }
@@ -166,6 +174,10 @@ public final class Leases {
         sentAt = context.now;
         boolean asks = isMember() && mayGrant;
         lastAsked = asks ? Math.max(lastAsked, time() + holdNanos) : lastAsked;
+        long viewId = mayGrant ? decided.viewId() : promisedViewId;
+        Invariants.check(viewId >= promisedViewId, "leases of view %s are renewed after a promise for view %s", viewId, promisedViewId);
+        Invariants.check(lastAsked - time() <= HOLD_NANOS_MAX, "a lease lasts %s ns, but a restarted voter waits only for %s ns",
+                lastAsked - time(), HOLD_NANOS_MAX);
         for (Other other : others) {
             boolean grants = mayGrant && other.asked > 0 && decided.rankOf(other.member) >= 0;
             if (other.asked > 0) {

@@ -6,6 +6,7 @@ import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -66,6 +67,8 @@ public final class Acceptor {
 
     /** A newer view is decided: its successor is voted on from here. */
     void reset(ViewRecord decided) {
+        Invariants.check(decided.viewId() >= record.viewId(), "view %s is decided during the election of view %s", decided.viewId(),
+                record.viewId());
         record = AcceptorRecord.after(decided);
         lostBase = false;
         awaitsFlush = null;
@@ -153,6 +156,7 @@ public final class Acceptor {
 
     private void promise(int from, Ballot ballot, Report report) {
         store(record.promise(ballot, report));
+        context.leases.promised(record.viewId());
         answer(from);
     }
 
@@ -161,6 +165,11 @@ public final class Acceptor {
      * a decided value be replaced.
      */
     private void store(AcceptorRecord next) {
+        Invariants.check(next.promised().compareTo(record.promised()) >= 0, "the promise falls from %s to %s", record.promised(),
+                next.promised());
+        boolean hasReported = record.report() != null && !record.promised().equals(Ballot.NONE);
+        Invariants.check(!hasReported || record.report().equals(next.report()), "the report changes from %s to %s", record.report(),
+                next.report());
         record = next;
         recordNumber = context.out.store(record);
     }

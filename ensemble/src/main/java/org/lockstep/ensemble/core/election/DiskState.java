@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Order;
@@ -159,6 +160,12 @@ public final class DiskState {
     private boolean reaches(ViewRecord view) {
         Trim here = view.origin() == ViewRecord.Origin.RESTART_CUT ? Trim.upTo(flushedMark, last.ranks()) : last;
         return here.reaches(view.trim());
+    }
+
+    /** An install cuts the log, so repeating one, or going back to an earlier view, would destroy later slots. */
+    public void checkInstall(ViewRecord view) {
+        long installedId = installed == null ? 0 : installed.viewId();
+        Invariants.check(view.viewId() > installedId, "view %s is installed over view %s", view.viewId(), installedId);
     }
 
     /** {@code keptOfIt}: how much is here of what {@code as} has secured in the view. */

@@ -193,6 +193,7 @@ public final class ViewChoice {
         }
         ViewRecord value = new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
                 voters(previous.voters(), voterIds, members), ViewRecord.Origin.SURVIVORS, context.self, trimOf(survivors), roster, settings);
+        active.checkTrim(value.trim());
         return new Proposal(value, joiners);
     }
 

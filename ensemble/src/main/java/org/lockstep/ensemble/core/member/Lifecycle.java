@@ -252,6 +252,7 @@ final class Lifecycle {
         context.followElectorate();
         if (active != null) {
             if (follows && named) {
+                active.checkTrim(view.trim());
                 install(view, context.self, Effect.Base.LOG, cause);
             } else if (mayStandBy(view)) {
                 standBy(view);
@@ -302,6 +303,7 @@ final class Lifecycle {
     }
 
     private void install(ViewRecord view, MemberId as, Effect.Base base, String cause) {
+        disk.checkInstall(view);
         // The log is cut at the trim, because no slot above it will ever be delivered.
         long recordNumber = context.out.install(view, as, base, view.trim());
         role.become(new Role.Installing(recordNumber, role.get()), cause, view);

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
@@ -71,6 +72,9 @@ public final class ActiveView {
     }
 
     private void deliver(Slot slot) {
+        long appended = securedHere[slot.position().rank()];
+        Invariants.check(slot.position().index() <= appended, "slot %s is delivered, but the log has its sender's slots only up to %s",
+                slot.position().index(), appended);
         boolean mine = slot.position().rank() == me && !own.forwards().takeDelivered(slot.position().index());
         context.out.add(new Effect.Deliver(slot, mine));
         row.delivered(slot.position().rank());
@@ -149,7 +153,7 @@ public final class ActiveView {
                 context.out.send(serverId(k), data);
             }
         }
-        sequencer.add(slot);
+        sequencer.addOwn(slot);
         own.sent(slot);
         lastDataIndex = index;
         claim = index;
@@ -381,7 +385,16 @@ public final class ActiveView {
 
     /** What the log has of each sender; final once the view is wedged and everything asked of the log before has reported. */
     public Trim securedHere() {
+        Invariants.check(wedged, "server %s reports on view %s, which is still open", context.self.serverId(), record.viewId());
         return Trim.of(securedHere);
+    }
+
+    /** Checks a trim that carries this member into the next view. It must lie between what is delivered and what is appended here. */
+    public void checkTrim(Trim trim) {
+        Trim appended = securedHere();
+        Invariants.check(appended.reaches(trim), "the trim %s is beyond the own log, which ends at %s", trim, appended);
+        Trim delivered = sequencer.deliveredIndexes();
+        Invariants.check(trim.reaches(delivered), "the trim %s drops slots that are delivered up to %s", trim, delivered);
     }
 
     /** The view is over: delivers the rest of its final sequence; own slots that it left out wait for the next. */

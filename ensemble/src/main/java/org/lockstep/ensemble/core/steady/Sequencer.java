@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
@@ -56,6 +57,11 @@ public final class Sequencer {
         return deliveredIndexes[rank];
     }
 
+    /** The same for all ranks. */
+    Trim deliveredIndexes() {
+        return Trim.of(deliveredIndexes);
+    }
+
     /** The place of the last slot delivered. */
     public long delivered() {
         return delivered;
@@ -67,6 +73,14 @@ public final class Sequencer {
         pending.get(rank).add(slot);
         received[rank] = slot.position().index();
         claims[rank] = Math.max(claims[rank], slot.position().index());
+    }
+
+    /** Takes a slot of this member. Others may already have skipped every index that it has claimed. */
+    void addOwn(Slot slot) {
+        long index = slot.position().index();
+        long claimed = claims[slot.position().rank()];
+        Invariants.check(index > claimed, "own slot %s is within the own claim %s", index, claimed);
+        add(slot);
     }
 
     /** A claim of {@code rank} counts from now on. */

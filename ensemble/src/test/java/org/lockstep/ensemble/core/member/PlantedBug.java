@@ -149,8 +149,8 @@ public enum PlantedBug {
         return edits;
     }
 
-    /** The path is relative to any module's directory. */
-    private static SourceEdit edit(String className, String original, String faulty) {
+    /** An edit of a class of the core. The path is relative to any module's directory. */
+    public static SourceEdit edit(String className, String original, String faulty) {
         return new SourceEdit(Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core", className + ".java"), original, faulty);
     }
 

@@ -1,0 +1,79 @@
+package org.lockstep.ensemble.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.core.member.PlantedBug;
+
+/** Each run-time check of the core stops a planted bug. {@link SimulationTest} shows that none fails without a bug. */
+class InvariantsTest {
+    private static final long SEEDS = 100;
+
+    /** The message of a check, and a bug that trips it. */
+    enum Check {
+        TRIM_COVERS_DELIVERIES("drops slots that are delivered", PlantedBug.TRIM_AT_FIRST_HOLE.edits()),
+        TRIM_IS_IN_THE_LOG("is beyond the own log", PlantedBug.TRIM_MAX_WITHOUT_SHIPPING.edits()),
+        DELIVERY_IS_IN_THE_LOG("is delivered, but the log", PlantedBug.COUNTS_OWN_BEFORE_LOG.edits()),
+        CLAIM_STAYS_EMPTY(
+                "within the own claim", "steady/ActiveView", "claim + 1, needed", "lastDataIndex + 1, needed"),
+        REPORT_FOLLOWS_WEDGE("is still open", "election/Acceptor", "active.wedge();", ""),
+        PROMISE_NEVER_FALLS("the promise falls", "election/Acceptor", "if (order < 0)", "if (false)"),
+        REPORT_IS_FROZEN("the report changes", "election/Acceptor", "if (record.report() != null)", "if (false)"),
+        ELECTIONS_ADVANCE(
+                "is decided during", "member/Lifecycle", "view.viewId() <= decided", "view.viewId() < decided"),
+        PROMISE_ENDS_LEASES("renewed after a promise", "context/Leases", "= unpromised &&", "="),
+        LEASE_IS_BOUNDED("a lease lasts", "context/Leases", "time() + holdNanos", "time() + 10 * holdNanos"),
+        INSTALLS_ADVANCE(
+                "is installed over",
+                "member/Lifecycle",
+                "!disk.hasInstalled(decided)) {",
+                "decided.memberOf(context.self) != null) { install(decided, context.self, Effect.Base.LOG, null);");
+
+        private final String message;
+        private final List<SourceEdit> edits;
+
+        Check(String message, String className, String original, String faulty) {
+            this(message, List.of(PlantedBug.edit(className, original, faulty)));
+        }
+
+        Check(String message, List<SourceEdit> edits) {
+            this.message = message;
+            this.edits = edits;
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource
+    void aPlantedBugTrips(Check check) {
+        PlantedCore planted = new PlantedCore(check.edits);
+
+        IllegalStateException failure =
+                assertThrows(IllegalStateException.class, () -> planted.search(SEEDS, InvariantsTest::run));
+
+        assertTrue(failure.getMessage().contains(check.message), failure::getMessage);
+    }
+
+    @Test
+    void everyEditMatchesTheSource() {
+        Stream.of(Check.values())
+                .flatMap(check -> check.edits.stream())
+                .forEach(edit -> assertDoesNotThrow(() -> edit.applyTo(Files.readString(edit.file()))));
+    }
+
+    private static void run(long seed) {
+        try {
+            new Simulation(SimConfig.of(seed, PlantedBug.NONE, 15 * SimConfig.SECOND), null).run();
+        } catch (SimulationFailure e) {
+            System.out.println("seed " + seed + ": the simulator was first: " + e.getMessage());
+        }
+    }
+}
