@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.node.host.MembershipFiles;
@@ -54,16 +55,17 @@ final class FoundingGuard {
     /** Prepares a core that knows no view, before its first tick. */
     void prepare(EnsembleMember core) {
         if (remembered != null) {
-            core.adopt(new Roster(CONTACTS_VERSION, List.of(), remembered.voterIds(), remembered.addresses()));
+            core.handle(new Input.Adopt(
+                    new Roster(CONTACTS_VERSION, List.of(), remembered.voterIds(), remembered.addresses())));
         }
-        core.holdFirstView(!mayFound(present(core), false));
+        core.handle(new Input.HoldFirstView(!mayFound(present(core), false)));
     }
 
     /** Holds or releases the first view. Returns true if the wait is over and other servers are still needed. */
     boolean check(EnsembleMember core, long runningNanos) {
         boolean waited = runningNanos >= TimeUnit.MILLISECONDS.toNanos(configured.bootstrapWaitMillis());
         boolean held = !mayFound(present(core), waited);
-        core.holdFirstView(held);
+        core.handle(new Input.HoldFirstView(held));
         if (waited && !warned && remembered != null && !hasMajority(remembered, present(core))) {
             warned = true;
             LOG.warn(
@@ -83,7 +85,8 @@ final class FoundingGuard {
     private IntPredicate present(EnsembleMember core) {
         List<Integer> voterIds = configured.voterIds();
         boolean expectsAll = configured.bootstrapExpect() == voterIds.size();
-        return id -> core.hearsWithoutView(id) || expectsAll && voterIds.contains(id);
+        List<Integer> withoutView = core.standing().contacts().withoutView();
+        return id -> withoutView.contains(id) || expectsAll && voterIds.contains(id);
     }
 
     private boolean mayFound(IntPredicate present, boolean waited) {

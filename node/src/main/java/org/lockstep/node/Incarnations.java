@@ -6,6 +6,7 @@ import java.util.UUID;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Roster;
@@ -52,7 +53,7 @@ final class Incarnations implements ReplicaResources {
     @Override
     public EnsembleMember begin(Recovered found) {
         EnsembleMember next = membership.newCore(membership.newSelf(disk.storage()), found);
-        next.setExclusions(exclusions);
+        next.handle(new Input.EarlierExclusions(exclusions));
         exclusions = 0;
         core = next;
         return next;
@@ -60,7 +61,7 @@ final class Incarnations implements ReplicaResources {
 
     @Override
     public @Nullable Transport connect(EnsembleMember member, TransportListener listener) {
-        ViewRecord decided = member.decided();
+        ViewRecord decided = member.status().decided();
         UUID ensembleId = decided == null ? disk.storage().expectedEnsembleId() : decided.ensembleId();
         return membership.connect(member.self(), ensembleId, listener);
     }
@@ -82,7 +83,7 @@ final class Incarnations implements ReplicaResources {
 
     @Override
     public Set<Integer> otherServerIds() {
-        return membership.otherServerIds(core().decided());
+        return membership.otherServerIds(core().status().decided());
     }
 
     @Override

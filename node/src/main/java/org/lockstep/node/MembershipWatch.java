@@ -73,9 +73,10 @@ final class MembershipWatch implements AutoCloseable {
         try {
             EnsembleMember core = cores.get();
             FoundingGuard guard = membership.guard();
-            if (core.decided() != null) {
+            ViewRecord decided = core.status().decided();
+            if (decided != null) {
                 checkView();
-                checkMajority(core);
+                checkMajority(core, decided);
             } else if (guard != null && guard.check(core, loop.nanoTime() - startedNanos)) {
                 needsOthers.run();
             }
@@ -87,7 +88,7 @@ final class MembershipWatch implements AutoCloseable {
 
     /** Takes note of the newest decided view now, rather than at the next poll. */
     void checkView() {
-        ViewRecord view = cores.get().decided();
+        ViewRecord view = cores.get().status().decided();
         if (view == null || view.equals(seen)) {
             return;
         }
@@ -100,11 +101,13 @@ final class MembershipWatch implements AutoCloseable {
         }
     }
 
-    private void checkMajority(EnsembleMember core) {
-        ViewRecord view = core.decided();
+    private void checkMajority(EnsembleMember core, ViewRecord view) {
         long now = loop.nanoTime();
         boolean hasVote = view.listsDisk(core.self().serverId(), core.self().diskId());
-        if (!hasVote || membership.isAlone() || core.serves() || core.standing().feederId() != Peers.NOBODY) {
+        if (!hasVote
+                || membership.isAlone()
+                || core.status().serves()
+                || core.standing().feederId() != Peers.NOBODY) {
             lastHelpedNanos = now;
             warned = false;
         } else if (!warned

@@ -3,7 +3,6 @@ package org.lockstep.node;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ViewRecord;
-import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.frontend.ServerLists;
 import org.lockstep.node.host.Backend;
 import org.lockstep.node.host.Closer;
@@ -35,7 +34,7 @@ final class Opening {
     private final Replica replica;
     private final MembershipKeeper keeper;
 
-    /** @param exclusions see {@link EnsembleMember#setExclusions} */
+    /** @param exclusions see {@code Input.EarlierExclusions} */
     Opening(
             Host host,
             Platform platform,
@@ -66,7 +65,7 @@ final class Opening {
     }
 
     private void reopen(int exclusions) {
-        reopener.reopen(incarnations.core().decided(), exclusions);
+        reopener.reopen(incarnations.core().status().decided(), exclusions);
     }
 
     /** A server that is alone needs nobody for its first view, so it is ready only with that. Any other is at once. */

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
@@ -336,10 +337,10 @@ final class ServerMembership {
         EnsembleMember core = new EnsembleMember(
                 self, options.withObservers(List.copyOf(observerIds)), new StandaloneGrowth(self).renamed(found));
         if (!ensemble.standalone()) {
-            core.adopt(configured.roster(0));
+            core.handle(new Input.Adopt(configured.roster(0)));
         }
         if (newest != null) {
-            core.adopt(newest);
+            core.handle(new Input.Adopt(newest));
         }
         guard = null;
         if (found.decided() == null && found.applied().equals(Position.START) && configured.bootstrapWaitMillis() > 0) {

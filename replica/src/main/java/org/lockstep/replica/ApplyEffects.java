@@ -117,7 +117,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
     @Override
     public void followView(Effect.FollowView effect) {
         // An old view may have another id, because a standalone server draws a new one with a new server id.
-        ViewRecord decided = parts.core().decided();
+        ViewRecord decided = parts.core().status().decided();
         network().setEnsembleId((decided == null ? effect.view() : decided).ensembleId());
         parts.settings.enter(effect.view());
         parts.view.follow(effect.view(), self());

@@ -28,7 +28,9 @@ final class BackgroundWork {
         parts.pacing.tick();
         if (isRunning()) {
             parts.catchUpReports.tick(
-                    parts.role.get().servesClients(), parts.core().isVoterFarBehind(), parts.resources::otherServerIds);
+                    parts.role.get().servesClients(),
+                    parts.core().status().isVoterFarBehind(),
+                    parts.resources::otherServerIds);
         }
     }
 

@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import java.util.List;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
@@ -184,7 +185,7 @@ final class CurrentView {
         if (!changing) {
             changing = true;
             LOG.info("The zxids of view {} are exhausted: requesting a new view", latest.viewId());
-            core.planViewChange();
+            core.handle(new Input.PlanViewChange());
         }
         return true;
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
@@ -71,7 +72,8 @@ final class Incarnation implements TransportListener, Effect.Families {
         this.core = core;
         this.followed = followed;
         this.network = new NetworkEffects(core, parts.freshReads, () -> loop.schedule(payTask, OWED_MILLIS));
-        this.clocks = new ClockExchange(parts.clock, skewLog, core.self().serverId(), core::countedVoterIds, network::sendClockMessage);
+        this.clocks = new ClockExchange(parts.clock, skewLog, core.self().serverId(), () -> core.status().countedVoterIds(),
+                network::sendClockMessage);
         this.fatal = parts.fatal;
     }
 
@@ -79,7 +81,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     void start(Transport connections, BaseTransfers transfers) {
         network.start(connections, transfers);
         loop.execute(this::tick);
-        endTicks = loop.repeat(this::tick, core.tickMillis());
+        endTicks = loop.repeat(this::tick, core.status().tickMillis());
     }
 
     EnsembleMember core() {
@@ -97,7 +99,7 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     /** Whether this process is a live member of a view. */
     boolean isLive() {
-        return !over && core.role().isInView();
+        return !over && core.status().role().isInView();
     }
 
     /** Whether the core has left the view or joined it, and the applied role has not followed yet. */
@@ -140,8 +142,8 @@ final class Incarnation implements TransportListener, Effect.Families {
             return;
         }
         try {
-            if (core.decided() != null) {
-                network.setFeatureLevel(core.decided().featureLevel());
+            if (core.status().decided() != null) {
+                network.setFeatureLevel(core.status().decided().featureLevel());
             }
             clocks.tick();
             core.tick(loop.nanoTime());
@@ -155,7 +157,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     @Override
     public void onMessage(MemberId from, Message message) {
         if (!over && message instanceof Message.Feed feed && !takesFeeds()) {
-            core.skip(from, feed);
+            core.handle(new Input.SkippedFeed(from, feed));
         } else if (!over) {
             if (message instanceof Message.Follow && network.transfers() != null && isLive()) {
                 network.transfers().followRequested();
@@ -206,7 +208,7 @@ final class Incarnation implements TransportListener, Effect.Families {
                 if (up) {
                     clocks.query(serverId);
                 }
-                core.connection(serverId, up);
+                core.handle(new Input.Connection(serverId, up));
                 if (up && network.transfers() != null) {
                     network.transfers().connected(serverId);
                 }
@@ -221,7 +223,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     public void onProcessGone(MemberId member) {
         if (!over) {
             try {
-                core.processGone(member);
+                core.handle(new Input.ProcessGone(member));
             } catch (Throwable e) {
                 fatal.onFatal("handling the exit of server " + member.serverId() + " failed", e);
             }
@@ -249,12 +251,12 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     /** A {@code sync} that waits for every medium was applied at {@code position}. */
     void barrier(Position position) {
-        core.barrier(position.viewId(), Order.of(position.index(), position.rank()));
+        core.handle(new Input.Barrier(position.viewId(), Order.of(position.index(), position.rank())));
     }
 
     /** Asks for the medium to catch up with {@code position}, which is applied. */
     void requestFlush(Position position) {
-        core.requestFlush(position.viewId(), Order.of(position.index(), position.rank()));
+        core.handle(new Input.RequestFlush(position.viewId(), Order.of(position.index(), position.rank())));
     }
 
     // ---- turns
@@ -269,7 +271,7 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     private void payRows() {
         if (!over) {
-            core.payRows();
+            core.handle(new Input.PayRows());
             scheduleTurn();
         }
     }
@@ -388,7 +390,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         while (canApply()) {
             boolean wasInSlot = inSlot; // some wait for its end, and are served before the next one is half applied
             applyFirst(mustNotRest() ? Turn.ENDLESS : turn);
-            if (over && core.role() instanceof Role.Excluded) {
+            if (over && core.status().role() instanceof Role.Excluded) {
                 return;
             }
             if (!later.isEmpty() && !resting && (inSlot || wasInSlot || loop.nanoTime() > end)) {

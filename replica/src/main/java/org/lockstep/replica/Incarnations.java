@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Role;
@@ -90,7 +91,7 @@ final class Incarnations {
                 this::stateReceived,
                 this::discardStateFor,
                 stream -> {
-                    created.core().stateNotFetched(stream);
+                    created.core().handle(new Input.FetchFailed(stream));
                     created.scheduleTurn();
                 });
         BaseTransfers bases = new BaseTransfers(
@@ -114,7 +115,7 @@ final class Incarnations {
     void followMembership() {
         Membership now = parts.state.membership();
         EnsembleMember core = parts.core();
-        ViewRecord decided = core.decided();
+        ViewRecord decided = core.status().decided();
         boolean changed = now.version() != membershipVersion;
         if (parts.applier.isInSlot() || !changed && decided == checkedView) {
             return;
@@ -122,10 +123,12 @@ final class Incarnations {
         membershipVersion = now.version();
         checkedView = decided;
         if (changed) {
-            core.adopt(parts.resources.adopt(now));
+            core.handle(new Input.Adopt(parts.resources.adopt(now)));
         }
         // An exclusion that waits behind deliveries makes this check itself.
-        if (!current().isLive() && !(core.role() instanceof Role.Excluded) && parts.resources.hasOtherRole(decided)) {
+        if (!current().isLive()
+                && !(core.status().role() instanceof Role.Excluded)
+                && parts.resources.hasOtherRole(decided)) {
             switchVoterAndObserver();
         }
     }
@@ -153,7 +156,7 @@ final class Incarnations {
         parts.medium.bringTo(parts.applier.applied(), () -> {
             if (!parts.shutdown.isStopping()) {
                 Incarnation next = create(found);
-                next.core().setExclusions(before.exclusions());
+                next.core().handle(new Input.EarlierExclusions(before.exclusions()));
                 begin(next, parts.resources.connect(next.core(), next));
             }
         });
@@ -174,9 +177,9 @@ final class Incarnations {
     private Optional<String> discardStateFor(Position evidence, Position offered) {
         EnsembleMember core = parts.core();
         Optional<String> reasonToKeep = SupersededState.reasonToKeep(
-                core.decided(),
+                core.status().decided(),
                 core.self().serverId(),
-                core.heardProcesses(),
+                core.standing().contacts().heardProcesses(),
                 evidence,
                 parts.applier.applied(),
                 offered);
@@ -209,7 +212,7 @@ final class Incarnations {
 
     /** Returns the count of exclusions for the next replica's core. */
     private int endReplica(String cause) {
-        int exclusions = parts.core().exclusions();
+        int exclusions = parts.core().status().exclusions();
         current().end();
         parts.replay.end();
         parts.view.leave(new Role.Excluded(exclusions), cause);

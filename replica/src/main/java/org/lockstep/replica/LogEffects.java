@@ -107,23 +107,23 @@ final class LogEffects implements LogSide.Listener {
             if (position.rank() == parts.view.rank()) {
                 parts.own.secured(position);
             }
-            parts.core().flushed(position);
+            parts.core().logDone(effect);
         }
 
         @Override
         public void flush(Effect.Flush effect) {
             parts.medium.flushed(Position.of(effect.viewId(), effect.upTo()));
-            parts.core().flushed(effect.viewId(), effect.upTo());
+            parts.core().logDone(effect);
         }
 
         @Override
         public void flushAll(Effect.FlushAll effect) {
-            parts.core().flushedAll(effect.token());
+            parts.core().logDone(effect);
         }
 
         @Override
         public void store(Effect.Store effect) {
-            recordStored(effect.recordNumber());
+            recordStored(effect, effect.recordNumber());
         }
 
         @Override
@@ -131,11 +131,11 @@ final class LogEffects implements LogSide.Listener {
             parts.medium.flushed(CurrentView.endOf(effect.view().viewId() - 1));
             useInstalled(effect.view());
             parts.followed().installed();
-            recordStored(effect.recordNumber());
+            recordStored(effect, effect.recordNumber());
         }
 
-        private void recordStored(long number) {
-            parts.core().recordStored(number);
+        private void recordStored(Effect.Log effect, long number) {
+            parts.core().logDone(effect);
             parts.incarnation().network().recordStored(number);
         }
     }

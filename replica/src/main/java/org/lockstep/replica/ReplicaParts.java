@@ -85,7 +85,8 @@ final class ReplicaParts {
         clock = new EnsembleClock(loop::nanoTime, loop::timeMillis);
         fatal = new FailStop(loop, end, shutdown::abandon);
         metrics = new ReplicaMetrics(registry);
-        departure = new Departure(loop, () -> !incarnation().isOver() && core().isChangingView());
+        departure = new Departure(
+                loop, () -> !incarnation().isOver() && core().status().isChangingView());
         barriers = new Barriers(
                 state.barrierPaths(),
                 loop::nanoTime,

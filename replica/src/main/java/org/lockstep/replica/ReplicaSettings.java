@@ -5,6 +5,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ServerSettings.Activation;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -62,7 +63,7 @@ public final class ReplicaSettings {
 
     private void publish() {
         if (core != null) {
-            core.configure(new ServerSettings(wanted, activation, details));
+            core.handle(new Input.Configure(new ServerSettings(wanted, activation, details)));
         }
     }
 

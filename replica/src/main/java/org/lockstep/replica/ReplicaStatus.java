@@ -34,7 +34,7 @@ public final class ReplicaStatus {
         }
         // The core's cause is more recent. But there may be no core yet, or it may have moved on to another role.
         boolean coreKnows =
-                !role.equals(Role.STARTING) && role.equals(parts.core().role());
+                !role.equals(Role.STARTING) && role.equals(parts.core().status().role());
         String cause = coreKnows ? parts.core().cause() : parts.role.cause();
         return new RoleReport(role.label(), cause, role.nextStep(), role.servesClients());
     }
@@ -51,7 +51,7 @@ public final class ReplicaStatus {
 
     /** The newest view that is known to be decided, whether or not this server is in it. */
     public @Nullable ViewRecord decided() {
-        return parts.core().decided();
+        return parts.core().status().decided();
     }
 
     /** The log position of the state. */
@@ -66,7 +66,7 @@ public final class ReplicaStatus {
 
     /** Whether that server was heard from recently; always true for this one. */
     public boolean hears(int serverId) {
-        return parts.core().hears(serverId);
+        return standing().contacts().heard().contains(serverId);
     }
 
     /** This server's requests that are submitted and not yet applied. */

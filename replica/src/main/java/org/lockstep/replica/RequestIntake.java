@@ -174,7 +174,7 @@ final class RequestIntake implements RequestOrder {
     void offerBatches() {
         parts.freshReads.look();
         EnsembleMember core = parts.core();
-        if (parts.incarnation().isInTransition() || core.role().isInView() && !role().isInView()) {
+        if (parts.incarnation().isInTransition() || core.status().role().isInView() && !role().isInView()) {
             return; // earlier batches may have to be sent again first, or their clients are about to be dropped
         }
         OwnBatches own = parts.own;

@@ -59,7 +59,7 @@ final class WriteStall {
         }
         EnsembleMember core = parts.core();
         String own = core.stall();
-        if (own != null || core.role().isInView()) {
+        if (own != null || core.status().role().isInView()) {
             return own;
         }
         ServerSettings feeder = core.settingsOf(core.standing().feederId());

@@ -109,7 +109,7 @@ public sealed interface Effect {
 
     /**
      * Put the slot into the log; {@code EnsembleMember.secured} when the death of this process cannot take it any more, and under
-     * {@code durable} {@code EnsembleMember.flushed(Position)} when it is on the medium. Slots are secured in the order given.
+     * {@code durable} {@code EnsembleMember.logDone} when it is on the medium. Slots are secured in the order given.
      */
     record Secure(Slot slot) implements Log {
         @Override
@@ -119,7 +119,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Lazy policies: put the <i>stable prefix</i> of the log up to this place on the medium; {@code EnsembleMember.flushed}
+     * Lazy policies: put the <i>stable prefix</i> of the log up to this place on the medium; {@code EnsembleMember.logDone}
      * then.
      */
     record Flush(long viewId, long upTo) implements Log {
@@ -129,7 +129,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Put everything secured on the medium, behind all that was asked before; {@code EnsembleMember.flushedAll} then. */
+    /** Put everything secured on the medium, behind all that was asked before; {@code EnsembleMember.logDone} then. */
     record FlushAll(long token) implements Log {
         @Override
         public void runOn(Log.Executor executor) {
@@ -137,7 +137,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Store and flush the voter's memory; {@code EnsembleMember.recordStored} then. */
+    /** Store and flush the voter's memory; {@code EnsembleMember.logDone} then. */
     record Store(long recordNumber, AcceptorRecord value) implements Log {
         @Override
         public void runOn(Log.Executor executor) {
@@ -147,7 +147,7 @@ public sealed interface Effect {
 
     /**
      * In one transaction make the log that of {@code view}, written by {@code as}, and flush it; {@link
-     * EnsembleMember#recordStored} then. The base comes from the log itself, cut above {@code cut}, or from what was staged,
+     * EnsembleMember#logDone} then. The base comes from the log itself, cut above {@code cut}, or from what was staged,
      * or is empty.
      */
     record Install(long recordNumber, ViewRecord view, MemberId as, Base base, Trim cut) implements Log {
@@ -217,7 +217,7 @@ public sealed interface Effect {
     /**
      * Follower: what this process has applied is no use, or too old: copy the state of {@code feederId} as it stands at some
      * place of the order, and begin again with it as after a restart ({@link Recovered#applied}), which drops the clients; {@link
-     * EnsembleMember#stateNotFetched} when it cannot be had. Another one of these, or {@link StopFetching}, ends the copying under
+     * Input.FetchFailed} when it cannot be had. Another one of these, or {@link StopFetching}, ends the copying under
      * way.
      */
     record FetchState(int feederId, long stream) implements Network {
@@ -237,7 +237,7 @@ public sealed interface Effect {
 
     /**
      * Feeder: read what follows {@code after} from the log, views and slots, up to and including {@code upTo} and about {@code
-     * bytesMax} bytes, at least one slot; {@code EnsembleMember.logRead} then, or {@code EnsembleMember.logTooShort}.
+     * bytesMax} bytes, at least one slot; {@link Input.LogRead} then.
      */
     record ReadLog(int followerId, long stream, Position after, Position upTo, int bytesMax) implements Network {
         @Override
@@ -249,7 +249,7 @@ public sealed interface Effect {
     /**
      * Read slots of the view that {@code lacking} names, from this process's log: those that it has, of each sender behind {@code
      * has} and up to {@code end}, in any order that keeps each sender's, a few megabytes at most; {@link
-     * EnsembleMember#missingRead}
+     * Input.MissingRead}
      * then.
      */
     record ReadMissing(int serverId, Message.Lacking lacking) implements Network {
@@ -273,7 +273,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Write what was transferred beside the log and flush it; {@code EnsembleMember.staged} then. Staging adds: what was
+     * Write what was transferred beside the log and flush it; {@link Input.Staged} then. Staging adds: what was
      * staged for another value of the same view is kept until a view is installed. (All values share the base of the view
      * before and its slots, and differ in the trim.) For a value that only a few accepted may come back in a later ballot,
      * after another one was staged. If this process is the value's source, it stages what its own copy holds.
@@ -312,7 +312,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Some members are owed the own row, and nobody's request hangs on it: call {@code EnsembleMember.payRows} a millisecond from
+     * Some members are owed the own row, and nobody's request hangs on it: pass {@link Input.PayRows} a millisecond from
      * now. It may have gone along with something else by then.
      */
     record OweRows() implements Network {

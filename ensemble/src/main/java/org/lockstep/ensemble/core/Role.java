@@ -194,7 +194,7 @@ public sealed interface Role {
     /**
      * This incarnation is over. The driver drops its clients and starts another.
      *
-     * @param exclusions what the next one is to be told ({@code EnsembleMember.setExclusions})
+     * @param exclusions what the next one is to be told ({@link Input.EarlierExclusions})
      */
     record Excluded(int exclusions) implements Role {
         @Override

@@ -15,9 +15,17 @@ import java.util.TreeMap;
  * @param feederId whom a process outside any view follows; -1 for nobody
  * @param standbys the voters that serve clients from outside the view, and why
  * @param hasSpare whether a live member knows of a voter that could take its place at once
+ * @param contacts which servers it is in contact with, whatever its role
  */
 public record Standing(List<Integer> suspected, List<Integer> learners, List<Integer> observers, int feederId,
-        Map<Integer, StandbyReason> standbys, boolean hasSpare) {
+        Map<Integer, StandbyReason> standbys, boolean hasSpare, Contacts contacts) {
+    /**
+     * @param heard this server, and those that have sent something recently
+     * @param withoutView this server, and those that have recently reported that they know no view
+     * @param guests connected servers that the roster does not list
+     */
+    public record Contacts(List<Integer> heard, List<Integer> withoutView, List<Integer> guests) {}
+
     public Standing {
         suspected = List.copyOf(suspected);
         learners = List.copyOf(learners);

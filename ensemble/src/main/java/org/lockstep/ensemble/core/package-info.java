@@ -10,7 +10,7 @@
  *
  * <table>
  * <caption>Where to find what</caption>
- * <tr><td>{@code member}</td><td>changes of role, and all inputs</td></tr>
+ * <tr><td>{@code member}</td><td>all inputs, a handler for each role, and changes of role</td></tr>
  * <tr><td>{@code following}</td><td>who is outside</td></tr>
  * <tr><td>{@code election}</td><td>voting on the next view, and joining it</td></tr>
  * <tr><td>{@code steady}</td><td>life in a view</td></tr>

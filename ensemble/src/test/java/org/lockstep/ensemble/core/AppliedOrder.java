@@ -56,10 +56,10 @@ public final class AppliedOrder {
     public Consumer<EnsembleMember> read(Effect.ReadLog read) {
         Position after = read.after();
         if (views.isEmpty() || after.viewId() < views.get(0).viewId()) {
-            return core -> core.logTooShort(read.followerId(), read.stream());
+            return core -> core.handle(new Input.LogRead(read.followerId(), read.stream(), null));
         }
         LogRange range = behind(after);
-        return core -> core.logRead(read.followerId(), read.stream(), range);
+        return core -> core.handle(new Input.LogRead(read.followerId(), read.stream(), range));
     }
 
     /** Everything behind {@code after}, as if there had been nothing before the first view. */

@@ -100,15 +100,11 @@ public final class MemoryLog {
     public static void report(Effect effect, EnsembleMember core) {
         if (effect instanceof Effect.Secure secure) {
             core.secured(secure.slot().position());
-            core.flushed(secure.slot().position());
-        } else if (effect instanceof Effect.Store store) {
-            core.recordStored(store.recordNumber());
-        } else if (effect instanceof Effect.Install install) {
-            core.recordStored(install.recordNumber());
+            core.logDone(secure);
         } else if (effect instanceof Effect.Stage stage) {
-            core.staged(stage.transfer());
-        } else if (effect instanceof Effect.FlushAll flush) {
-            core.flushedAll(flush.token());
+            core.handle(new Input.Staged(stage.transfer()));
+        } else if (effect instanceof Effect.Log done && !(done instanceof Effect.Flush)) {
+            core.logDone(done);
         }
     }
 

@@ -91,7 +91,7 @@ public abstract class ScriptedServer {
     public void payRows() {
         if (owesRows) {
             owesRows = false;
-            input(EnsembleMember::payRows);
+            input(member -> member.handle(new Input.PayRows()));
         }
     }
 
@@ -136,6 +136,6 @@ public abstract class ScriptedServer {
 
     private void startAgain(int exclusions) {
         start();
-        core.setExclusions(exclusions);
+        core.handle(new Input.EarlierExclusions(exclusions));
     }
 }

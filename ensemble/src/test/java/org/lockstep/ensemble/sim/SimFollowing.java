@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.LogRange;
-import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -50,7 +50,7 @@ final class SimFollowing {
                         }
                     });
                 } else if (mine == fetches) {
-                    node.input(ofProcess, core -> core.stateNotFetched(fetch.stream()));
+                    node.input(ofProcess, core -> core.handle(new Input.FetchFailed(fetch.stream())));
                 }
             });
         });
@@ -99,9 +99,9 @@ final class SimFollowing {
         simulation.after(delay(3), () -> node.input(ofProcess, core -> {
             LogRange range = range(end, read);
             if (range == null) {
-                core.logTooShort(read.followerId(), read.stream());
+                core.handle(new Input.LogRead(read.followerId(), read.stream(), null));
             } else {
-                core.logRead(read.followerId(), read.stream(), range);
+                core.handle(new Input.LogRead(read.followerId(), read.stream(), range));
             }
         }));
     }

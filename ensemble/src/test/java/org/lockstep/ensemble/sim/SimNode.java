@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
@@ -94,12 +95,12 @@ final class SimNode {
     }
 
     ViewRecord view() {
-        return core == null ? null : core.view();
+        return core == null ? null : core.status().view();
     }
 
     /** Whether it serves clients, as a member or as an observer. */
     boolean serves() {
-        return core != null && core.serves();
+        return core != null && core.status().serves();
     }
 
     /** The process ends and never comes back. */
@@ -131,10 +132,10 @@ final class SimNode {
         disk.configure(options.policy());
         core = new EnsembleMember(self, options, disk.recover());
         simulation.settings().configure(serverId, core);
-        core.setExclusions(exclusions);
+        core.handle(new Input.EarlierExclusions(exclusions));
         exclusions = 0;
-        if (core.decided() != null) {
-            simulation.checker().onDecided(core.decided(), simulation); // who was alone has told nobody
+        if (core.status().decided() != null) {
+            simulation.checker().onDecided(core.status().decided(), simulation); // who was alone has told nobody
         }
         applied = disk.state();
         adoptRoster();
@@ -151,7 +152,7 @@ final class SimNode {
     private void adoptRoster() {
         roster = config.changesVoters() ? SimRoster.at(applied) : roster;
         if (roster.newest() != null) {
-            core.adopt(roster.newest());
+            core.handle(new Input.Adopt(roster.newest()));
         }
     }
 
@@ -161,7 +162,7 @@ final class SimNode {
         }
         whenAwake(() -> {
             clock = Math.max(clock, simulation.now() + clockOffset);
-            long interval = core.tickMillis() * SimConfig.MILLI;
+            long interval = core.status().tickMillis() * SimConfig.MILLI;
             core.tick(simulation.now() + clockOffset);
             perform();
             simulation.after(interval, () -> tick(ofProcess));
@@ -257,7 +258,7 @@ final class SimNode {
 
     void planViewChange() {
         if (core != null) {
-            core.planViewChange();
+            core.handle(new Input.PlanViewChange());
         }
     }
 
@@ -265,7 +266,7 @@ final class SimNode {
         whenAwake(() -> {
             simulation.traceMessage(from.serverId(), serverId, message);
             if (message instanceof Message.Feed feed && skipsFeed()) {
-                core.skip(from, feed); // as a server does that is behind with applying
+                core.handle(new Input.SkippedFeed(from, feed)); // as a server does that is behind with applying
             } else {
                 core.message(from, message, simulation.now() + clockOffset);
             }
@@ -284,14 +285,14 @@ final class SimNode {
 
     void connection(int peer, boolean up) {
         whenAwake(() -> {
-            core.connection(peer, up);
+            core.handle(new Input.Connection(peer, up));
             perform();
         });
     }
 
     void processGone(MemberId dead) {
         whenAwake(() -> {
-            core.processGone(dead);
+            core.handle(new Input.ProcessGone(dead));
             perform();
         });
     }
@@ -313,7 +314,7 @@ final class SimNode {
 
     /** The process begins again with a state that it has copied. */
     void startOver(History copied) {
-        int excludedBefore = core.exclusions();
+        int excludedBefore = core.status().exclusions();
         kill(false);
         exclusions = excludedBefore;
         disk.replaceState(copied);
@@ -325,7 +326,7 @@ final class SimNode {
     }
 
     boolean takesRequests() {
-        return core != null && (core.view() != null || core.serves()) && simulation.now() >= pausedUntil;
+        return core != null && (core.status().view() != null || core.status().serves()) && simulation.now() >= pausedUntil;
     }
 
     /** Whether its clients' reads may be answered now. */
@@ -337,7 +338,7 @@ final class SimNode {
      * A client reads. What waits at a socket while the process stands still may be read before anything that its peers have sent.
      */
     void read(int path, Position floor) {
-        if (core == null || core.view() == null) {
+        if (core == null || core.status().view() == null) {
             return;
         }
         if (simulation.now() < pausedUntil) {
@@ -361,7 +362,7 @@ final class SimNode {
         boolean any = false;
         while (core != null && !inbox.isEmpty() && core.mayTakeMore()) {
             List<Long> batch = new ArrayList<>();
-            while (!inbox.isEmpty() && batch.size() < (core.view() == null ? OBSERVER_BATCH_MAX : BATCH_MAX)) {
+            while (!inbox.isEmpty() && batch.size() < (core.status().view() == null ? OBSERVER_BATCH_MAX : BATCH_MAX)) {
                 batch.add(inbox.poll());
             }
             byte[] payload = Payload.encode(batch);
@@ -422,24 +423,17 @@ final class SimNode {
     private void report(Effect effect) {
         if (effect instanceof Effect.Secure secure && disk.isLazy()) {
             core.secured(secure.slot().position());
-        } else if (effect instanceof Effect.Secure secure) {
-            core.flushed(secure.slot().position());
-        } else if (effect instanceof Effect.Flush flush) {
-            core.flushed(flush.viewId(), flush.upTo());
-        } else if (effect instanceof Effect.FlushAll flushAll) {
-            core.flushedAll(flushAll.token());
         } else if (effect instanceof Effect.Store store) {
-            recordStored(store.recordNumber());
+            queue.recordStored(store.recordNumber());
+            core.logDone(store);
         } else if (effect instanceof Effect.Install install) {
-            recordStored(install.recordNumber());
+            queue.recordStored(install.recordNumber());
+            core.logDone(install);
+        } else if (effect instanceof Effect.Log done) {
+            core.logDone(done);
         } else if (effect instanceof Effect.Stage stage) {
-            core.staged(stage.transfer());
+            core.handle(new Input.Staged(stage.transfer()));
         }
-    }
-
-    private void recordStored(long number) {
-        queue.recordStored(number);
-        core.recordStored(number);
     }
 
     private void perform() {
@@ -486,7 +480,7 @@ final class SimNode {
             List<Slot> missing = disk.missing(read.lacking(), 1 + simulation.random().nextInt(5));
             long mine = process;
             simulation.after(SimConfig.MILLI,
-                    () -> input(mine, member -> member.missingRead(read.serverId(), read.lacking(), missing)));
+                    () -> input(mine, member -> member.handle(new Input.MissingRead(read.serverId(), read.lacking(), missing))));
         } else if (effect instanceof Effect.SendTransfer transfer) {
             sendTransfer(transfer);
         } else if (effect instanceof Effect.Stage stage && self.equals(stage.transfer().value().source())) {
@@ -505,7 +499,7 @@ final class SimNode {
                 reads.received(effect);
             }
             boolean skipped = effect instanceof Effect.FlushAll && config.bug() == PlantedBug.SOURCE_NOT_FLUSHED
-                    && core.view() == null;
+                    && core.status().view() == null;
             queue.add(skipped ? new Effect.Flush(-1, Order.NONE) : effect, process);
             if (skipped) {
                 queue.addReport(effect, process);
@@ -518,7 +512,7 @@ final class SimNode {
         simulation.after(OWED_NANOS, () -> {
             if (ofProcess == process && core != null) {
                 whenAwake(() -> {
-                    core.payRows();
+                    core.handle(new Input.PayRows());
                     perform();
                 });
             }
@@ -572,7 +566,7 @@ final class SimNode {
         apply(applied.append(slot));
         reads.applied(slot);
         if (config.changesVoters() && roster.apply(slot)) {
-            core.adopt(roster.newest());
+            core.handle(new Input.Adopt(roster.newest()));
         }
         Position position = slot.position();
         simulation.trace(serverId, "delivers", History.mix(position.viewId() << 40, Order.of(position.index(), position.rank())));
@@ -580,7 +574,7 @@ final class SimNode {
         for (long request : Payload.decode(slot.payload())) {
             if (Payload.isBarrier(request)) {
                 barriers.add(new Barrier(position.viewId(), order, applied, request));
-                core.barrier(position.viewId(), order);
+                core.handle(new Input.Barrier(position.viewId(), order));
             } else if (simulation.clients().acknowledge(serverId, request)) {
                 simulation.freshness().tell(Freshness.pathOf(request), position);
                 simulation.checker().onAcknowledged(position.viewId(), applied);
@@ -613,7 +607,7 @@ final class SimNode {
         if (config.trouble().faults().contains(Fault.LYING_DISK) && (backup == null || simulation.random().nextInt(8) == 0)) {
             backup = disk.copy();
         }
-        if (core.view() == null) {
+        if (core.status().view() == null) {
             disk.replaceState(applied);
         } else {
             disk.checkpoint(applied);
@@ -641,7 +635,7 @@ final class SimNode {
         if (simulation.now() < config.calmNanos() && simulation.random().nextInt(3) == 0) {
             return at.count;
         }
-        if (config.hasStandby() && core.view().members().size() < core.view().voters().size()) {
+        if (config.hasStandby() && core.status().view().members().size() < core.status().view().voters().size()) {
             return 0; // for the voters that are away
         }
         Position needed = core.neededByFollowers();
@@ -751,7 +745,7 @@ final class SimNode {
         AcceptorRecord record = disk.recover().acceptor();
         return "server " + serverId + (core == null ? " down" : " up as " + self.incarnation()) + ", view "
                 + (view() == null ? "none" : view().viewId()) + ", decided "
-                + (core == null || core.decided() == null ? "none" : core.decided().viewId()) + ", installed "
+                + (core == null || core.status().decided() == null ? "none" : core.status().decided().viewId()) + ", installed "
                 + (disk.installed() == null ? "none" : disk.installed().viewId()) + ", promised "
                 + (record == null ? "none" : record.viewId() + " " + record.promised()) + ", applied " + applied.count;
     }

@@ -6,6 +6,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -55,7 +56,7 @@ final class SimSettings {
     void configure(int serverId, EnsembleMember core) {
         if (old[serverId] ? oldLevel > SharedSettings.LEVEL_MIN : level > 0) {
             SharedSettings wanted = SharedSettings.of(old[serverId] ? oldLevel : level, policies[serverId]);
-            core.configure(new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of()));
+            core.handle(new Input.Configure(new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of())));
         }
     }
 

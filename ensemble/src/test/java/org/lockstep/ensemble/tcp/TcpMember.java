@@ -23,6 +23,7 @@ import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemoryLog;
 import org.lockstep.ensemble.core.Message;
@@ -55,7 +56,7 @@ public final class TcpMember implements TransportListener {
     private final TreeMap<Long, List<Effect.Send>> waitForRecord = new TreeMap<>();
     private long storedUpTo;
     private final ArrayDeque<byte[]> inbox = new ArrayDeque<>();
-    private final List<Position> secured = new ArrayList<>();
+    private final List<Effect.Secure> secured = new ArrayList<>();
     private final Runnable turnTask = this::onPolled;
     private boolean turnScheduled;
     private boolean turnDue;
@@ -124,7 +125,7 @@ public final class TcpMember implements TransportListener {
 
     /** On the loop. */
     public ViewRecord view() {
-        return core == null ? null : core.view();
+        return core == null ? null : core.status().view();
     }
 
     /** On the loop. */
@@ -234,8 +235,8 @@ public final class TcpMember implements TransportListener {
         }
         flush(); // the slots are on their way while the own log takes them
         for (int i = 0; i < secured.size() && core != null; i++) {
-            core.secured(secured.get(i));
-            core.flushed(secured.get(i));
+            core.secured(secured.get(i).slot().position());
+            core.logDone(secured.get(i));
         }
         secured.clear();
     }
@@ -252,7 +253,7 @@ public final class TcpMember implements TransportListener {
 
     private void perform(Effect effect) {
         if (securesAtOnce && effect instanceof Effect.Secure secure) {
-            secured.add(secure.slot().position());
+            secured.add(secure);
         } else if (log.perform(effect)) {
             done(() -> report(effect));
         } else if (effect instanceof Effect.Send send) {
@@ -262,7 +263,7 @@ public final class TcpMember implements TransportListener {
                 waitForRecord.computeIfAbsent(send.afterRecord(), number -> new ArrayList<>()).add(send);
             }
         } else if (effect instanceof Effect.Deliver deliver) {
-            if (core.view() != null) {
+            if (core.status().view() != null) {
                 applied.deliver(deliver.slot());
                 onDelivered.accept(deliver.slot());
             }
@@ -298,7 +299,7 @@ public final class TcpMember implements TransportListener {
 
     private void payRows(EnsembleMember process) {
         if (core == process) {
-            input(process::payRows);
+            input(() -> process.handle(new Input.PayRows()));
         }
     }
 
@@ -322,7 +323,7 @@ public final class TcpMember implements TransportListener {
     /** A learner gets everything with the base of its first view: what it follows before, it only counts. */
     private void startOver(EnsembleMember process) {
         if (core == process) {
-            log.copyState(Position.beginOf(core.decided().viewId()));
+            log.copyState(Position.beginOf(core.status().decided().viewId()));
             comeBack();
         }
     }
@@ -363,12 +364,12 @@ public final class TcpMember implements TransportListener {
 
     @Override
     public void onConnection(int serverId, boolean up) {
-        input(() -> core.connection(serverId, up));
+        input(() -> core.handle(new Input.Connection(serverId, up)));
     }
 
     @Override
     public void onProcessGone(MemberId member) {
-        input(() -> core.processGone(member));
+        input(() -> core.handle(new Input.ProcessGone(member)));
     }
 
     @Override

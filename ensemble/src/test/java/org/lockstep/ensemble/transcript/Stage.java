@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.fsync.FsyncPolicy;
@@ -81,13 +82,13 @@ final class Stage {
         MemberId dead = servers.get(id).kill();
         underWay.removeIf(letter -> letter.from().equals(dead) || letter.to() == id);
         servers.values().stream().filter(server -> !isCut(server.id(), id))
-                .forEach(server -> server.input(core -> core.processGone(dead)));
+                .forEach(server -> server.input(core -> core.handle(new Input.ProcessGone(dead))));
     }
 
     private void mend(List<Integer> pair) {
         cuts.remove(pair);
-        servers.get(pair.get(0)).input(core -> core.connection(pair.get(1), true));
-        servers.get(pair.get(1)).input(core -> core.connection(pair.get(0), true));
+        servers.get(pair.get(0)).input(core -> core.handle(new Input.Connection(pair.get(1), true)));
+        servers.get(pair.get(1)).input(core -> core.handle(new Input.Connection(pair.get(0), true)));
     }
 
     private boolean isCut(int a, int b) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -171,7 +172,7 @@ public final class BaseTransfers {
             loop.execute(() -> {
                 stagesOwnCopy = false;
                 if (staged && !over) {
-                    core.staged(transfer);
+                    core.handle(new Input.Staged(transfer));
                     turn.run();
                 }
             });
@@ -229,7 +230,7 @@ public final class BaseTransfers {
             List<Slot> slots = opened.readMissing(effect.lacking().has(), effect.lacking().end(), MISSING_BYTES_MAX);
             loop.execute(() -> {
                 if (!over) {
-                    core.missingRead(effect.serverId(), effect.lacking(), leftOut.mark(slots));
+                    core.handle(new Input.MissingRead(effect.serverId(), effect.lacking(), leftOut.mark(slots)));
                     turn.run();
                 }
             });
@@ -240,11 +241,7 @@ public final class BaseTransfers {
         if (over) {
             return;
         }
-        if (range == null) {
-            core.logTooShort(effect.followerId(), effect.stream());
-        } else {
-            core.logRead(effect.followerId(), effect.stream(), range);
-        }
+        core.handle(new Input.LogRead(effect.followerId(), effect.stream(), range));
         turn.run();
     }
 
@@ -268,7 +265,7 @@ public final class BaseTransfers {
             case WANTED -> heard(() -> sendBase(from, head));
             case BASE -> receiveBase(head, stream);
             case STATE_WANTED -> heard(() -> stateSyncs.inc(states.send(from, head, SupersededState.evidenceOf(core)) ? 1 : 0));
-            case STATE -> states.receive(from, head, stream, ViewRecord.levelOf(core.decided()));
+            case STATE -> states.receive(from, head, stream, ViewRecord.levelOf(core.status().decided()));
             case STATE_NEEDED -> heard(() -> copyState(from, head.transfer()));
             case REQUEST_HELD, REQUEST_PASSED, REQUEST_LEFT_OUT, REQUEST_IN_DOUBT -> heard(() -> leftOut.hear(from, head));
         };
@@ -295,14 +292,14 @@ public final class BaseTransfers {
      */
     private void copyState(MemberId source, Message.Transfer offer) {
         boolean isOffered = newest != null && newest.value().equals(offer.value()) && source.equals(offer.value().source());
-        if (isOffered && mayCopyState && core.view() == null && (!maySource() || isRefusedLong())) {
+        if (isOffered && mayCopyState && core.status().view() == null && (!maySource() || isRefusedLong())) {
             states.fetchToJoin(source.serverId());
         }
     }
 
     private boolean maySource() {
-        return core.decided() != null && ViewRecord.policyOf(core.decided(), configured).isLazy()
-                && core.decided().memberOf(core.self()) != null;
+        return core.status().decided() != null && ViewRecord.policyOf(core.status().decided(), configured).isLazy()
+                && core.status().decided().memberOf(core.self()) != null;
     }
 
     private boolean isRefusedLong() {
@@ -332,7 +329,7 @@ public final class BaseTransfers {
         lastStagingFailed = !whole;
         if (whole) {
             boolean asked = newest.value().equals(done.value());
-            core.staged(asked ? newest : done);
+            core.handle(new Input.Staged(asked ? newest : done));
             turn.run();
         }
         if (!newest.value().equals(done.value())) {

@@ -16,11 +16,11 @@ public final class SupersededState {
 
     /** What a member sends with its state: the beginning of its view while all members are running, else the start. */
     static Position evidenceOf(EnsembleMember core) {
-        ViewRecord view = core.view();
-        if (view == null || core.isChangingView()) {
+        ViewRecord view = core.status().view();
+        if (view == null || core.status().isChangingView()) {
             return Position.START;
         }
-        List<MemberId> heard = core.heardProcesses();
+        List<MemberId> heard = core.standing().contacts().heardProcesses();
         boolean runs = view.members().stream().allMatch(member -> member.equals(core.self()) || heard.contains(member));
         return runs ? Position.beginOf(view.viewId()) : Position.START;
     }
@@ -44,15 +44,10 @@ public final class SupersededState {
             Position own,
             Position offered) {
         if (decided != null
-                && decided.voters().stream()
-                                .filter(voter -> voter.serverId() != selfId)
-                                .count()
-                        < 2) {
+                && decided.voters().stream().filter(voter -> voter.serverId() != selfId).count() < 2) {
             return Optional.of("because only one other voter has the data");
         }
-        if (decided == null
-                || !evidence.equals(Position.beginOf(decided.viewId()))
-                || !runsWithout(decided, selfId, heard)) {
+        if (decided == null || !evidence.equals(Position.beginOf(decided.viewId())) || !runsWithout(decided, selfId, heard)) {
             return Optional.of("unless a majority of the others runs");
         }
         boolean isNewer = offered.viewId() <= decided.viewId() && offered.compareTo(own) > 0;

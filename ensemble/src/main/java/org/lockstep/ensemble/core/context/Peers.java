@@ -9,6 +9,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Transport;
 
 /**
@@ -90,14 +91,11 @@ public final class Peers {
         return listedIds;
     }
 
-    /** The other processes that have sent something recently. A server that restarts is another process. */
-    public List<MemberId> heardProcesses(long now) {
-        return serverIds.stream().filter(id -> hears(id, now)).map(id -> of(id).member).toList();
-    }
-
-    /** The guests, ascending. */
-    public List<Integer> guestIds() {
-        return serverIds.stream().skip(listedIds.size()).sorted().toList();
+    public Standing.Contacts contacts(long now) {
+        List<Integer> all = Stream.concat(Stream.of(self.serverId()), serverIds.stream()).sorted().toList();
+        return new Standing.Contacts(all.stream().filter(id -> hears(id, now)).toList(),
+                all.stream().filter(id -> hearsWithoutView(id, now)).toList(), serverIds.stream().skip(listedIds.size()).sorted().toList(),
+                serverIds.stream().filter(id -> hears(id, now)).map(id -> of(id).member).toList());
     }
 
     public static final class Peer {

@@ -358,7 +358,7 @@ public final class Outside {
     }
 
     public boolean isVoterFarBehind() {
-        return !onlyFollows() && follower.feederId() != Peers.NOBODY && !follower.isNear();
+        return follower.feederId() != Peers.NOBODY && !follower.isNear() && !onlyFollows();
     }
 
     public int feederId() {

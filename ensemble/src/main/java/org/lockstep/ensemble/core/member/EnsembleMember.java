@@ -1,18 +1,15 @@
 package org.lockstep.ensemble.core.member;
 
-import java.util.List;
+import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Effects;
 import org.lockstep.ensemble.core.EnsembleOptions;
-import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
-import org.lockstep.ensemble.core.Role;
-import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.ServerSettings;
-import org.lockstep.ensemble.core.Slot;
-import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
@@ -20,30 +17,22 @@ import org.lockstep.ensemble.core.election.Acceptor;
 import org.lockstep.ensemble.core.election.DiskState;
 import org.lockstep.ensemble.core.election.Election;
 import org.lockstep.ensemble.core.election.Joining;
-import org.lockstep.ensemble.core.election.ViewChoice;
-import org.lockstep.ensemble.core.following.Outside;
-import org.lockstep.ensemble.core.steady.ActiveView;
-import org.lockstep.ensemble.core.steady.OwnSlots;
 
 /**
  * One process of an ensemble as a deterministic machine: inputs in, effects out. No thread, no clock, no I/O, nothing random.
  * Every input method may add effects; after one or more inputs the driver calls {@link #endTurn}, does the effects in order
  * and clears them ({@link #effects}). One thread at a time.
  *
- * <p>{@link Role} lists the stages of its life. A process restart is another incarnation.
+ * <p>This class handles what all roles share, above all the election. The rest goes to the {@link RoleHandler} of the current
+ * {@link org.lockstep.ensemble.core.Role}. A process restart is another incarnation.
  */
 public final class EnsembleMember {
-    private static final int TICK_MILLIS = 25;
-    private static final int LAG_TICK_MILLIS = 10;
-
     private final Context context;
     private final Election election;
     private final Joining joining;
     private final News news;
     private final DiskWatch diskWatch;
-    private final OwnSlots own;
     private final Lifecycle lifecycle;
-    private boolean firstViewHeld;
 
     public EnsembleMember(MemberId self, EnsembleOptions options, Recovered found) {
         context = new Context(self, options);
@@ -52,50 +41,17 @@ public final class EnsembleMember {
         joining = new Joining(context, disk, this::followed);
         news = new News(context);
         diskWatch = new DiskWatch(context);
-        own = new OwnSlots(options);
-        lifecycle = new Lifecycle(context, disk, election, own, found);
+        lifecycle = new Lifecycle(context, disk, election, joining, found);
     }
 
-    /** How far this process has applied the order from outside the view; {@link Position#START} in a view. */
     private Position followed() {
-        return lifecycle.outside() == null ? Position.START : lifecycle.outside().applied();
+        return lifecycle.followed();
     }
 
-    /** How often this process was excluded of late, as {@link Role.Excluded} has said; to be told before the first tick. */
-    public void setExclusions(int count) {
-        lifecycle.setExclusions(count);
-    }
+    // ---- queries
 
-    /** What {@link #setExclusions} is to be told when this process gives way to another, with a state that was copied. */
-    public int exclusions() {
-        return lifecycle.exclusions();
-    }
-
-    /**
-     * While {@code held}, a blank server takes no part in founding an ensemble. It still joins an existing one that connects to it.
-     */
-    public void holdFirstView(boolean held) {
-        firstViewHeld = held;
-    }
-
-    /** The voters among which majorities are counted; before the first view, the configured ones. */
-    public List<Integer> countedVoterIds() {
-        return context.electorate.countedIds();
-    }
-
-    /** The servers outside the roster that are connected to this one, ascending. */
-    public List<Integer> guestIds() {
-        return context.peers.guestIds();
-    }
-
-    /** Sets what this server's configuration asks for; until then it holds the ensemble at feature level 1. */
-    public void configure(ServerSettings settings) {
-        context.settings.configure(settings);
-    }
-
-    /** What the configuration of this server, or of another one, asks for; null if it is unreachable or has not said. */
-    public ServerSettings settingsOf(int serverId) {
-        return context.settings.of(serverId);
+    public MemberId self() {
+        return context.self;
     }
 
     /** What the last inputs ask the driver to do. */
@@ -103,46 +59,22 @@ public final class EnsembleMember {
         return context.out;
     }
 
-    public MemberId self() {
-        return context.self;
+    /** Where this process stands. The same object is returned until that changes, so hot paths may call this. */
+    public MemberStatus status() {
+        return lifecycle.status();
     }
 
-    /** The view this process is a live member of, or null. */
-    public ViewRecord view() {
-        return lifecycle.active() == null ? null : lifecycle.active().record();
-    }
-
-    /** The newest view known to be decided, or null. */
-    public ViewRecord decided() {
-        return lifecycle.decided();
-    }
-
-    /** What this process knows of the others. */
+    /** What this process knows of the others. It is computed for each call. */
     public Standing standing() {
-        return lifecycle.standing();
+        return lifecycle.handler().standing(context.peers.contacts(context.now));
     }
 
-    /** Whether this server was heard of late, wherever it stands; always true for the own one. */
-    public boolean hears(int serverId) {
-        return context.peers.hears(serverId, context.now);
+    /** What the configuration of this server, or of another one, asks for; null if it is unreachable or has not said. */
+    public ServerSettings settingsOf(int serverId) {
+        return context.settings.of(serverId);
     }
 
-    /** The other processes that have sent something recently. */
-    public List<MemberId> heardProcesses() {
-        return context.peers.heardProcesses(context.now);
-    }
-
-    /** Whether that server has recently reported that it knows no view. Always true for the own one. */
-    public boolean hearsWithoutView(int serverId) {
-        return context.peers.hearsWithoutView(serverId, context.now);
-    }
-
-    /** The role after the last input. Clients go by {@code Effect.RoleChanged}, which may still wait behind deliveries. */
-    public Role role() {
-        return lifecycle.role();
-    }
-
-    /** Why this process has its {@link #role}, as things stand now: a clause for operators. */
+    /** Why this process has its role, as things stand now: a clause for operators. */
     public String cause() {
         return lifecycle.cause();
     }
@@ -155,22 +87,35 @@ public final class EnsembleMember {
         return lifecycle.stall();
     }
 
-    /** Whether its {@link #role} serves clients. */
-    public boolean serves() {
-        return role().servesClients();
-    }
-
-    /**
-     * Whether this process certainly is in the newest view at the time {@code nowNanos} of {@link #tick}'s clock: it may read.
-     */
+    /** Whether this process certainly is in the newest view at the time {@code nowNanos} of {@link #tick}'s clock: it may read. */
     public boolean mayRead(long nowNanos) {
         return lifecycle.active() != null && context.leases.mayRead(nowNanos);
     }
 
     /** Whether a slot given now would go out at once: else the driver gathers a larger batch meanwhile. */
     public boolean mayTakeMore() {
-        return lifecycle.mayTakeMore();
+        return !lifecycle.isInstalling() && lifecycle.handler().mayTakeMore();
     }
+
+    /** How far this member has fsynced all that it has delivered, which limits a checkpoint. {@link Position#START} outside a view. */
+    public Position flushedUpTo() {
+        return lifecycle.active() == null ? Position.START : lifecycle.active().flushedUpTo();
+    }
+
+    /**
+     * How far every member has fsynced the log; {@link Position#START} outside a view. Later slots must stay in the log, because after a
+     * power loss of all, a member that lacks some gets them from the others.
+     */
+    public Position flushedByMembers() {
+        return lifecycle.active() == null ? Position.START : lifecycle.active().flushedByAll();
+    }
+
+    /** Followers may still ask for the slots after this position; null if there are no followers. */
+    public Position neededByFollowers() {
+        return lifecycle.handler().neededByFollowers();
+    }
+
+    // ---- inputs
 
     /**
      * Sends {@code payload} in the next own slot; it is carried over into later views until it is delivered or this process is
@@ -178,21 +123,14 @@ public final class EnsembleMember {
      * standby, so no other process may ever submit the same bytes. The array is the core's from here on.
      *
      * @throws IllegalArgumentException when it is larger than a slot may be
-     * @throws IllegalStateException when this process is neither a live member nor an observer that {@link #serves}
+     * @throws IllegalStateException when this process is not a live member, and does not serve clients from outside the view
      */
     public void submit(byte[] payload) {
         if (payload.length > context.options.slotBytesMax()) {
             throw new IllegalArgumentException("a slot holds at most " + context.options.slotBytesMax() + " bytes, not "
                     + payload.length);
         }
-        if (lifecycle.active() != null) {
-            own.submit(payload);
-            lifecycle.active().pump();
-        } else if (serves()) {
-            lifecycle.outside().submit(payload);
-        } else {
-            throw new IllegalStateException("not a member of any view");
-        }
+        lifecycle.handler().submit(payload);
     }
 
     /** Time passes; {@code nowNanos} is monotonic as far as the machine can do it, what runs backwards is ignored. */
@@ -211,8 +149,9 @@ public final class EnsembleMember {
             lifecycle.forgive(gap);
         }
         context.peers.expireGuests(context.now);
-        context.settings.tick(lifecycle.active() != null);
-        context.lagMeter.tick(gap, view());
+        ViewRecord view = status().view();
+        context.settings.tick(view != null);
+        context.lagMeter.tick(gap, view);
         election.tick();
         afterElection();
         if (lifecycle.isExcluded()) {
@@ -220,47 +159,7 @@ public final class EnsembleMember {
         }
         lifecycle.tick();
         diskWatch.tick();
-        if (lifecycle.active() != null && diskWatch.isStuck()) {
-            lifecycle.exclude("it timed out waiting for its disk");
-        } else if (lifecycle.active() != null) {
-            tickLive();
-        } else if (lifecycle.isInstalling()) {
-            // The others wait for it to begin the view: they are to hear that it lives.
-            lifecycle.outside().greet(lifecycle.status());
-        } else {
-            tickOutside();
-        }
-    }
-
-    private void tickLive() {
-        lifecycle.duties().tick(lifecycle.status());
-        lifecycle.checkMajority();
-        if (!election.coordinates() && !lifecycle.isInstalling() && lifecycle.duties().succession().isDue()) {
-            election.coordinate(lifecycle.decided(),
-                    new ViewChoice(context, lifecycle.decided(), lifecycle.active(), lifecycle.duties().suspicion(),
-                            context.now));
-        }
-    }
-
-    private void tickOutside() {
-        Outside.Wish wish = lifecycle.outside().tick(lifecycle.status(), lifecycle.decided());
-        if (wish == Outside.Wish.COORDINATE && !election.coordinates() && !ignoresFounder(context.self)) {
-            lifecycle.outside().backOff();
-            election.coordinate(lifecycle.decided(),
-                    new ViewChoice(context, lifecycle.decided(), null, null, lifecycle.outside().aloneSince()));
-        }
-    }
-
-    private void afterElection() {
-        if (election.takeFailure()) {
-            if (lifecycle.active() != null) {
-                lifecycle.duties().succession().failed();
-            } else {
-                lifecycle.outside().failed();
-            }
-        } else if (election.decided() != null) {
-            lifecycle.learnDecided(election.decided());
-        }
+        lifecycle.handler().tick(diskWatch.isStuck());
     }
 
     /** A message came from the process {@code from}, at about the time of the last tick. */
@@ -280,29 +179,67 @@ public final class EnsembleMember {
             }
             context.peers.heard(from, context.now);
         }
-        if (message instanceof Message.Data || message instanceof Message.RowUpdate || message instanceof Message.Resume) {
-            onViewMessage(from, message);
-        } else if (message instanceof Message.Ping ping) {
+        if (message instanceof Message.Ping ping) {
             context.lagMeter.onPing(from, ping, arrivalNanos);
+            return;
+        }
+        if (message instanceof Message.RowUpdate update) {
+            context.peers.livesIn(from.serverId(), update.row().viewId(), update.row().cutOff(), context.now);
         } else if (message instanceof Message.Lag report) {
             context.lagReports.onReport(from.serverId(), report);
-            checkLag();
+        }
+        if (!lifecycle.handler().onMessage(from, message)) {
+            onSharedMessage(from, message);
+        }
+    }
+
+    /** Takes one of the less frequent inputs. A role ignores those that do not concern it. */
+    public void handle(Input input) {
+        if (input instanceof Input.Configure configure) {
+            context.settings.configure(configure.settings());
+        } else if (input instanceof Input.Adopt adopt && !lifecycle.isExcluded()) {
+            context.electorate.adopt(adopt.roster(), context.now);
+            context.followElectorate();
+            context.tellPeers(); // servers that stay may have moved
+        } else if (input instanceof Input.HoldFirstView hold) {
+            lifecycle.holdFirstView(hold.held());
+        } else if (input instanceof Input.EarlierExclusions exclusions) {
+            lifecycle.setExclusions(exclusions.count());
+        } else if (input instanceof Input.ProcessGone gone) {
+            lifecycle.processGone(gone.process());
+        } else if (input instanceof Input.Connection connection && lifecycle.isRunning()) {
+            if (connection.up()) {
+                context.settings.sendTo(connection.serverId(), 0);
+            } else {
+                context.peers.disconnected(connection.serverId());
+                context.peers.forgetIfGuest(connection.serverId());
+            }
+        }
+        lifecycle.handler().handle(input);
+    }
+
+    /** The log has appended the slot at this position, and all that it was given before. */
+    public void secured(Position position) {
+        lifecycle.handler().secured(position);
+    }
+
+    /**
+     * The log has done {@code effect} and fsynced it. For a slot this follows {@link #secured}, and only {@code durable} needs it. Before
+     * an {@link Effect.FlushAll}, every earlier slot must have been reported as secured.
+     */
+    public void logDone(Effect.Log effect) {
+        if (effect instanceof Effect.Store store) {
+            recordStored(store.recordNumber());
+        } else if (effect instanceof Effect.Install install) {
+            recordStored(install.recordNumber());
+        } else if (effect instanceof Effect.FlushAll flush) {
+            diskWatch.flushedAll(flush.token());
+            lifecycle.handler().logDone(effect);
+            if (!lifecycle.isExcluded()) {
+                election.onFlushedAll(flush.token(), lifecycle.active());
+            }
         } else {
-            onControl(from, message);
-        }
-    }
-
-    /** A demotion does not wait for the next tick. */
-    private void checkLag() {
-        if (lifecycle.active() != null) {
-            tickLive();
-        }
-    }
-
-    /** The driver cannot take this feed now. It is sent again later. */
-    public void skip(MemberId from, Message.Feed feed) {
-        if (lifecycle.outside() != null) {
-            lifecycle.outside().skip(from, feed);
+            lifecycle.handler().logDone(effect);
         }
     }
 
@@ -312,313 +249,7 @@ public final class EnsembleMember {
      */
     public boolean leave() {
         context.lagReports.stop();
-        checkLag();
-        return lifecycle.active() != null && context.lagReports.of(context.self.serverId(), context.self.serverId()) == StandbyReason.STOPPING;
-    }
-
-    /** Whether this member's view has ended, and enough voters are reachable to decide the next. */
-    public boolean isChangingView() {
-        return lifecycle.active() != null && lifecycle.active().isWedged() && !lifecycle.active().isCutOff();
-    }
-
-    /** Whether this voter follows a member, and is too far behind to ask for admission. */
-    public boolean isVoterFarBehind() {
-        return lifecycle.outside() != null && lifecycle.outside().isVoterFarBehind();
-    }
-
-    /** How often {@link #tick} is to be called. */
-    public int tickMillis() {
-        return context.options.lag().isEnabled() ? LAG_TICK_MILLIS : TICK_MILLIS;
-    }
-
-    private void onViewMessage(MemberId from, Message message) {
-        int rank = lifecycle.active() == null ? -1 : lifecycle.active().record().rankOf(from);
-        if (message instanceof Message.Data data) {
-            if (rank >= 0 && isOfView(data.slot().position().viewId())) {
-                lifecycle.active().onData(rank, data);
-            } else if (isOutside()) {
-                joining.mending().onData(data);
-            }
-        } else if (message instanceof Message.RowUpdate update) {
-            context.peers.livesIn(from.serverId(), update.row().viewId(), update.row().cutOff(), context.now);
-            if (rank >= 0 && isOfView(update.row().viewId())) {
-                lifecycle.active().onRow(rank, update.row());
-            } else {
-                news.compare(from, update.row().viewId(), lifecycle.decided(), lifecycle.status());
-            }
-        } else if (message instanceof Message.Resume resume && rank >= 0 && isOfView(resume.viewId())) {
-            lifecycle.active().onResume(rank, resume);
-        }
-    }
-
-    private boolean isOutside() {
-        return lifecycle.outside() != null && !lifecycle.isInstalling();
-    }
-
-    private boolean isOfView(long viewId) {
-        return lifecycle.active().record().viewId() == viewId;
-    }
-
-    private void onControl(MemberId from, Message message) {
-        boolean ofFollower = lifecycle.active() != null ? lifecycle.duties().feeder().onMessage(from, message)
-                : onFeederMessage(from, message);
-        if (ofFollower || lifecycle.isExcluded()) {
-            return;
-        }
-        if (message instanceof Message.Status status) {
-            news.onStatus(from, status, lifecycle.decided(), lifecycle.status());
-        } else if (message instanceof Message.Settings sent) {
-            context.peers.of(from.serverId()).settings = sent.settings();
-        } else if (message instanceof Message.JoinRequest request) {
-            context.peers.asksToJoin(from.serverId(), request, context.now);
-        } else if (message instanceof Message.Decided news) {
-            lifecycle.learnDecided(news.view());
-        } else if (message instanceof Message.TransferRequest request) {
-            if (isElecting(request.value().viewId())) {
-                joining.onRequest(request, lifecycle.active());
-            }
-        } else if (message instanceof Message.Lacking lacking) {
-            if (isOutside()) {
-                joining.mending().onLacking(from, lacking);
-            }
-        } else if (message instanceof Message.Transfer transfer) {
-            if (lifecycle.active() == null && isElecting(transfer.value().viewId())) {
-                joining.onTransfer(transfer);
-            }
-        } else {
-            onElection(from, message);
-        }
-    }
-
-    /** What comes while a view is being installed is not used: if no view begins here it is asked for again. */
-    private boolean onFeederMessage(MemberId from, Message message) {
-        if (lifecycle.isInstalling()) {
-            if (message instanceof Message.Feed feed) {
-                skip(from, feed);
-            }
-            return false;
-        }
-        boolean taken = lifecycle.outside().onMessage(from, message, lifecycle.decided());
-        if (lifecycle.outside().newestView() != null) {
-            lifecycle.learnDecided(lifecycle.outside().newestView());
-        }
-        return taken;
-    }
-
-    /** Nothing of an election counts during an install. */
-    private boolean isElecting(long viewId) {
-        return !lifecycle.isExcluded() && !lifecycle.isInstalling() && viewId == election.viewId();
-    }
-
-    private void onElection(MemberId from, Message message) {
-        if (context.options.isObserver(context.self.serverId()) || ignoresFounder(from)) {
-            return;
-        }
-        if (message instanceof Message.Prepare prepare) {
-            if (prepare.previous() != null) {
-                lifecycle.learnDecided(prepare.previous());
-            }
-            if (isCurrent(from, prepare.viewId())) {
-                election.onPrepare(from, prepare, lifecycle.active());
-                attemptOfOther(from);
-            }
-        } else if (message instanceof Message.Accept accept) {
-            if (isCurrent(from, accept.viewId())) {
-                election.onAccept(from, accept, lifecycle.active());
-                attemptOfOther(from);
-            }
-        } else {
-            election.onAnswer(from, message);
-            afterElection();
-        }
-    }
-
-    /** The first view is formed among the configured voters only: a guest's configuration has other majorities. */
-    private boolean ignoresFounder(MemberId from) {
-        return lifecycle.decided() == null && (firstViewHeld || !context.electorate.isVoter(from.serverId()));
-    }
-
-    private void attemptOfOther(MemberId from) {
-        if (!from.equals(context.self) && lifecycle.active() != null) {
-            lifecycle.duties().succession().activity();
-        } else if (!from.equals(context.self)) {
-            lifecycle.outside().backOff();
-        }
-    }
-
-    /** Whether an election message is of the election under way here; who is behind is told. */
-    private boolean isCurrent(MemberId from, long viewId) {
-        if (viewId <= lifecycle.decidedViewId()) {
-            context.out.send(from.serverId(), new Message.Decided(lifecycle.decided()));
-            return false;
-        }
-        return isElecting(viewId);
-    }
-
-    /** What {@code Effect.Stage} asked for is on the medium. */
-    public void staged(Message.Transfer transfer) {
-        if (lifecycle.active() == null && isElecting(transfer.value().viewId())) {
-            joining.onStaged(transfer);
-        }
-    }
-
-    /** The state that {@code Effect.FetchState} asked for cannot be had from that feeder; the own is as it was. */
-    public void stateNotFetched(long stream) {
-        if (lifecycle.outside() != null) {
-            lifecycle.outside().onFetchFailed(stream);
-        }
-    }
-
-    /** What {@code Effect.ReadLog} asked for, from behind its {@code after}, without a gap. */
-    public void logRead(int followerId, long stream, LogRange range) {
-        if (lifecycle.active() != null) {
-            lifecycle.duties().feeder().onRead(followerId, stream, range);
-        }
-    }
-
-    /**
-     * What {@code Effect.ReadMissing} asked for.
-     *
-     * @param slots of each sender those behind what the other one has, without a gap
-     */
-    public void missingRead(int serverId, Message.Lacking lacking, List<Slot> slots) {
-        if (!isOutside()) {
-            return;
-        }
-        long[] last = lacking.has().toArray();
-        for (Slot slot : slots) {
-            int rank = slot.position().rank();
-            context.out.send(serverId, new Message.Data(slot, last[rank]));
-            last[rank] = slot.position().index();
-        }
-    }
-
-    /** The log does not reach back to where {@code Effect.ReadLog} asks, or that is no place of the order. */
-    public void logTooShort(int followerId, long stream) {
-        logRead(followerId, stream, null);
-    }
-
-    /** Followers may still ask for what comes behind this place; null: there are none. The log may be deleted up to here. */
-    public Position neededByFollowers() {
-        return lifecycle.active() == null ? null : lifecycle.duties().feeder().needed();
-    }
-
-    /**
-     * The place up to which the medium of every member of the view has all of the order. What comes behind it must stay in the
-     * log: should all lose their power, a member that lacks some of it gets it from the others' logs. {@link Position#START}
-     * outside of views.
-     */
-    public Position flushedByMembers() {
-        return lifecycle.active() == null ? Position.START : lifecycle.active().flushedByAll();
-    }
-
-    /** The record {@code number} ({@code Effect.Store}, {@code Effect.Install}) is on the medium. */
-    public void recordStored(long number) {
-        diskWatch.stored(number);
-        lifecycle.recordStored(number);
-    }
-
-    /** This member's log has secured the slot at (view, index) of the sender of this rank, and all given to it before. */
-    public void secured(Position position) {
-        if (lifecycle.active() != null && isOfView(position.viewId())) {
-            lifecycle.active().onSecured(position.rank(), position.index());
-        }
-    }
-
-    /**
-     * {@code durable}: the slot at (view, index) of the sender of this rank is on the medium, and all that the log was given
-     * before it. To be called after {@link #secured}.
-     */
-    public void flushed(Position position) {
-        if (lifecycle.active() != null && isOfView(position.viewId())) {
-            lifecycle.active().onFlushed(position.rank(), position.index());
-        }
-    }
-
-    /**
-     * The place up to which nothing that was delivered in this view is missing on the medium of this member: what may be
-     * written of the state. {@link Position#START} outside of views.
-     */
-    public Position flushedUpTo() {
-        ActiveView active = lifecycle.active();
-        return active == null ? Position.START
-                : Position.of(active.record().viewId(), active.table().flushedMarks()[active.me()]);
-    }
-
-    /** Lazy policies: the stable prefix of the view up to {@code upTo} ({@code Order}) is on the medium. */
-    public void flushed(long viewId, long upTo) {
-        if (lifecycle.active() != null && isOfView(viewId)) {
-            lifecycle.active().onFlushed(upTo);
-        }
-    }
-
-    /** What {@code Effect.FlushAll} asked for is done, and everything secured before was reported. */
-    public void flushedAll(long token) {
-        diskWatch.flushedAll(token);
-        if (isOutside()) {
-            joining.flushedAll(token);
-        }
-        lifecycle.flushedAll(token);
-    }
-
-    /**
-     * A barrier was delivered at {@code upTo}: the medium is to catch up now. All members call it for the same slot; whose
-     * medium stands still meanwhile is voted out.
-     */
-    public void barrier(long viewId, long upTo) {
-        if (lifecycle.active() != null && isOfView(viewId)) {
-            lifecycle.duties().suspicion().barrier(upTo);
-            lifecycle.active().requestFlush(upTo);
-        }
-    }
-
-    /** Too much has been delivered, up to {@code upTo}, that is not on this member's medium: let it catch up now. */
-    public void requestFlush(long viewId, long upTo) {
-        if (lifecycle.active() != null && isOfView(viewId)) {
-            lifecycle.active().requestFlush(upTo);
-        }
-    }
-
-    /** The connection to a server was made or lost. */
-    public void connection(int serverId, boolean up) {
-        if (!lifecycle.isRunning()) {
-            return;
-        }
-        if (!up) {
-            context.peers.disconnected(serverId);
-            context.peers.forgetIfGuest(serverId);
-        } else {
-            context.settings.sendTo(serverId, 0);
-        }
-        if (lifecycle.active() != null) {
-            lifecycle.duties().onConnection(serverId, up);
-        } else {
-            lifecycle.outside().onConnection(serverId, up);
-        }
-    }
-
-    /** The process {@code member} has probably exited: it is suspected at once, but its lease is waited out. */
-    public void processGone(MemberId member) {
-        lifecycle.processGone(member);
-    }
-
-    /**
-     * Who belongs to the ensemble, as the order says up to where this process has applied it. The voters change with the next view,
-     * which is made for that; what this process itself is, only with its next start.
-     */
-    public void adopt(Roster roster) {
-        if (!lifecycle.isExcluded()) {
-            context.electorate.adopt(roster, context.now);
-            context.followElectorate();
-            context.tellPeers(); // servers that stay may have moved
-        }
-    }
-
-    /** Ends this view and begins the next with the same members, for instance because its zxids run out. */
-    public void planViewChange() {
-        if (lifecycle.active() != null) {
-            lifecycle.duties().succession().plan();
-        }
+        return lifecycle.handler().leave();
     }
 
     /**
@@ -626,15 +257,76 @@ public final class EnsembleMember {
      * describes. To be called before the effects of the turn are taken.
      */
     public void endTurn() {
-        if (lifecycle.active() != null) {
-            lifecycle.duties().endTurn();
+        lifecycle.handler().endTurn();
+    }
+
+    // ---- what all roles share
+
+    private void recordStored(long number) {
+        diskWatch.stored(number);
+        lifecycle.recordStored(number);
+    }
+
+    private void onSharedMessage(MemberId from, Message message) {
+        if (message instanceof Message.RowUpdate update) {
+            news.compare(from, update.row().viewId(), lifecycle.decided(), lifecycle.greeting());
+        } else if (message instanceof Message.Status status) {
+            news.onStatus(from, status, lifecycle.decided(), lifecycle.greeting());
+        } else if (message instanceof Message.Settings sent) {
+            context.peers.of(from.serverId()).settings = sent.settings();
+        } else if (message instanceof Message.JoinRequest request) {
+            context.peers.asksToJoin(from.serverId(), request, context.now);
+        } else if (message instanceof Message.Decided decided) {
+            lifecycle.learnDecided(decided.view());
+        } else if (message instanceof Message.TransferRequest request) {
+            if (lifecycle.isElecting(request.value().viewId())) {
+                joining.onRequest(request, lifecycle.active());
+            }
+        } else if (!context.options.isObserver(context.self.serverId()) && !lifecycle.ignoresFounder(from)) {
+            onElection(from, message);
         }
     }
 
-    /** What {@code Effect.OweRows} asked for: the own row goes to whoever has not got it yet. */
-    public void payRows() {
-        if (lifecycle.active() != null) {
-            lifecycle.active().payRows();
+    private void onElection(MemberId from, Message message) {
+        if (message instanceof Message.Prepare prepare) {
+            if (prepare.previous() != null) {
+                lifecycle.learnDecided(prepare.previous());
+            }
+            if (isCurrent(from, prepare.viewId())) {
+                election.onPrepare(from, prepare, lifecycle.active());
+                attemptOf(from);
+            }
+        } else if (message instanceof Message.Accept accept) {
+            if (isCurrent(from, accept.viewId())) {
+                election.onAccept(from, accept, lifecycle.active());
+                attemptOf(from);
+            }
+        } else {
+            election.onAnswer(from, message);
+            afterElection();
+        }
+    }
+
+    /** Whether a message belongs to the election that is under way here. A sender that is behind is sent the newest view. */
+    private boolean isCurrent(MemberId from, long viewId) {
+        if (viewId <= lifecycle.decidedViewId()) {
+            context.out.send(from.serverId(), new Message.Decided(lifecycle.decided()));
+            return false;
+        }
+        return lifecycle.isElecting(viewId);
+    }
+
+    private void attemptOf(MemberId coordinator) {
+        if (!coordinator.equals(context.self)) {
+            lifecycle.handler().rivalIsActive();
+        }
+    }
+
+    private void afterElection() {
+        if (election.takeFailure()) {
+            lifecycle.handler().ownAttemptFailed();
+        } else if (election.decided() != null) {
+            lifecycle.learnDecided(election.decided());
         }
     }
 }

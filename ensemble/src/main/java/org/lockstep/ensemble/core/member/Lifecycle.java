@@ -1,11 +1,10 @@
 package org.lockstep.ensemble.core.member;
 
 import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
@@ -13,13 +12,14 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
-import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.DiskState;
 import org.lockstep.ensemble.core.election.Election;
+import org.lockstep.ensemble.core.election.Joining;
+import org.lockstep.ensemble.core.election.Suspicion;
+import org.lockstep.ensemble.core.election.ViewChoice;
 import org.lockstep.ensemble.core.following.CurrentRole;
 import org.lockstep.ensemble.core.following.Links;
 import org.lockstep.ensemble.core.following.Outside;
@@ -43,9 +43,13 @@ import org.lockstep.ensemble.core.steady.OwnSlots;
  * <p>{@link CurrentRole} checks each change of role, and {@code Effects} the order of deliveries.
  */
 final class Lifecycle {
+    private static final int TICK_MILLIS = 25;
+    private static final int LAG_TICK_MILLIS = 10;
+
     private final Context context;
     private final DiskState disk;
     private final Election election;
+    private final Joining joining;
     private final OwnSlots own;
     private final Position applied;
     private final Probation probation;
@@ -54,17 +58,20 @@ final class Lifecycle {
     private final ViewChangeCause causes;
     private ViewRecord decided;
     private ActiveView active;
-    private MemberDuties duties;
     private Outside outside;
+    private RoleHandler handler = RoleHandler.IDLE;
+    private MemberStatus status;
+    private boolean firstViewHeld;
     private int exclusions;
     private long liveSince;
     private long stream;
 
-    Lifecycle(Context context, DiskState disk, Election election, OwnSlots own, Recovered found) {
+    Lifecycle(Context context, DiskState disk, Election election, Joining joining, Recovered found) {
         this.context = context;
         this.disk = disk;
         this.election = election;
-        this.own = own;
+        this.joining = joining;
+        own = new OwnSlots(context.options);
         applied = found.applied();
         probation = new Probation(context);
         role = new CurrentRole(context.out, context.options.isObserver(context.self.serverId()));
@@ -75,8 +82,30 @@ final class Lifecycle {
         context.followElectorate();
     }
 
-    int exclusions() {
-        return exclusions;
+    /** The only dispatch by role. Any call on the result may change the role, so do not keep it. */
+    RoleHandler handler() {
+        return handler;
+    }
+
+    /** Allocates only if something has changed. */
+    MemberStatus status() {
+        ViewRecord view = active == null ? null : active.record();
+        boolean isChangingView = active != null && active.isWedged() && !active.isCutOff();
+        boolean isFarBehind = outside != null && outside.isVoterFarBehind();
+        List<Integer> voterIds = context.electorate.countedIds();
+        MemberStatus last = status;
+        if (last != null && last.role() == role.get() && last.view() == view && last.decided() == decided
+                && last.isChangingView() == isChangingView && last.isVoterFarBehind() == isFarBehind
+                && last.countedVoterIds() == voterIds && last.exclusions() == exclusions) {
+            return last;
+        }
+        status = new MemberStatus(role.get(), view, decided, isChangingView, isFarBehind, voterIds, exclusions,
+                context.options.lag().isEnabled() ? LAG_TICK_MILLIS : TICK_MILLIS);
+        return status;
+    }
+
+    void holdFirstView(boolean held) {
+        firstViewHeld = held;
     }
 
     void setExclusions(int count) {
@@ -102,7 +131,7 @@ final class Lifecycle {
 
     /** False before the first tick, and after an exclusion. */
     boolean isRunning() {
-        return active != null || outside != null;
+        return handler != RoleHandler.IDLE;
     }
 
     /** The view that this process is a live member of, or null. */
@@ -110,14 +139,9 @@ final class Lifecycle {
         return active;
     }
 
-    /** What it does there; null outside. */
-    MemberDuties duties() {
-        return duties;
-    }
-
-    /** What it does outside; null before the first tick, in a view, and after an exclusion. */
-    Outside outside() {
-        return outside;
+    /** How far this process has applied the log from outside the view; {@link Position#START} in a view. */
+    Position followed() {
+        return outside == null ? Position.START : outside.applied();
     }
 
     /** The newest view known to be decided, or null. */
@@ -131,40 +155,17 @@ final class Lifecycle {
     }
 
     /** What this process says of itself. */
-    Message.Status status() {
+    Message.Status greeting() {
         boolean idleObserver = outside != null && outside.onlyFollows() && !role.get().servesClients();
         return new Message.Status(active == null ? 0 : active.record().viewId(), decidedViewId(), isBlank(),
                 active != null && active.isCutOff() || idleObserver);
-    }
-
-    /** Whether a slot given now would go out at once. */
-    boolean mayTakeMore() {
-        return !isInstalling() && (active != null ? active.mayTakeMore() : outside != null && outside.mayTakeMore());
     }
 
     /** Who slept himself suspects nobody yet. */
     void forgive(long gapNanos) {
         context.peers.forgive(gapNanos);
         stall.forgive(gapNanos);
-        if (active != null) {
-            duties.forgive(gapNanos);
-        } else {
-            outside.forgive(gapNanos);
-        }
-    }
-
-    Standing standing() {
-        if (active == null) {
-            return outside == null ? new Standing(List.of(), List.of(), List.of(), Peers.NOBODY, Map.of(), false)
-                    : new Standing(List.of(), List.of(), List.of(), outside.feederId(), context.lagReports.standbys(true), false);
-        }
-        List<MemberId> members = active.record().members();
-        return new Standing(
-                IntStream.range(0, members.size()).filter(duties.suspicion()::isSuspected)
-                        .map(rank -> members.get(rank).serverId()).boxed().sorted().toList(),
-                context.peers.learners(context.now).stream().map(MemberId::serverId).toList(),
-                context.peers.servingObservers(context.now), Peers.NOBODY, context.lagReports.standbys(false),
-                !context.peers.spares(context.now).isEmpty());
+        handler.forgive(gapNanos);
     }
 
     /** Whether the decided view is being installed: until it is, nothing of an election counts. */
@@ -176,21 +177,41 @@ final class Lifecycle {
         return role.get() instanceof Role.Excluded;
     }
 
+    /** Whether messages about the election of that view count. None does during an install. */
+    boolean isElecting(long viewId) {
+        return !isExcluded() && !isInstalling() && viewId == election.viewId();
+    }
+
+    /** The first view is formed among the configured voters only: a guest's configuration has other majorities. */
+    boolean ignoresFounder(MemberId from) {
+        return decided == null && (firstViewHeld || !context.electorate.isVoter(from.serverId()));
+    }
+
+    boolean mayCoordinate() {
+        return !election.coordinates() && !isInstalling() && !ignoresFounder(context.self);
+    }
+
+    /** Begins an election. The parameters are those of {@link ViewChoice}. */
+    void coordinate(Suspicion suspicion, long restartSince) {
+        election.coordinate(decided, new ViewChoice(context, decided, active, suspicion, restartSince));
+    }
+
     /** Whether this process has nothing of any ensemble. */
     boolean isBlank() {
         return decided == null && disk.isBlank() && applied.equals(Position.START);
     }
 
     void start() {
-        outside = outsideAt(applied);
+        goOutside(applied);
         stall.tick(false);
         if (decided != null && !disk.hasInstalled(decided)) {
             installOnDisk(decided, "the view was decided before this server restarted");
         }
     }
 
-    private Outside outsideAt(Position position) {
-        return new Outside(context, role, position, stream, new Links(context, exclusions), probation, this::awaitsCut);
+    private void goOutside(Position position) {
+        outside = new Outside(context, role, position, stream, new Links(context, exclusions), probation, this::awaitsCut);
+        handler = new OutOfView(context, this, outside, joining);
     }
 
     /** To be called on every tick while this process runs. */
@@ -223,9 +244,6 @@ final class Lifecycle {
     /** That process has probably exited. */
     void processGone(MemberId process) {
         causes.exited(process);
-        if (active != null && active.record().rankOf(process) >= 0) {
-            duties.suspicion().gone(active.record().rankOf(process));
-        }
     }
 
     private boolean awaitsCut() {
@@ -279,10 +297,9 @@ final class Lifecycle {
         role.become(new Role.Standby(reason), reason.description(), view);
         context.leases.giveBack();
         disk.supersede();
-        outside = outsideAt(active.delivered());
+        goOutside(active.delivered());
         outside.standBy(active.leave());
         active = null;
-        duties = null;
         stall.watch(null);
         context.electorate.lives(false);
         context.followElectorate();
@@ -313,8 +330,8 @@ final class Lifecycle {
         int count = active == null ? exclusions : Links.exclusions(exclusions, context.now - liveSince, context.options);
         role.become(new Role.Excluded(count), why, decided);
         active = null;
-        duties = null;
         outside = null;
+        handler = RoleHandler.IDLE;
     }
 
     /** The record {@code number} is on the medium. */
@@ -341,16 +358,6 @@ final class Lifecycle {
         return ViewRecord.policyOf(decided, context.options.policy()).isLazy() ? Kept.STABLE : Kept.FLUSHED;
     }
 
-    /** Everything asked for up to the flush {@code token} is on the medium. */
-    void flushedAll(long token) {
-        if (!isExcluded()) {
-            election.onFlushedAll(token, active);
-        }
-        if (outside != null) {
-            outside.flushedAll(token);
-        }
-    }
-
     private void beginView(Role.Installing installing) {
         boolean fromDisk = active == null;
         if (fromDisk) {
@@ -373,14 +380,16 @@ final class Lifecycle {
         context.followElectorate();
         context.out.add(new Effect.BeginView(decided, fromDisk));
         role.become(fromDisk ? Role.MEMBER : installing.meanwhile(), role.cause(), decided);
-        Feeder feeder = fromDisk ? new Feeder(context, own) : duties.feeder();
+        InView before = fromDisk ? null : (InView) handler;
+        Feeder feeder = fromDisk ? new Feeder(context, own) : before.feeder();
         active = new ActiveView(context, decided, own, feeder);
-        duties = new MemberDuties(context, active, feeder, duties);
+        InView inView = new InView(context, this, active, feeder, before);
+        handler = inView;
         stall.watch(active);
         feeder.viewBegan(active, !fromDisk);
         active.begin();
         if (ViewRecord.allowsStandby(decided)) {
-            duties.greetOthers(status()); // a new standby needs a feeder
+            inView.greetOthers(); // a new standby needs a feeder
         }
     }
 }

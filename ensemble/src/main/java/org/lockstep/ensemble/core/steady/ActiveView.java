@@ -120,6 +120,11 @@ public final class ActiveView {
         return !wedged && own.mayTakeMore();
     }
 
+    public void submit(byte[] payload) {
+        own.submit(payload);
+        pump();
+    }
+
     /**
      * Sends what waits, as far as the window allows, and raises the claim over what stays empty.
      *
@@ -289,6 +294,10 @@ public final class ActiveView {
     private boolean isAppliedDue() {
         return appliedUnsaidSlots > context.options.windowSlots() / 4
                 || appliedUnsaidBytes > context.options.windowBytes() / 8;
+    }
+
+    public Position flushedUpTo() {
+        return Position.of(record.viewId(), table.flushedMarks()[me]);
     }
 
     /** The place up to which no member's medium lacks anything, as far as it is known here. */

@@ -9,6 +9,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.Bench;
@@ -32,7 +33,7 @@ class LeasesTest {
     }
 
     private boolean isLeftOutOf(int index, int other) {
-        ViewRecord view = bench.members.get(other).view();
+        ViewRecord view = bench.members.get(other).status().view();
         return view != null && view.rankOf(bench.members.get(index).self()) < 0;
     }
 
@@ -99,7 +100,7 @@ class LeasesTest {
         bench.members.get(0).message(bench.members.get(1).self(), lateGrant);
         bench.run(8000);
 
-        assertNotNull(bench.members.get(0).view(), "it has not rejoined");
+        assertNotNull(bench.members.get(0).status().view(), "it has not rejoined");
         assertFalse(mayRead(0), "it reads although no voter has granted it a lease");
         bench.lost = message -> false;
         bench.run(200);
@@ -110,17 +111,17 @@ class LeasesTest {
     void aServerAloneReadsAlways() {
         Bench alone = new Bench(1);
         alone.run(1000);
-        assertEquals(1, alone.members.get(0).view().members().size());
+        assertEquals(1, alone.members.get(0).status().view().members().size());
         assertTrue(alone.members.get(0).mayRead(alone.nowNanos()));
     }
 
     @Test
     void aPlannedChangeOfTheViewInterruptsNoReads() {
-        bench.members.get(1).planViewChange();
+        bench.members.get(1).handle(new Input.PlanViewChange());
         for (int i = 0; i < 100; i++) {
             bench.run(10);
             assertTrue(mayRead(0) && mayRead(1) && mayRead(2));
         }
-        assertEquals(2, bench.members.get(0).view().viewId());
+        assertEquals(2, bench.members.get(0).status().view().viewId());
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemoryLog;
@@ -112,7 +113,7 @@ public final class Bench {
     }
 
     boolean isExcluded(int index) {
-        return members.get(index).role() instanceof Role.Excluded;
+        return members.get(index).status().role() instanceof Role.Excluded;
     }
 
     /** The roles that any server has taken, in order. */
@@ -157,8 +158,8 @@ public final class Bench {
     }
 
     void connect(int a, int b) {
-        servers.get(a).input(core -> core.connection(b + 1, true));
-        servers.get(b).input(core -> core.connection(a + 1, true));
+        servers.get(a).input(core -> core.handle(new Input.Connection(b + 1, true)));
+        servers.get(b).input(core -> core.handle(new Input.Connection(a + 1, true)));
     }
 
     /** The install that was held back is done. */
@@ -195,7 +196,7 @@ public final class Bench {
 
     private void receive(EnsembleMember core, Letter letter) {
         if (letter.to() - 1 == skipsFeeds && letter.message() instanceof Message.Feed feed) {
-            core.skip(letter.from(), feed);
+            core.handle(new Input.SkippedFeed(letter.from(), feed));
         } else {
             core.message(letter.from(), letter.message());
         }
@@ -255,9 +256,9 @@ public final class Bench {
             } else if (effect instanceof Effect.BeginView begin) {
                 applied.follow(begin.view()); // a base would hide what a learner has missed
             } else if (effect instanceof Effect.ReadLog read && logsAreShort) {
-                core().logTooShort(read.followerId(), read.stream());
+                core().handle(new Input.LogRead(read.followerId(), read.stream(), null));
             } else if (effect instanceof Effect.ReadLog read) {
-                core().logRead(read.followerId(), read.stream(), applied.behind(read.after()));
+                core().handle(new Input.LogRead(read.followerId(), read.stream(), applied.behind(read.after())));
             } else {
                 super.perform(effect);
             }

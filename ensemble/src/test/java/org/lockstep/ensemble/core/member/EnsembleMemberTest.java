@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Effects;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Role;
@@ -27,7 +28,7 @@ class EnsembleMemberTest {
         Bench bench = new Bench(count);
         bench.run(1000);
         for (EnsembleMember member : bench.members) {
-            assertNotNull(member.view(), "no first view at " + member.self());
+            assertNotNull(member.status().view(), "no first view at " + member.self());
         }
         return bench;
     }
@@ -37,9 +38,9 @@ class EnsembleMemberTest {
     void blankServersFormTheFirstView(int count) {
         Bench bench = inFirstView(count);
 
-        assertEquals(1, bench.members.get(0).view().viewId());
-        assertEquals(count, bench.members.get(0).view().members().size());
-        assertEquals(ViewRecord.Origin.BOOTSTRAP, bench.members.get(0).view().origin());
+        assertEquals(1, bench.members.get(0).status().view().viewId());
+        assertEquals(count, bench.members.get(0).status().view().members().size());
+        assertEquals(ViewRecord.Origin.BOOTSTRAP, bench.members.get(0).status().view().origin());
     }
 
     @Test
@@ -49,7 +50,7 @@ class EnsembleMemberTest {
 
         bench.run(5000);
 
-        assertNull(bench.members.get(0).view());
+        assertNull(bench.members.get(0).status().view());
     }
 
     @Test
@@ -58,7 +59,7 @@ class EnsembleMemberTest {
 
         bench.run(100); // late ones would be given 200 ms
 
-        assertNotNull(bench.members.get(0).view());
+        assertNotNull(bench.members.get(0).status().view());
     }
 
     @ParameterizedTest
@@ -111,7 +112,7 @@ class EnsembleMemberTest {
         Effects effects = member.effects();
         assertEquals(Effect.Secure.class, effects.get(0).getClass());
         member.secured(((Effect.Secure) effects.get(0)).slot().position());
-        member.flushed(((Effect.Secure) effects.get(0)).slot().position());
+        member.logDone((Effect.Secure) effects.get(0));
 
         assertEquals(Effect.Deliver.class, effects.get(1).getClass());
         assertTrue(((Effect.Deliver) effects.get(1)).own());
@@ -142,9 +143,9 @@ class EnsembleMemberTest {
         bench.submit(1, 2);
         bench.run(3000);
 
-        assertEquals(2, bench.members.get(0).view().viewId());
-        assertEquals(ViewRecord.Origin.SURVIVORS, bench.members.get(0).view().origin());
-        assertEquals(2, bench.members.get(1).view().members().size());
+        assertEquals(2, bench.members.get(0).status().view().viewId());
+        assertEquals(ViewRecord.Origin.SURVIVORS, bench.members.get(0).status().view().origin());
+        assertEquals(2, bench.members.get(1).status().view().members().size());
         assertEquals(List.of(1, 2), bench.values(0).stream().sorted().toList());
         assertEquals(bench.values(0), bench.values(1));
         bench.submit(1, 3);
@@ -160,7 +161,7 @@ class EnsembleMemberTest {
         bench.submit(0, 1);
         bench.run(5000);
 
-        assertEquals(1, bench.members.get(0).view().viewId());
+        assertEquals(1, bench.members.get(0).status().view().viewId());
         assertEquals(List.of(), bench.values(0));
         assertTrue(bench.roles().contains(Role.CUT_OFF));
     }
@@ -172,16 +173,16 @@ class EnsembleMemberTest {
         bench.settle();
         bench.run(500);
 
-        assertEquals(1, bench.members.get(0).view().viewId());
+        assertEquals(1, bench.members.get(0).status().view().viewId());
     }
 
     @Test
     void aPlannedChangeKeepsTheMembers() {
         Bench bench = inFirstView(3);
-        bench.members.get(0).planViewChange();
+        bench.members.get(0).handle(new Input.PlanViewChange());
         bench.run(500);
 
-        ViewRecord view = bench.members.get(2).view();
+        ViewRecord view = bench.members.get(2).status().view();
         assertEquals(2, view.viewId());
         assertEquals(3, view.members().size());
         bench.submit(2, 5);
@@ -192,7 +193,7 @@ class EnsembleMemberTest {
     private static Bench afterFirstView(EnsembleOptions options) {
         Bench bench = new Bench(options, 3);
         bench.run(1000);
-        assertEquals(1, bench.members.get(0).view().viewId());
+        assertEquals(1, bench.members.get(0).status().view().viewId());
         return bench;
     }
 
@@ -203,8 +204,8 @@ class EnsembleMemberTest {
     private static void assertGoesOnWithout(Bench bench, int left) {
         int one = (left + 1) % 3;
         int other = (left + 2) % 3;
-        assertEquals(2, bench.members.get(one).view().members().size());
-        assertEquals(bench.members.get(one).view(), bench.members.get(other).view());
+        assertEquals(2, bench.members.get(one).status().view().members().size());
+        assertEquals(bench.members.get(one).status().view(), bench.members.get(other).status().view());
         int before = bench.values(one).size();
         bench.submit(one, 100);
         bench.settle();
@@ -218,7 +219,7 @@ class EnsembleMemberTest {
         bench.stuck = slow;
         bench.submit((slow + 1) % 3, 1);
         bench.run(4500);
-        assertEquals(1, bench.members.get(0).view().viewId(), "voted out before slowTimeout");
+        assertEquals(1, bench.members.get(0).status().view().viewId(), "voted out before slowTimeout");
         bench.run(9000);
 
         assertGoesOnWithout(bench, slow);
@@ -269,7 +270,7 @@ class EnsembleMemberTest {
         bench.run(8000);
         bench.submit(0, 1);
         bench.settle();
-        assertEquals(1, bench.members.get(0).view().viewId());
+        assertEquals(1, bench.members.get(0).status().view().viewId());
         assertEquals(List.of(), bench.values(0), "nothing is stable without the third");
 
         bench.wake(2);
@@ -277,7 +278,7 @@ class EnsembleMemberTest {
         bench.connect(1, 2);
         bench.run(500);
         assertEquals(List.of(1), bench.values(2));
-        assertEquals(1, bench.members.get(0).view().viewId());
+        assertEquals(1, bench.members.get(0).status().view().viewId());
     }
 
     @Test
@@ -299,7 +300,7 @@ class EnsembleMemberTest {
         Bench bench = afterFirstView(options());
         bench.silence(2);
         bench.run(3000);
-        long before = bench.members.get(0).view().viewId();
+        long before = bench.members.get(0).status().view().viewId();
         List<MemberId> accepting = new ArrayList<>();
         bench.replace(2);
         MemberId newcomer = bench.members.get(2).self();
@@ -313,10 +314,10 @@ class EnsembleMemberTest {
         bench.run(5000);
 
         assertTrue(accepting.contains(newcomer), "the newcomer was not asked");
-        assertEquals(before, bench.members.get(0).view().viewId(), "one old voter and a new disk are no majority of the old");
+        assertEquals(before, bench.members.get(0).status().view().viewId(), "one old voter and a new disk are no majority of the old");
         bench.lostFrom = (from, message) -> false;
         bench.run(5000);
-        assertEquals(3, bench.members.get(0).view().members().size());
+        assertEquals(3, bench.members.get(0).status().view().members().size());
     }
 
     @Test
@@ -325,12 +326,12 @@ class EnsembleMemberTest {
         bench.silence(2);
         bench.lost = message -> message instanceof Message.Accepted;
         bench.run(120_000);
-        assertEquals(1, bench.members.get(0).view().viewId(), "nothing was to be decided");
+        assertEquals(1, bench.members.get(0).status().view().viewId(), "nothing was to be decided");
 
         bench.lost = message -> false;
         bench.run(6000);
 
-        assertTrue(bench.members.get(0).view().viewId() > 1, "still waiting for the next attempt");
+        assertTrue(bench.members.get(0).status().view().viewId() > 1, "still waiting for the next attempt");
     }
 
     @Test
@@ -377,15 +378,15 @@ class EnsembleMemberTest {
         bench.run(2000);
         EnsembleMember first = bench.members.get(0);
         EnsembleMember second = bench.members.get(1);
-        assertEquals(List.of(first.self(), second.self()), first.view().members());
-        long before = first.view().viewId();
+        assertEquals(List.of(first.self(), second.self()), first.status().view().members());
+        long before = first.status().view().viewId();
 
-        first.processGone(second.self());
-        second.processGone(first.self());
+        first.handle(new Input.ProcessGone(second.self()));
+        second.handle(new Input.ProcessGone(first.self()));
         bench.run(10_000);
 
-        assertTrue(first.view().viewId() > before, "no view follows " + before);
-        assertEquals(List.of(first.self(), second.self()), first.view().members());
-        assertEquals(first.view(), second.view());
+        assertTrue(first.status().view().viewId() > before, "no view follows " + before);
+        assertEquals(List.of(first.self(), second.self()), first.status().view().members());
+        assertEquals(first.status().view(), second.status().view());
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +17,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
@@ -34,7 +37,7 @@ class FollowingTest {
         EnsembleOptions options = EnsembleOptions.of(Bench.ids(3), FsyncPolicy.DURABLE, new UUID(9, 9)).withObservers(List.of(4));
         Bench bench = new Bench(options, 4);
         bench.run(2000);
-        assertTrue(bench.members.get(OBSERVER).serves(), "the observer does not serve");
+        assertTrue(bench.members.get(OBSERVER).status().serves(), "the observer does not serve");
         return bench;
     }
 
@@ -48,8 +51,8 @@ class FollowingTest {
         upTo(20).forEach(value -> bench.submit(value % 3, value));
         bench.settle();
 
-        assertNull(bench.members.get(OBSERVER).view());
-        assertEquals(3, bench.members.get(0).view().members().size());
+        assertNull(bench.members.get(OBSERVER).status().view());
+        assertEquals(3, bench.members.get(0).status().view().members().size());
         assertEquals(20, bench.values(0).size());
         assertEquals(bench.values(0), bench.values(OBSERVER));
         assertEquals(List.of(), bench.own.get(OBSERVER));
@@ -178,7 +181,7 @@ class FollowingTest {
         while (bench.members.get(OBSERVER).standing().feederId() >= 0) {
             bench.run(10);
         }
-        assertTrue(bench.members.get(OBSERVER).serves(), "for a while it is hoped that it is near still");
+        assertTrue(bench.members.get(OBSERVER).status().serves(), "for a while it is hoped that it is near still");
         bench.lost = message -> false;
         bench.connect(feeder, OBSERVER);
         bench.submit(OBSERVER, 2);
@@ -281,7 +284,7 @@ class FollowingTest {
         bench.replace(2);
         bench.run(5000);
 
-        ViewRecord view = bench.members.get(2).view();
+        ViewRecord view = bench.members.get(2).status().view();
         assertNotNull(view, "the learner was not admitted");
         assertEquals(3, view.members().size());
         assertEquals(upTo(2), bench.values(2), "what the learner followed");
@@ -299,13 +302,13 @@ class FollowingTest {
         bench.replace(2);
         bench.stuck = 2;
         bench.submit(0, 1);
-        ViewRecord before = bench.members.get(0).view();
+        ViewRecord before = bench.members.get(0).status().view();
         for (int i = 0; i < 1000; i++) {
             bench.run(10);
             assertTrue(bench.members.get(0).mayTakeMore() && bench.members.get(1).mayTakeMore(), "the view stands still");
         }
 
-        assertEquals(before, bench.members.get(0).view());
+        assertEquals(before, bench.members.get(0).status().view());
         assertEquals(upTo(1), bench.values(2), "it has followed, and only its disk keeps it out");
     }
 
@@ -316,14 +319,14 @@ class FollowingTest {
         assertFalse(bench.members.get(OBSERVER).mayTakeMore());
         assertThrows(IllegalStateException.class, () -> bench.members.get(OBSERVER).submit(new byte[1]));
         bench.run(2000);
-        assertEquals(Role.OBSERVER, bench.members.get(OBSERVER).role());
+        assertEquals(Role.OBSERVER, bench.members.get(OBSERVER).status().role());
         assertEquals(1, bench.roles().stream().filter(Role.OBSERVER::equals).count());
         for (int member = 0; member < 3; member++) {
             bench.silence(member);
         }
         bench.run(4000);
 
-        assertEquals(new Role.Waiting(WaitReason.NO_MAJORITY), bench.members.get(OBSERVER).role());
+        assertEquals(new Role.Waiting(WaitReason.NO_MAJORITY), bench.members.get(OBSERVER).status().role());
     }
 
     @Test
@@ -331,13 +334,13 @@ class FollowingTest {
         Bench bench = withObserver();
         bench.submit(0, 1);
         bench.settle();
-        ViewRecord view = bench.members.get(0).view();
+        ViewRecord view = bench.members.get(0).status().view();
         bench.silence(OBSERVER);
         bench.run(5000);
         bench.restart(OBSERVER);
         bench.run(2000);
 
-        assertEquals(view, bench.members.get(0).view(), "an observer that goes and comes changes no view");
+        assertEquals(view, bench.members.get(0).status().view(), "an observer that goes and comes changes no view");
         int known = bench.effects.indexOf(new Effect.StandsIn(view));
         assertTrue(known >= 0, "it does not know who is in the view");
         bench.effects.subList(0, known).clear();
@@ -347,23 +350,42 @@ class FollowingTest {
         assertEquals(upTo(2), bench.values(OBSERVER));
     }
 
+    private static void assertStanding(EnsembleMember member, List<Integer> suspected, List<Integer> learners, List<Integer> observers,
+            int feederId) {
+        Standing standing = member.standing();
+        assertEquals(new Standing(suspected, learners, observers, feederId, Map.of(), false, standing.contacts()), standing);
+    }
+
+    @Test
+    void theStatusIsTheSameObjectUntilItChanges() {
+        Bench bench = withObserver();
+        EnsembleMember member = bench.members.get(0);
+        MemberStatus before = member.status();
+        member.submit(new byte[] {1});
+        bench.run(100);
+        assertSame(before, member.status());
+
+        member.handle(new Input.PlanViewChange());
+        bench.run(1000);
+        assertEquals(before.view().viewId() + 1, member.status().view().viewId());
+    }
+
     @Test
     void membersTellWhoIsMissingAndObserversWhomTheyFollow() {
         Bench bench = withObserver();
-        assertEquals(new Standing(List.of(), List.of(), List.of(4), -1, Map.of(), false), bench.members.get(0).standing());
-        assertEquals(new Standing(List.of(), List.of(), List.of(), feeder(bench) + 1, Map.of(), false),
-                bench.members.get(OBSERVER).standing());
+        assertStanding(bench.members.get(0), List.of(), List.of(), List.of(4), -1);
+        assertStanding(bench.members.get(OBSERVER), List.of(), List.of(), List.of(), feeder(bench) + 1);
         bench.silence(OBSERVER);
         bench.silence(2);
         bench.lost = message -> message instanceof Message.Prepare; // no view follows
         bench.run(1500);
-        assertEquals(new Standing(List.of(3), List.of(), List.of(), -1, Map.of(), false), bench.members.get(1).standing());
+        assertStanding(bench.members.get(1), List.of(3), List.of(), List.of(), -1);
         bench.lost = message -> false;
         bench.run(3000);
         bench.lost = message -> message instanceof Message.JoinRequest; // and nobody is admitted
         bench.replace(2);
         bench.run(1000);
-        ViewRecord next = bench.members.get(0).view();
+        ViewRecord next = bench.members.get(0).status().view();
         assertEquals(2, next.members().size());
         assertEquals(List.of(3), bench.members.get(0).standing().learners());
     }

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -30,7 +31,7 @@ class FullRestartTest {
     }
 
     private static ViewRecord viewAt(Bench bench, int index) {
-        ViewRecord view = bench.members.get(index).view();
+        ViewRecord view = bench.members.get(index).status().view();
         assertNotNull(view, () -> "server " + (index + 1) + " has no view");
         return view;
     }
@@ -130,7 +131,7 @@ class FullRestartTest {
     }
 
     private static void changeView(Bench bench) {
-        bench.members.get(0).planViewChange();
+        bench.members.get(0).handle(new Input.PlanViewChange());
         bench.run(1000);
         assertEquals(2, viewAt(bench, 2).viewId());
     }
@@ -140,7 +141,9 @@ class FullRestartTest {
         List.of(0, 1, 2).forEach(bench::restart);
         bench.lost = Message.Prepare.class::isInstance;
         bench.run(500);
-        assertEquals(bench.members.get(0).decided(), bench.members.get(2).decided());
+        assertEquals(
+                bench.members.get(0).status().decided(),
+                bench.members.get(2).status().decided());
         if (thirdRestartsAgain) {
             bench.restart(2);
         }

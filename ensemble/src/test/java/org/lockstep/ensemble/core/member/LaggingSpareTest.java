@@ -12,6 +12,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ServerSettings;
@@ -31,9 +32,9 @@ class LaggingSpareTest {
     void formView() {
         SharedSettings wanted = SharedSettings.of(2, FsyncPolicy.DURABLE);
         ServerSettings settings = new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of());
-        bench.members.forEach(member -> member.configure(settings));
+        bench.members.forEach(member -> member.handle(new Input.Configure(settings)));
         bench.run(5000);
-        assertNull(bench.members.get(STANDBY).view());
+        assertNull(bench.members.get(STANDBY).status().view());
         assertSpare(true);
     }
 
@@ -91,12 +92,12 @@ class LaggingSpareTest {
 
         assertFalse(bench.members.get(1).leave());
         bench.run(500);
-        assertNull(bench.members.get(STANDBY).view());
+        assertNull(bench.members.get(STANDBY).status().view());
 
         bench.skipsFeeds = -1;
         bench.run(500);
-        assertNotNull(bench.members.get(STANDBY).view());
-        assertTrue(bench.members.get(1).serves());
-        assertNull(bench.members.get(1).view());
+        assertNotNull(bench.members.get(STANDBY).status().view());
+        assertTrue(bench.members.get(1).status().serves());
+        assertNull(bench.members.get(1).status().view());
     }
 }

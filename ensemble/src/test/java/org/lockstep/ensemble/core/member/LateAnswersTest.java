@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.Ballot;
+import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Trim;
@@ -79,7 +81,7 @@ class LateAnswersTest {
 
         bench.lostFrom = (from, message) -> message instanceof Message.JoinReady && from.serverId() == 4;
         bench.run(5000);
-        assertEquals(4, bench.members.get(0).view().members().size());
+        assertEquals(4, bench.members.get(0).status().view().members().size());
     }
 
     /** A promise says what is on the medium, whichever of the rivals it is for. */
@@ -97,13 +99,13 @@ class LateAnswersTest {
         };
         MemberId rival = bench.members.get(2).self();
         for (long round = 1; round <= 3; round++) {
-            voter.message(rival, new Message.Prepare(2, new Ballot(round, 3, 1), voter.view()));
+            voter.message(rival, new Message.Prepare(2, new Ballot(round, 3, 1), voter.status().view()));
             bench.run(10);
         }
         assertEquals(List.of(), seen);
 
         for (long token = 1; token <= 3; token++) {
-            voter.flushedAll(token); // it has asked for one more when the first view was formed
+            voter.logDone(new Effect.FlushAll(token)); // it has asked for one more when the first view was formed
         }
         bench.run(10);
         assertEquals(new Ballot(3, 3, 1), ((Message.Promise) seen.get(0)).ballot());
@@ -126,8 +128,8 @@ class LateAnswersTest {
         };
         bench.connect(feeder - 1, 3);
         bench.run(100);
-        bench.members.get(0).planViewChange();
-        for (int millis = 0; bench.members.get(feeder - 1).view().viewId() == 1; millis += 1) {
+        bench.members.get(0).handle(new Input.PlanViewChange());
+        for (int millis = 0; bench.members.get(feeder - 1).status().view().viewId() == 1; millis += 1) {
             assertTrue(millis < MILLIS_MAX, "there was no second view");
             bench.tick(1);
             bench.hop();

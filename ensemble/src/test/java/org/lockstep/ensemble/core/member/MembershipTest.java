@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Role;
@@ -32,8 +33,8 @@ class MembershipTest {
     void aGuestServesWithoutAVoteAndLaterBecomesAVoter() {
         Bench bench = started(new Bench(serverId -> serverId == 4 ? options(1, 2, 3, 4) : THREE, 4), 2);
         EnsembleMember guest = bench.members.get(3);
-        assertEquals(Role.GUEST, guest.role());
-        assertEquals(List.of(4), bench.members.get(0).guestIds());
+        assertEquals(Role.GUEST, guest.status().role());
+        assertEquals(List.of(4), bench.members.get(0).standing().contacts().guests());
         assertEquals(List.of(4), bench.members.get(0).standing().observers());
         assertView(bench, List.of(1, 2, 3), 2);
 
@@ -44,8 +45,8 @@ class MembershipTest {
 
         adopt(bench, 1, 2, 3, 4);
         assertView(bench, List.of(1, 2, 3, 4), 3);
-        assertEquals(Role.MEMBER, guest.role());
-        assertEquals(List.of(), bench.members.get(0).guestIds());
+        assertEquals(Role.MEMBER, guest.status().role());
+        assertEquals(List.of(), bench.members.get(0).standing().contacts().guests());
     }
 
     @Test
@@ -55,14 +56,14 @@ class MembershipTest {
         for (int serverId = 10; serverId < 100; serverId++) {
             member.message(new MemberId(serverId, new UUID(serverId, 1), 1), new Message.JoinRequest(1));
         }
-        assertEquals(Transport.GUESTS_MAX, member.guestIds().size());
+        assertEquals(Transport.GUESTS_MAX, member.standing().contacts().guests().size());
 
-        member.connection(10, false);
-        assertFalse(member.guestIds().contains(10));
+        member.handle(new Input.Connection(10, false));
+        assertFalse(member.standing().contacts().guests().contains(10));
         for (long millis = 100; millis <= 3200; millis += 100) {
             member.tick(bench.nowNanos() + millis * Bench.MILLI);
         }
-        assertEquals(List.of(), member.guestIds());
+        assertEquals(List.of(), member.standing().contacts().guests());
     }
 
     @Test
@@ -71,14 +72,14 @@ class MembershipTest {
         bench.silence(2);
         adopt(bench, 1, 2);
         assertEquals(List.of(1, 2), view(bench).countedVoterIds());
-        assertNotEquals(Role.GUEST, bench.members.get(2).role());
+        assertNotEquals(Role.GUEST, bench.members.get(2).status().role());
 
         bench.wake(2);
         bench.run(200);
-        assertEquals(view(bench), bench.members.get(2).decided());
+        assertEquals(view(bench), bench.members.get(2).status().decided());
         bench.restart(2);
         bench.run(1000);
-        assertEquals(Role.GUEST, bench.members.get(2).role());
+        assertEquals(Role.GUEST, bench.members.get(2).status().role());
     }
 
     @Test
@@ -89,10 +90,10 @@ class MembershipTest {
         bench.run(100);
         replaced[0] = true;
         bench.replace(0);
-        bench.members.get(0).holdFirstView(true);
+        bench.members.get(0).handle(new Input.HoldFirstView(true));
         bench.deaf = 0;
         bench.run(SETTLE_MILLIS);
-        assertNull(bench.members.get(0).decided());
+        assertNull(bench.members.get(0).status().decided());
 
         bench.deaf = -1;
         bench.run(SETTLE_MILLIS);
@@ -182,7 +183,7 @@ class MembershipTest {
         Bench bench = new Bench(THREE, 3);
         bench.cloneDisk(2, 1);
         started(bench, 2);
-        assertNull(bench.members.get(0).decided());
+        assertNull(bench.members.get(0).status().decided());
         assertEquals(2, count(bench, "will not admit server 3, which has the same disk id as server 2"));
 
         bench.replace(2);
@@ -210,20 +211,21 @@ class MembershipTest {
 
     private static Bench started(Bench bench, int featureLevel) {
         SharedSettings wanted = SharedSettings.of(featureLevel, FsyncPolicy.DURABLE);
-        bench.members.forEach(
-                member -> member.configure(new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of())));
+        bench.members.forEach(member -> member.handle(
+                new Input.Configure(new ServerSettings(wanted, ServerSettings.Activation.READY, Map.of()))));
         bench.run(SETTLE_MILLIS);
         return bench;
     }
 
     /** As if every server had applied a reconfig. */
     private static void adopt(Bench bench, Integer... voterIds) {
-        bench.members.forEach(member -> member.adopt(new Roster(1, List.of(voterIds), List.of(), List.of())));
+        bench.members.forEach(
+                member -> member.handle(new Input.Adopt(new Roster(1, List.of(voterIds), List.of(), List.of()))));
         bench.run(SETTLE_MILLIS);
     }
 
     private static ViewRecord view(Bench bench) {
-        ViewRecord view = bench.members.get(1).view();
+        ViewRecord view = bench.members.get(1).status().view();
         assertNotNull(view, "server 2 is in no view");
         return view;
     }

@@ -33,7 +33,7 @@ class OutdatedDiskTest {
 
         restart(bench, 1);
         for (int index = 0; index < 3; index++) {
-            assertNotNull(bench.members.get(index).view());
+            assertNotNull(bench.members.get(index).status().view());
             assertEquals(List.of(1), bench.baseValues(index));
         }
     }
@@ -51,7 +51,7 @@ class OutdatedDiskTest {
 
         bench.silence(2);
         bench.run(BEYOND_RESTART_GRACE_MILLIS);
-        assertNotNull(bench.members.get(0).view());
+        assertNotNull(bench.members.get(0).status().view());
     }
 
     @Test
@@ -62,7 +62,7 @@ class OutdatedDiskTest {
         bench.silence(1);
         restart(bench, 0);
 
-        assertNotNull(bench.members.get(0).view());
+        assertNotNull(bench.members.get(0).status().view());
         assertEquals(List.of(1), bench.baseValues(0));
     }
 
@@ -72,7 +72,7 @@ class OutdatedDiskTest {
         bench.lost = Message.JoinRequest.class::isInstance;
         bench.restart(2);
         bench.run(5000);
-        assertEquals(2, bench.members.get(0).view().members().size());
+        assertEquals(2, bench.members.get(0).status().view().members().size());
         return bench;
     }
 
@@ -89,7 +89,7 @@ class OutdatedDiskTest {
     }
 
     private static void assertWaiting(Bench bench) {
-        assertNull(bench.members.get(0).view(), "the restart has dropped a write");
+        assertNull(bench.members.get(0).status().view(), "the restart has dropped a write");
         assertEquals(List.of(1), bench.values(2));
         assertTrue(bench.notes().stream().anyMatch(note -> note.contains("server 3 has applied writes")));
     }

@@ -25,11 +25,11 @@ class RejoinTest {
 
         bench.restart(2);
         bench.run(1000);
-        assertEquals(Role.MEMBER, bench.members.get(2).role());
+        assertEquals(Role.MEMBER, bench.members.get(2).status().role());
     }
 
     private static int viewSize(Bench bench) {
-        return bench.members.get(0).decided().members().size();
+        return bench.members.get(0).status().decided().members().size();
     }
 
     private static EnsembleOptions options() {

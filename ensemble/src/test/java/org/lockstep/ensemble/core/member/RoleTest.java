@@ -49,9 +49,10 @@ class RoleTest {
 
         String cause = "writes need 2 of the voters [1, 2, 3], but server 2 cannot be reached,"
                 + " and server 3 came back with an empty disk, which has no vote";
-        assertEquals(Role.CUT_OFF, server(0).role());
+        assertEquals(Role.CUT_OFF, server(0).status().role());
         assertEquals(cause, server(0).cause());
-        assertEquals(new Role.Waiting(WaitReason.NO_MAJORITY), server(2).role());
+        assertEquals(
+                new Role.Waiting(WaitReason.NO_MAJORITY), server(2).status().role());
         assertEquals(cause, server(2).cause());
     }
 
@@ -62,7 +63,7 @@ class RoleTest {
         bench.run(THREE_FAILURE_TIMEOUTS_MILLIS);
 
         for (int index = 0; index < 2; index++) {
-            assertEquals(Role.MEMBER, server(index).role());
+            assertEquals(Role.MEMBER, server(index).status().role());
             assertEquals(
                     "view 1 gets no response from server 3, and no other view has formed",
                     server(index).stall());
@@ -109,7 +110,7 @@ class RoleTest {
 
     @Test
     void transitionsThatTheProtocolLacksAreRefused() {
-        ViewRecord view = server(0).view();
+        ViewRecord view = server(0).status().view();
         CurrentRole voter = new CurrentRole(new Effects(), false);
         assertRefused(voter, Role.MEMBER, view);
         assertRefused(voter, Role.OBSERVER, view);

@@ -37,7 +37,7 @@ class SlowJoinerTest {
         comeBack(1500);
         bench.run(20_000);
 
-        assertEquals(3, bench.members.get(0).view().members().size());
+        assertEquals(3, bench.members.get(0).status().view().members().size());
         assertEquals(2, notes("gave up waiting for server 3").size(), "once for each of the two members");
     }
 
@@ -47,7 +47,7 @@ class SlowJoinerTest {
         comeBack(2200);
         bench.run(120_000);
 
-        assertEquals(2, bench.members.get(0).view().members().size());
+        assertEquals(2, bench.members.get(0).status().view().members().size());
         int attempts = notes("is coordinating").size();
         assertTrue(attempts < 20, attempts + " attempts");
         assertTrue(notes("gave up waiting for server 3, which did not receive the catch-up data").size() >= 3, notes("").toString());

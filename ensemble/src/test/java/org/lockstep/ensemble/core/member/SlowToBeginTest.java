@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -21,12 +22,12 @@ class SlowToBeginTest {
         bench.replace(2);
         bench.installing = 2;
         runUntil(bench, () -> membersInView(bench) == 3);
-        assertNull(bench.members.get(2).view());
+        assertNull(bench.members.get(2).status().view());
         return bench;
     }
 
     private static int membersInView(Bench bench) {
-        return bench.members.get(0).view().members().size();
+        return bench.members.get(0).status().view().members().size();
     }
 
     /** Returns after how many milliseconds. */
@@ -43,15 +44,15 @@ class SlowToBeginTest {
     @Test
     void aJoinerWhoseDiskIsSlowIsNotPutOutAgain() {
         Bench bench = withJoinerThatInstalls();
-        ViewRecord view = bench.members.get(0).view();
+        ViewRecord view = bench.members.get(0).status().view();
 
         bench.run(4000);
-        assertEquals(view, bench.members.get(0).view());
+        assertEquals(view, bench.members.get(0).status().view());
         bench.endInstall();
         bench.run(3000);
 
-        assertEquals(view, bench.members.get(2).view());
-        assertEquals(view, bench.members.get(0).view());
+        assertEquals(view, bench.members.get(2).status().view());
+        assertEquals(view, bench.members.get(0).status().view());
         bench.submit(2, 5);
         bench.settle();
         assertEquals(5, bench.values(0).get(0));
@@ -61,12 +62,12 @@ class SlowToBeginTest {
     @Test
     void aJoinerSendsItsStatusWhileItInstalls() {
         Bench bench = withJoinerThatInstalls();
-        ViewRecord view = bench.members.get(0).view();
+        ViewRecord view = bench.members.get(0).status().view();
         bench.lostFrom = (from, message) -> from.serverId() == 3 && !(message instanceof Message.Status);
 
         bench.run(4000);
 
-        assertEquals(view, bench.members.get(0).view());
+        assertEquals(view, bench.members.get(0).status().view());
     }
 
     @Test
@@ -74,15 +75,15 @@ class SlowToBeginTest {
         Bench bench = new Bench(3);
         bench.run(1000);
         bench.installing = 1;
-        bench.members.get(0).planViewChange();
-        runUntil(bench, () -> bench.members.get(0).view().viewId() == 2);
+        bench.members.get(0).handle(new Input.PlanViewChange());
+        runUntil(bench, () -> bench.members.get(0).status().view().viewId() == 2);
 
         bench.run(4000);
         bench.endInstall();
         bench.run(3000);
 
-        assertEquals(2, bench.members.get(0).view().viewId());
-        assertEquals(2, bench.members.get(1).view().viewId());
+        assertEquals(2, bench.members.get(0).status().view().viewId());
+        assertEquals(2, bench.members.get(1).status().view().viewId());
     }
 
     @Test

@@ -1,0 +1,57 @@
+package org.lockstep.ensemble.core;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What a driver tells the core, apart from time, messages, writes and the results of {@link Effect.Log}. */
+@NullMarked
+public sealed interface Input {
+    /** What this server's configuration asks for. Until the first one, it holds the ensemble at feature level 1. */
+    record Configure(ServerSettings settings) implements Input {}
+
+    /**
+     * The ensemble's servers, as of the applied log. The voters change with the next view, which is begun for that.
+     * This process changes between voter and observer only when it restarts.
+     */
+    record Adopt(Roster roster) implements Input {}
+
+    /** While {@code held}, a blank server founds no ensemble. It still joins an existing one that connects to it. */
+    record HoldFirstView(boolean held) implements Input {}
+
+    /** Before the first tick: the previous incarnation's {@link Role.Excluded} or {@link MemberStatus} count. */
+    record EarlierExclusions(int count) implements Input {}
+
+    /** The connection to a server was made or lost. */
+    record Connection(int serverId, boolean up) implements Input {}
+
+    /** That process has probably exited. It is suspected at once, but its lease is waited out. */
+    record ProcessGone(MemberId process) implements Input {}
+
+    /** The driver cannot take this feed now. It is sent again later. */
+    record SkippedFeed(MemberId from, Message.Feed feed) implements Input {}
+
+    /** The base of {@link Effect.Stage} is fsynced. */
+    record Staged(Message.Transfer transfer) implements Input {}
+
+    /** {@link Effect.FetchState} has failed, and the own state is unchanged. */
+    record FetchFailed(long stream) implements Input {}
+
+    /** The answer to {@link Effect.ReadLog}, without a gap. Null if the log does not continue that position. */
+    record LogRead(int followerId, long stream, @Nullable LogRange range) implements Input {}
+
+    /** The answer to {@link Effect.ReadMissing}: each sender's slots after those that the server has, without a gap. */
+    record MissingRead(int serverId, Message.Lacking lacking, List<Slot> slots) implements Input {}
+
+    /** A barrier was delivered at {@code upTo}. Every member now fsyncs, and one whose disk stalls is voted out. */
+    record Barrier(long viewId, long upTo) implements Input {}
+
+    /** Too much is delivered and not fsynced here, so the log is to be fsynced as far as {@code upTo}. */
+    record RequestFlush(long viewId, long upTo) implements Input {}
+
+    /** Begins another view with the same members, for instance because this one's zxids run out. */
+    record PlanViewChange() implements Input {}
+
+    /** The delay of {@link Effect.OweRows} is over, so the own row goes to the members that lack it. */
+    record PayRows() implements Input {}
+}

@@ -1,0 +1,210 @@
+package org.lockstep.ensemble.core.member;
+
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.Standing;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.election.Succession;
+import org.lockstep.ensemble.core.election.Suspicion;
+import org.lockstep.ensemble.core.steady.ActiveView;
+import org.lockstep.ensemble.core.steady.Feeder;
+
+/** A live member of one view, also while it is cut off or installs the next. */
+@NullMarked
+final class InView implements RoleHandler {
+    private final Context context;
+    private final Lifecycle lifecycle;
+    private final ActiveView view;
+    private final Feeder feeder;
+    private final Suspicion suspicion;
+    private final Succession succession;
+    private long beatAt;
+    private long flushedAt;
+
+    /** @param before this member in the previous view, if it was in it */
+    InView(Context context, Lifecycle lifecycle, ActiveView view, Feeder feeder, @Nullable InView before) {
+        this.context = context;
+        this.lifecycle = lifecycle;
+        this.view = view;
+        this.feeder = feeder;
+        suspicion = new Suspicion(context, view);
+        succession = new Succession(context, view, suspicion, before == null ? null : before.succession);
+        beatAt = before == null ? Long.MIN_VALUE / 2 : before.beatAt;
+        flushedAt = before == null ? 0 : before.flushedAt;
+    }
+
+    Feeder feeder() {
+        return feeder;
+    }
+
+    @Override
+    public void tick(boolean diskIsStuck) {
+        if (diskIsStuck) {
+            lifecycle.exclude("it timed out waiting for its disk");
+        } else {
+            doWhatIsDue();
+        }
+    }
+
+    /** Heartbeats, suspicions, background fsyncs, and the election of the next view. */
+    private void doWhatIsDue() {
+        if (context.now - beatAt >= context.options.heartbeatNanos()) {
+            beatAt = context.now;
+            view.onHeartbeat();
+            feeder.onHeartbeat();
+            greetOthers();
+        }
+        suspicion.tick();
+        if (view.policy().isFlushDue(context.now - flushedAt, context.options.flushIntervalNanos())) {
+            flushedAt = context.now;
+            view.requestFlush(view.sequencer().delivered());
+        }
+        lifecycle.checkMajority();
+        if (lifecycle.mayCoordinate() && succession.isDue()) {
+            lifecycle.coordinate(suspicion, context.now);
+        }
+    }
+
+    /** Rows go only to members. The other servers must know of the view too, or two views could run side by side. */
+    void greetOthers() {
+        Message.Status greeting = lifecycle.greeting();
+        for (int serverId : context.peers.serverIds()) {
+            if (view.record().memberOn(serverId) == null) {
+                context.out.send(serverId, greeting);
+            }
+        }
+    }
+
+    @Override
+    public void forgive(long gapNanos) {
+        suspicion.forgive(gapNanos);
+        feeder.forgive(gapNanos);
+    }
+
+    @Override
+    public boolean onMessage(MemberId from, Message message) {
+        int rank = view.record().rankOf(from);
+        if (message instanceof Message.Data data
+                && rank >= 0
+                && isThisView(data.slot().position().viewId())) {
+            view.onData(rank, data);
+        } else if (message instanceof Message.RowUpdate update
+                && rank >= 0
+                && isThisView(update.row().viewId())) {
+            view.onRow(rank, update.row());
+        } else if (message instanceof Message.Resume resume && rank >= 0 && isThisView(resume.viewId())) {
+            view.onResume(rank, resume);
+        } else if (message instanceof Message.Lag) {
+            doWhatIsDue(); // a demotion does not wait for the next tick
+        } else {
+            return feeder.onMessage(from, message);
+        }
+        return true;
+    }
+
+    private boolean isThisView(long viewId) {
+        return view.record().viewId() == viewId;
+    }
+
+    @Override
+    public void handle(Input input) {
+        if (input instanceof Input.PayRows) {
+            view.payRows();
+        } else if (input instanceof Input.Barrier barrier && isThisView(barrier.viewId())) {
+            suspicion.barrier(barrier.upTo());
+            view.requestFlush(barrier.upTo());
+        } else if (input instanceof Input.RequestFlush request && isThisView(request.viewId())) {
+            view.requestFlush(request.upTo());
+        } else if (input instanceof Input.LogRead read) {
+            feeder.onRead(read.followerId(), read.stream(), read.range());
+        } else if (input instanceof Input.Connection connection) {
+            MemberId member = view.record().memberOn(connection.serverId());
+            if (member != null) {
+                view.onConnection(view.record().rankOf(member), connection.up());
+            }
+        } else if (input instanceof Input.ProcessGone gone && view.record().rankOf(gone.process()) >= 0) {
+            suspicion.gone(view.record().rankOf(gone.process()));
+        } else if (input instanceof Input.PlanViewChange) {
+            succession.plan();
+        }
+    }
+
+    @Override
+    public void secured(Position position) {
+        if (isThisView(position.viewId())) {
+            view.onSecured(position.rank(), position.index());
+        }
+    }
+
+    @Override
+    public void logDone(Effect.Log effect) {
+        if (effect instanceof Effect.Secure secure) {
+            Position position = secure.slot().position();
+            if (isThisView(position.viewId())) {
+                view.onFlushed(position.rank(), position.index());
+            }
+        } else if (effect instanceof Effect.Flush flush && isThisView(flush.viewId())) {
+            view.onFlushed(flush.upTo());
+        }
+    }
+
+    @Override
+    public boolean mayTakeMore() {
+        return view.mayTakeMore();
+    }
+
+    @Override
+    public void submit(byte[] payload) {
+        view.submit(payload);
+    }
+
+    @Override
+    public void endTurn() {
+        view.publish();
+        feeder.endTurn();
+    }
+
+    @Override
+    public void ownAttemptFailed() {
+        succession.failed();
+    }
+
+    @Override
+    public void rivalIsActive() {
+        succession.activity();
+    }
+
+    @Override
+    public boolean leave() {
+        doWhatIsDue();
+        return context.lagReports.of(context.self.serverId(), context.self.serverId()) == StandbyReason.STOPPING;
+    }
+
+    @Override
+    public @Nullable Position neededByFollowers() {
+        return feeder.needed();
+    }
+
+    @Override
+    public Standing standing(Standing.Contacts contacts) {
+        IntStream suspected = IntStream.range(0, view.record().members().size()).filter(suspicion::isSuspected);
+        return new Standing(
+                suspected.map(view::serverId).sorted().boxed().toList(),
+                context.peers.learners(context.now).stream()
+                        .map(MemberId::serverId)
+                        .toList(),
+                context.peers.servingObservers(context.now),
+                Peers.NOBODY,
+                context.lagReports.standbys(false),
+                !context.peers.spares(context.now).isEmpty(),
+                contacts);
+    }
+}

@@ -1,0 +1,141 @@
+package org.lockstep.ensemble.core.member;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.Standing;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.election.Joining;
+import org.lockstep.ensemble.core.following.Outside;
+
+/** A process outside every view. It waits, catches up, follows a member, or installs a view from its disk. */
+@NullMarked
+final class OutOfView implements RoleHandler {
+    private final Context context;
+    private final Lifecycle lifecycle;
+    private final Outside outside;
+    private final Joining joining;
+
+    OutOfView(Context context, Lifecycle lifecycle, Outside outside, Joining joining) {
+        this.context = context;
+        this.lifecycle = lifecycle;
+        this.outside = outside;
+        this.joining = joining;
+    }
+
+    @Override
+    public void tick(boolean diskIsStuck) {
+        if (lifecycle.isInstalling()) {
+            outside.greet(lifecycle.greeting()); // the others wait for it to begin the view
+            return;
+        }
+        Outside.Wish wish = outside.tick(lifecycle.greeting(), lifecycle.decided());
+        if (wish == Outside.Wish.COORDINATE && lifecycle.mayCoordinate()) {
+            outside.backOff();
+            lifecycle.coordinate(null, outside.aloneSince());
+        }
+    }
+
+    @Override
+    public void forgive(long gapNanos) {
+        outside.forgive(gapNanos);
+    }
+
+    @Override
+    public boolean onMessage(MemberId from, Message message) {
+        if (lifecycle.isInstalling()) {
+            if (message instanceof Message.Feed feed) {
+                outside.skip(from, feed); // it is requested again if the view does not begin here
+            }
+            return false;
+        }
+        if (message instanceof Message.Data data) {
+            joining.mending().onData(data);
+        } else if (message instanceof Message.Lacking lacking) {
+            joining.mending().onLacking(from, lacking);
+        } else if (message instanceof Message.Transfer transfer
+                && lifecycle.isElecting(transfer.value().viewId())) {
+            joining.onTransfer(transfer);
+        } else if (!outside.onMessage(from, message, lifecycle.decided())) {
+            return false;
+        } else if (outside.newestView() != null) {
+            lifecycle.learnDecided(outside.newestView());
+        }
+        return true;
+    }
+
+    @Override
+    public void handle(Input input) {
+        if (input instanceof Input.SkippedFeed skipped) {
+            outside.skip(skipped.from(), skipped.feed());
+        } else if (input instanceof Input.Staged staged
+                && lifecycle.isElecting(staged.transfer().value().viewId())) {
+            joining.onStaged(staged.transfer());
+        } else if (input instanceof Input.FetchFailed failed) {
+            outside.onFetchFailed(failed.stream());
+        } else if (input instanceof Input.MissingRead read && !lifecycle.isInstalling()) {
+            sendMissing(read);
+        } else if (input instanceof Input.Connection connection) {
+            outside.onConnection(connection.serverId(), connection.up());
+        }
+    }
+
+    private void sendMissing(Input.MissingRead read) {
+        long[] last = read.lacking().has().toArray();
+        for (Slot slot : read.slots()) {
+            int rank = slot.position().rank();
+            context.out.send(read.serverId(), new Message.Data(slot, last[rank]));
+            last[rank] = slot.position().index();
+        }
+    }
+
+    @Override
+    public void logDone(Effect.Log effect) {
+        if (effect instanceof Effect.FlushAll flush) {
+            if (!lifecycle.isInstalling()) {
+                joining.flushedAll(flush.token());
+            }
+            outside.flushedAll(flush.token());
+        }
+    }
+
+    @Override
+    public boolean mayTakeMore() {
+        return outside.mayTakeMore();
+    }
+
+    @Override
+    public void submit(byte[] payload) {
+        if (lifecycle.role().servesClients()) {
+            outside.submit(payload);
+        } else {
+            RoleHandler.super.submit(payload);
+        }
+    }
+
+    @Override
+    public void ownAttemptFailed() {
+        outside.failed();
+    }
+
+    @Override
+    public void rivalIsActive() {
+        outside.backOff();
+    }
+
+    @Override
+    public Standing standing(Standing.Contacts contacts) {
+        return new Standing(
+                List.of(),
+                List.of(),
+                List.of(),
+                outside.feederId(),
+                context.lagReports.standbys(true),
+                false,
+                contacts);
+    }
+}

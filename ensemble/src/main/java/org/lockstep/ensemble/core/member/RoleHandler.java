@@ -1,0 +1,68 @@
+package org.lockstep.ensemble.core.member;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Standing;
+import org.lockstep.ensemble.core.context.Peers;
+
+/**
+ * What a process does with its inputs in its current role: {@link InView} or {@link OutOfView}. {@link Lifecycle}
+ * switches between them. By default an input is ignored.
+ */
+@NullMarked
+interface RoleHandler {
+    /** Before the first tick, and after an exclusion. */
+    RoleHandler IDLE = new RoleHandler() {};
+
+    default void tick(boolean diskIsStuck) {}
+
+    /** This process was paused, so the silence of others meanwhile means nothing. */
+    default void forgive(long gapNanos) {}
+
+    /** Returns false to leave the message to the handling that all roles share. */
+    default boolean onMessage(MemberId from, Message message) {
+        return false;
+    }
+
+    default void handle(Input input) {}
+
+    default void secured(Position position) {}
+
+    default void logDone(Effect.Log effect) {}
+
+    default boolean mayTakeMore() {
+        return false;
+    }
+
+    default void submit(byte[] payload) {
+        throw new IllegalStateException("not a member of any view");
+    }
+
+    default void endTurn() {}
+
+    /** This process has begun an election, and lost it. */
+    default void ownAttemptFailed() {}
+
+    /** Another process is coordinating an election. */
+    default void rivalIsActive() {}
+
+    /** This server is shutting down. Returns whether it is a member of a view that can do without it. */
+    default boolean leave() {
+        return false;
+    }
+
+    default @Nullable Position neededByFollowers() {
+        return null;
+    }
+
+    default Standing standing(Standing.Contacts contacts) {
+        return new Standing(List.of(), List.of(), List.of(), Peers.NOBODY, Map.of(), false, contacts);
+    }
+}
