@@ -96,7 +96,7 @@ final class LiveServerFacts implements ServerFacts {
             return null;
         }
         if (desk.isReadOnly()) {
-            return new EnsembleStatus(config.get().serverId(), EnsembleStatus.Role.READ_ONLY, 0, List.of(), List.of(), List.of(),
+            return new EnsembleStatus(config.get().serverId(), Role.CUT_OFF, 0, List.of(), List.of(), List.of(),
                     List.of(), -1);
         }
         return EnsembleStatus.of(replica.status(), config.get().ensemble());

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.state.tables.MigrationStatus.Phase;
 import org.lockstep.wire.door.Refusal;
@@ -53,7 +54,7 @@ final class AskedFigures {
                     leader(status -> status.guests().size())),
             gauge("pending_syncs", "servers", "Leader only: servers catching up", leader(EnsembleStatus::learnersNotServing)),
             gauge("observer_master_id", "", "Observer only: id of the server it follows",
-                    ensemble(status -> status.role() == EnsembleStatus.Role.OBSERVER ? status.followsId() : null)),
+                    ensemble(status -> status.role() instanceof Role.Observer ? status.followsId() : null)),
             gauge("lockstep_view_id", "", "Current view id", ensemble(EnsembleStatus::viewId)),
             gauge("lockstep_view_members", "servers", "Members of the current view", ensemble(status -> status.members().size())),
             gauge("lockstep_view_rank", "", "Rank in the view; -1 outside it", ensemble(EnsembleStatus::rank)),

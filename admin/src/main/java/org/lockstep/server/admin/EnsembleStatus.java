@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Role.Installing;
 import org.lockstep.ensemble.core.Role.Standby;
 import org.lockstep.ensemble.core.StandbyReason;
@@ -18,8 +19,9 @@ import org.lockstep.server.config.EnsembleConfig;
  * Where a server of an ensemble stands, as far as it knows: made for one answer. Servers are named by their ids.
  *
  * @param myId this server
- * @param role how it serves
- * @param viewId the view that it lives in or follows; 0 for {@link Role#READ_ONLY}
+ * @param role how it serves: as {@link Role#MEMBER}, a {@link Standby}, an {@link Role#OBSERVER} (a guest too), or read-only as
+ *     {@link Role#CUT_OFF}
+ * @param viewId the view that it lives in or follows; 0 if it is read-only
  * @param members the members of that view in rank order
  * @param suspected those of them that are held for failed and will be left out of the next view
  * @param learners voters outside the view that are heard of and catch up; a standby only if it is behind, and there is no other spare
@@ -32,18 +34,6 @@ import org.lockstep.server.config.EnsembleConfig;
 public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> members, List<Integer> suspected,
         List<Integer> learners, List<Integer> observers, int followsId, List<Integer> withoutVote, List<Integer> guests,
         Map<Integer, StandbyReason> standbys) {
-    /** How a server serves. */
-    public enum Role {
-        /** A live member of the view. */
-        MEMBER,
-        /** A voter that serves from outside the view, so that writes do not wait for it. */
-        STANDBY,
-        /** Gets everything that the members order, and votes on nothing. */
-        OBSERVER,
-        /** Cut off from the others: reads only, and only for clients that ask for it. */
-        READ_ONLY
-    }
-
     public EnsembleStatus {
         members = List.copyOf(members);
         suspected = List.copyOf(suspected);
@@ -72,8 +62,7 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         Map<Integer, StandbyReason> standbys = new TreeMap<>(standing.standbys());
         standbys.keySet().removeAll(members); // a server's own report may be newer or older than the view that is known here
         standbys.compute(myId, (id, reported) -> serving instanceof Standby standby ? standby.reason() : null);
-        Role mode = role.isInView() ? Role.MEMBER
-                : serving instanceof Standby ? Role.STANDBY : Role.OBSERVER;
+        Role mode = role.isInView() ? Role.MEMBER : serving instanceof Standby ? serving : Role.OBSERVER;
         // If the view would need a standby that is behind, that one also counts as catching up, so no tool approves a restart.
         boolean lacksSpare = !standing.hasSpare() && members.size() <= config.minView();
         List<Integer> learners = standing.learners().stream()
@@ -81,6 +70,11 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         return new EnsembleStatus(myId, mode, view.viewId(), members, standing.suspected(), learners, standing.observers(), standing.feederId(),
                 view.voters().stream().filter(voter -> !voter.hasDisk()).map(Voter::serverId).toList(),
                 standing.observers().stream().filter(id -> config.server(id) == null).toList(), standbys);
+    }
+
+    /** Whether this server is cut off from the others, and serves only reads, to clients that ask for that. */
+    public boolean isReadOnly() {
+        return !role.servesClients();
     }
 
     /** This server's rank in the view; -1 when it is not a member. */
@@ -109,11 +103,12 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
      * follower of ZooKeeper does that is not among the first to acknowledge.
      */
     public String mode() {
-        return switch (role) {
-            case MEMBER -> rank() == 0 ? "leader" : "follower";
-            case STANDBY -> "follower";
-            case OBSERVER -> "observer";
-            case READ_ONLY -> "read-only";
-        };
+        if (isReadOnly()) {
+            return "read-only";
+        }
+        if (role instanceof Role.Observer) {
+            return "observer";
+        }
+        return role instanceof Role.Member && rank() == 0 ? "leader" : "follower";
     }
 }

@@ -3,6 +3,7 @@ package org.lockstep.server.admin;
 import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
@@ -95,12 +96,12 @@ final class StatText {
 
     /** {@code View: 7 (members 1,2,3; rank 0; suspected 3; standby 4 stalled, 5 pinned)}. */
     private static void ensemble(EnsembleStatus status, StringBuilder text) {
-        if (status.role() == EnsembleStatus.Role.READ_ONLY) {
+        if (status.isReadOnly()) {
             text.append("View: none\n");
             return;
         }
         text.append("View: ").append(status.viewId()).append(" (members ").append(ids(status.members()));
-        if (status.role() != EnsembleStatus.Role.MEMBER) {
+        if (!status.role().equals(Role.MEMBER)) {
             text.append("; follows ").append(status.followsId());
         } else {
             text.append("; rank ").append(status.rank());

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.replica.Exposure;
 import org.lockstep.replica.RoleReport;
 import org.lockstep.server.admin.EnsembleStatus;
-import org.lockstep.server.admin.EnsembleStatus.Role;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.admin.Version;
@@ -29,7 +29,7 @@ final class Glance {
         data.put("mode", self.shownMode());
         data.put("version", Version.full());
         data.put("id", config.myId());
-        data.put("view", status == null || status.role() == Role.READ_ONLY ? null : status.viewId());
+        data.put("view", status == null || status.isReadOnly() ? null : status.viewId());
         Map<String, Object> figures = figures(self);
         data.putAll(figures == null ? Map.of() : figures);
         return data;
@@ -110,7 +110,7 @@ final class Glance {
     /** What this server knows of another one, in a word or two. Only members of a view hear of everybody. */
     private static String state(EnsembleServer server, EnsembleStatus status) {
         int id = server.id();
-        if (status == null || status.role() == Role.READ_ONLY) {
+        if (status == null || status.isReadOnly()) {
             return "unknown";
         }
         if (status.suspected().contains(id)) {
@@ -119,7 +119,7 @@ final class Glance {
         if (status.members().contains(id)) {
             return status.members().get(0) == id ? "leader" : "follower";
         }
-        if (status.role() != Role.MEMBER) {
+        if (!status.role().equals(Role.MEMBER)) {
             return "unknown";
         }
         if (status.learners().contains(id)) {

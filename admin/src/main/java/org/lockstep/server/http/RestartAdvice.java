@@ -3,6 +3,7 @@ package org.lockstep.server.http;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.server.admin.EnsembleStatus;
 
 /**
@@ -36,13 +37,14 @@ public record RestartAdvice(Answer answer, String why) {
         if (status == null) {
             return new RestartAdvice(Answer.PAUSE, "This is a standalone server: its clients wait until it is back.");
         }
-        return switch (status.role()) {
-            case READ_ONLY -> new RestartAdvice(Answer.NO,
+        if (status.isReadOnly()) {
+            return new RestartAdvice(Answer.NO,
                     "This server cannot reach a majority, and a restart would not change that. Check the other servers.");
-            case OBSERVER -> new RestartAdvice(Answer.YES, "Writes do not depend on this observer. Its clients will move to another server.");
-            case STANDBY -> forStandby(status.members().size(), voters);
-            case MEMBER -> forMember(status, voters, minView);
-        };
+        }
+        if (status.role() instanceof Role.Observer) {
+            return new RestartAdvice(Answer.YES, "Writes do not depend on this observer. Its clients will move to another server.");
+        }
+        return status.role() instanceof Role.Standby ? forStandby(status.members().size(), voters) : forMember(status, voters, minView);
     }
 
     /**

@@ -13,8 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
-import org.lockstep.server.admin.EnsembleStatus.Role;
 import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.state.tables.MigrationStatus.Phase;
 
@@ -42,7 +42,7 @@ class EnsembleWordsTest {
     }
 
     private void readOnly() {
-        server.ensemble = new EnsembleStatus(2, Role.READ_ONLY, 0, List.of(), List.of(), List.of(), List.of(), -1);
+        server.ensemble = new EnsembleStatus(2, Role.CUT_OFF, 0, List.of(), List.of(), List.of(), List.of(), -1);
     }
 
     private String ask(String word) {
@@ -101,7 +101,7 @@ class EnsembleWordsTest {
 
     @Test
     void aStandbyLooksLikeAFollowerAndSaysWhy() {
-        server.ensemble = withStandbys(Role.STANDBY, List.of(1, 3), Map.of(2, StandbyReason.STALLED));
+        server.ensemble = withStandbys(new Role.Standby(StandbyReason.STALLED), List.of(1, 3), Map.of(2, StandbyReason.STALLED));
         assertEquals("Mode: follower\nNode count: 5\nRole: standby\nView: 7 (members 1,3; follows 1; standby 2 stalled)\n", end("srvr"));
         Map<String, String> mntr = mntr();
         assertEquals("follower", mntr.get("zk_server_state"));

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Consumer;
@@ -74,7 +73,7 @@ public final class FakeServer implements ServerFacts {
         if (!serving || mode().equals("read-only")) {
             return new RoleReport("waiting", "it is alone", "Start another.", false);
         }
-        return new RoleReport(ensemble == null ? "member" : ensemble.role().name().toLowerCase(Locale.ROOT), stall, "", stall.isEmpty());
+        return new RoleReport(ensemble == null ? "member" : ensemble.role().label(), stall, "", stall.isEmpty());
     }
 
     @Override

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.server.admin.EnsembleStatus;
-import org.lockstep.server.admin.EnsembleStatus.Role;
 import org.lockstep.server.http.RestartAdvice.Answer;
 
 class RestartAdviceTest {
@@ -57,8 +57,8 @@ class RestartAdviceTest {
         assertEquals(Answer.YES, member.answer());
         assertTrue(member.why().endsWith("which may slow writes down."), member.why());
         assertEquals(Answer.NO, withStandby(Role.MEMBER, List.of(1, 2), StandbyReason.STOPPING).answer());
-        assertEquals(Answer.YES, withStandby(Role.STANDBY, List.of(1, 2), StandbyReason.STALLED).answer());
-        assertEquals(Answer.NO, withStandby(Role.STANDBY, List.of(1), StandbyReason.STALLED).answer());
+        assertEquals(Answer.YES, withStandby(new Role.Standby(StandbyReason.STALLED), List.of(1, 2), StandbyReason.STALLED).answer());
+        assertEquals(Answer.NO, withStandby(new Role.Standby(StandbyReason.STALLED), List.of(1), StandbyReason.STALLED).answer());
     }
 
     @Test
@@ -78,7 +78,7 @@ class RestartAdviceTest {
     @Test
     void whoIsOutsideTheView() {
         assertEquals(Answer.YES, outside(Role.OBSERVER));
-        assertEquals(Answer.NO, outside(Role.READ_ONLY));
+        assertEquals(Answer.NO, outside(Role.CUT_OFF));
         assertEquals(Answer.PAUSE, RestartAdvice.of(null, 1, 1).answer());
     }
 }
