@@ -147,10 +147,10 @@ public sealed interface Effect {
 
     /**
      * In one transaction make the log that of {@code view}, written by {@code as}, and flush it; {@link
-     * EnsembleMember#logDone} then. The base comes from the log itself, cut above {@code cut}, or from what was staged,
+     * EnsembleMember#logDone} then. The base comes from the log itself, cut at the view's trim, or from what was staged,
      * or is empty.
      */
-    record Install(long recordNumber, ViewRecord view, MemberId as, Base base, Trim cut) implements Log {
+    record Install(long recordNumber, ViewRecord view, MemberId as, Base base) implements Log {
         @Override
         public void runOn(Log.Executor executor) {
             executor.install(this);
@@ -265,7 +265,7 @@ public sealed interface Effect {
      *
      * @param fromCopy whether to read the copy instead of the log
      */
-    record SendTransfer(Message.TransferRequest request, Trim cut, boolean fromCopy) implements Network {
+    record SendTransfer(Message.TransferRequest request, boolean fromCopy) implements Network {
         @Override
         public void runOn(Network.Executor executor) {
             executor.sendTransfer(this);

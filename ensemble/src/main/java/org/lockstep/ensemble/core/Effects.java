@@ -68,8 +68,8 @@ public final class Effects {
         return recordNumber;
     }
 
-    public long install(ViewRecord view, MemberId as, Effect.Base base, Trim cut) {
-        list.add(new Effect.Install(++recordNumber, view, as, base, cut));
+    public long install(ViewRecord view, MemberId as, Effect.Base base) {
+        list.add(new Effect.Install(++recordNumber, view, as, base));
         return recordNumber;
     }
 

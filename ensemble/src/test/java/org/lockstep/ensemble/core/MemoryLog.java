@@ -126,7 +126,7 @@ public final class MemoryLog {
     @SuppressWarnings("unchecked")
     private void install(Effect.Install install) {
         base = switch (install.base()) {
-            case LOG -> sequence(install.cut());
+            case LOG -> sequence(install.view().trim());
             case STAGED -> (List<Slot>) staged.stream().filter(t -> t.value().equals(install.view())).findFirst().orElseThrow()
                     .content();
             case EMPTY -> List.of();

@@ -130,7 +130,7 @@ public abstract class ScriptedServer {
         } else if (effect instanceof Effect.SendTransfer transfer) {
             Message.TransferRequest request = transfer.request();
             send(request.joinerId(), new Message.Transfer(request.ballot(), request.attempt(), request.value(),
-                    log.sequence(transfer.cut())));
+                    log.sequence(transfer.request().value().trim())));
         }
     }
 

@@ -288,7 +288,8 @@ final class SimDisk {
 
     private void install(Effect.Install install) {
         History before = switch (install.base()) {
-            case LOG -> sequence(install.cut());
+            case LOG -> sequence(bug == PlantedBug.KEEPS_SLOTS_ABOVE_TRIM ? Trim.upTo(Long.MAX_VALUE, install.view().trim().ranks())
+                    : install.view().trim());
             case STAGED -> stagedFor(install.view());
             case EMPTY -> History.EMPTY;
         };

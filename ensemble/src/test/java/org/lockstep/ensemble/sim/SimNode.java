@@ -733,8 +733,11 @@ final class SimNode {
 
     private void sendTransfer(Effect.SendTransfer transfer) {
         Message.TransferRequest request = transfer.request();
-        SimDisk.Content content = transfer.fromCopy() ? copied(transfer.cut())
-                : new SimDisk.Content(disk.sequence(transfer.cut()), disk.logFrom());
+        Trim cut = request.value().trim();
+        if (config.bug() == PlantedBug.TRANSFERS_DELIVERED_PART && view() != null) {
+            cut = Trim.upTo(applied.slot == null ? Order.NONE : Order.of(applied.position()), cut.ranks());
+        }
+        SimDisk.Content content = transfer.fromCopy() ? copied(cut) : new SimDisk.Content(disk.sequence(cut), disk.logFrom());
         sendNow(new Effect.Send(request.joinerId(),
                 new Message.Transfer(request.ballot(), request.attempt(), request.value(), content), 0));
     }

@@ -394,7 +394,7 @@ public final class TcpMember implements TransportListener {
 
         TransferOut(Effect.SendTransfer effect) {
             this.effect = effect;
-            this.slots = log.sequence(effect.cut());
+            this.slots = log.sequence(effect.request().value().trim());
         }
 
         void begin() {

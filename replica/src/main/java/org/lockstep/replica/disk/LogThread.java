@@ -195,7 +195,7 @@ final class LogThread {
 
         @Override
         public void install(Effect.Install effect) {
-            log.install(effect.view(), effect.as(), effect.base(), effect.cut());
+            log.install(effect.view(), effect.as(), effect.base(), effect.view().trim());
         }
     }
 

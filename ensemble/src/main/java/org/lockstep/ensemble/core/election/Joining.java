@@ -46,7 +46,7 @@ public final class Joining {
             sayReady(request.ballot(), request.attempt(), request.value());
         } else if (mayGive) {
             // The joiner needs everything up to the trim, also what is not delivered yet, because the others will deliver it.
-            context.out.add(new Effect.SendTransfer(request, request.value().trim(), fromCopy));
+            context.out.add(new Effect.SendTransfer(request, fromCopy));
         }
     }
 

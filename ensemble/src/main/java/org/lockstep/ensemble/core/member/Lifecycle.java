@@ -322,7 +322,7 @@ final class Lifecycle {
     private void install(ViewRecord view, MemberId as, Effect.Base base, String cause) {
         disk.checkInstall(view);
         // The log is cut at the trim, because no slot above it will ever be delivered.
-        long recordNumber = context.out.install(view, as, base, view.trim());
+        long recordNumber = context.out.install(view, as, base);
         role.become(new Role.Installing(recordNumber, role.get()), cause, view);
     }
 

@@ -43,15 +43,14 @@ public enum PlantedBug {
             edit("context/Clones", "takesPrecedence(other, process)", "false"),
             edit("context/Clones", "int originalOf(MemberId process) {",
                     "int originalOf(MemberId process) { if (true) { return Peers.NOBODY; }")),
-    TRANSFERS_DELIVERED_PART(
-            edit("election/Joining", "request.value().trim()",
-                    "active == null ? request.value().trim() : Trim.upTo(active.sequencer().delivered(), request.value().trim().ranks())")),
+    /** In the simulated server: a joiner gets only what is delivered so far. */
+    TRANSFERS_DELIVERED_PART,
     SOURCE_FROM_OUTSIDE(edit("election/RestartReports", " && report.viewId() == last.viewId() && last.memberOf(voter) != null", "")),
     LAZY_PROMISE_WITHOUT_FLUSH(edit("election/Acceptor", "if (!hasLastView)", "if (true)")),
     BARRIER_BY_MAJORITY(
             edit("steady/SharedTable", "least(flushedMarks)", "Arrays.stream(flushedMarks).sorted().toArray()[(ranks - 1) / 2]")),
+    /** The simulated disk keeps them too. */
     KEEPS_SLOTS_ABOVE_TRIM(
-            edit("member/Lifecycle", "base, view.trim())", "base, Trim.upTo(Long.MAX_VALUE, view.trim().ranks()))"),
             edit("steady/ActiveView", "sequencer.deliverRest(trim, deliver);", """
             List<Slot> cut = sequencer.pending(me).stream().filter(slot -> !trim.covers(slot.position().index(), me)).toList();
             sequencer.deliverRest(Trim.upTo(Long.MAX_VALUE, ranks), deliver);"""),
