@@ -23,8 +23,9 @@ public record Standing(List<Integer> suspected, List<Integer> learners, List<Int
      * @param heard this server, and those that have sent something recently
      * @param withoutView this server, and those that have recently reported that they know no view
      * @param guests connected servers that the roster does not list
+     * @param heardProcesses the other processes that have sent something recently; a server that restarts is another process
      */
-    public record Contacts(List<Integer> heard, List<Integer> withoutView, List<Integer> guests) {}
+    public record Contacts(List<Integer> heard, List<Integer> withoutView, List<Integer> guests, List<MemberId> heardProcesses) {}
 
     public Standing {
         suspected = List.copyOf(suspected);

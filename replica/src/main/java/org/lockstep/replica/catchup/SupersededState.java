@@ -44,10 +44,15 @@ public final class SupersededState {
             Position own,
             Position offered) {
         if (decided != null
-                && decided.voters().stream().filter(voter -> voter.serverId() != selfId).count() < 2) {
+                && decided.voters().stream()
+                                .filter(voter -> voter.serverId() != selfId)
+                                .count()
+                        < 2) {
             return Optional.of("because only one other voter has the data");
         }
-        if (decided == null || !evidence.equals(Position.beginOf(decided.viewId())) || !runsWithout(decided, selfId, heard)) {
+        if (decided == null
+                || !evidence.equals(Position.beginOf(decided.viewId()))
+                || !runsWithout(decided, selfId, heard)) {
             return Optional.of("unless a majority of the others runs");
         }
         boolean isNewer = offered.viewId() <= decided.viewId() && offered.compareTo(own) > 0;

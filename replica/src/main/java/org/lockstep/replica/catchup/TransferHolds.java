@@ -65,7 +65,7 @@ public final class TransferHolds {
      * outside the view. It need not follow this member, so its own reports decide.
      */
     public static boolean hasCaughtUp(EnsembleMember core, int serverId, Position from) {
-        ViewRecord now = core.view();
+        ViewRecord now = core.status().view();
         if (now != null && now.members().stream().anyMatch(member -> member.serverId() == serverId)) {
             return now.viewId() > from.viewId();
         }
