@@ -76,8 +76,8 @@ public final class Admission {
         if (connection.session().isReadOnly()) {
             return request.refuse(ErrorCode.NOT_READ_ONLY);
         }
-        if (quotas.isWaiting(request)) {
-            return quotas.enter(request); // it passed the checks below when it joined the list
+        if (quotas.isWaiting(connection)) {
+            return quotas.enter(request); // it passed the checks below before it began to wait
         }
         if (throttle.isTooOld(request)) {
             return refuse(
@@ -131,11 +131,13 @@ public final class Admission {
 
     /** Gives back what the requests of a closed connection hold, because they may never be heard of again. */
     public void closed(Connection connection) {
-        throttle.closed(connection);
-        largeWrites.closed(connection);
-        backlog.closed(connection);
-        quotas.closed(connection);
-        removals.closed(connection);
+        if (throttle.remove(connection)) {
+            connection.channel.refused(Refusal.STALE);
+        }
+        largeWrites.remove(connection);
+        backlog.remove(connection);
+        quotas.remove(connection);
+        removals.remove(connection);
         for (Request request = connection.queue.first(); request != null; request = request.next()) {
             if (request.isSubmitted()) {
                 releaseCapacity(request); // hanging up must not be a way to begin many quotas or removals at once
@@ -153,7 +155,7 @@ public final class Admission {
 
     /** To be called periodically. */
     public void tick() {
-        quotas.tick();
+        quotas.signal(); // the rest after a long creation may be over
     }
 
     /** All clients are dropped. */

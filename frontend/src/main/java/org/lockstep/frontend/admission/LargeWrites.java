@@ -2,7 +2,6 @@ package org.lockstep.frontend.admission;
 
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.BackgroundTasks;
-import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.state.Turn;
@@ -13,17 +12,21 @@ import org.lockstep.wire.OpCode;
  * writes of other connections can pass them. In the log, a small write would have to wait for all of them.
  */
 @NullMarked
-final class LargeWrites implements Stage {
+final class LargeWrites extends Gate implements Stage {
     private static final int BYTES_MIN = 16 << 10;
     private static final long WEIGHT_MAX = 2 << 20;
     /** A byte of a multi takes this many times longer to apply than a byte of data. */
     private static final int MULTI_WEIGHT = 4;
 
-    private final WaitList waitList;
     private long weight;
 
     LargeWrites(BackgroundTasks tasks) {
-        this.waitList = new WaitList(() -> weight < WEIGHT_MAX, tasks, BYTES_MIN / Turn.BYTES_PER_STEP);
+        super(tasks, BYTES_MIN / Turn.BYTES_PER_STEP);
+    }
+
+    @Override
+    boolean isOpen() {
+        return weight < WEIGHT_MAX;
     }
 
     @Override
@@ -31,7 +34,7 @@ final class LargeWrites implements Stage {
         if (request.length() < BYTES_MIN || !request.type().changesNodes()) {
             return Outcome.NEXT;
         }
-        if (!waitList.tryPass(request.connection)) {
+        if (!tryPass(request.connection)) {
             return Outcome.NOT_YET;
         }
         request.largeWriteWeight = (long) request.length() * (request.opcode() == OpCode.MULTI ? MULTI_WEIGHT : 1);
@@ -43,11 +46,7 @@ final class LargeWrites implements Stage {
         if (request.largeWriteWeight > 0) {
             weight -= request.largeWriteWeight;
             request.largeWriteWeight = 0;
-            waitList.signal();
+            signal();
         }
-    }
-
-    void closed(Connection connection) {
-        waitList.remove(connection);
     }
 }

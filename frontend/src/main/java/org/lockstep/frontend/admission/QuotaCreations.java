@@ -4,7 +4,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.BackgroundTasks;
-import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage.Outcome;
@@ -14,34 +13,34 @@ import org.lockstep.frontend.connection.Stage.Outcome;
  * meanwhile. So a creation that took long is followed by a much longer rest.
  */
 @NullMarked
-final class QuotaCreations {
+final class QuotaCreations extends Gate {
     private static final int WAITING_MAX = 32;
     private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int REST_FACTOR = 9;
 
     private final FrontendClock clock;
-    private final WaitList waitList;
     private @Nullable Request current;
     private long begunNanos;
     private long restUntilNanos;
 
     QuotaCreations(BackgroundTasks tasks, FrontendClock clock) {
+        super(tasks, 1);
         this.clock = clock;
         this.restUntilNanos = clock.nanos();
-        this.waitList = new WaitList(() -> current == null && clock.exactNanos() - restUntilNanos >= 0, tasks, 1);
+    }
+
+    @Override
+    boolean isOpen() {
+        return current == null && clock.exactNanos() - restUntilNanos >= 0;
     }
 
     /** Whether another request must be refused, because too many wait already. */
     boolean isFull() {
-        return waitList.size() >= WAITING_MAX;
-    }
-
-    boolean isWaiting(Request request) {
-        return waitList.contains(request.connection);
+        return waitingCount() >= WAITING_MAX;
     }
 
     Outcome enter(Request request) {
-        if (!waitList.tryPass(request.connection)) {
+        if (!tryPass(request.connection)) {
             return Outcome.NOT_YET;
         }
         current = request;
@@ -56,15 +55,6 @@ final class QuotaCreations {
             current = null;
             restUntilNanos = took < LONG_NANOS ? now : now + REST_FACTOR * took;
         }
-    }
-
-    /** Lets the next creation begin if the rest is over. */
-    void tick() {
-        waitList.signal();
-    }
-
-    void closed(Connection connection) {
-        waitList.remove(connection);
     }
 
     /** All clients are dropped, and the creation in flight may never be applied. */

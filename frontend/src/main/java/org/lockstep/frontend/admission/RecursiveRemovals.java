@@ -6,7 +6,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.BackgroundTasks;
-import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.state.requests.RemovalBudget;
@@ -20,7 +19,7 @@ import org.lockstep.wire.door.ClientLog;
  * subtrees.
  */
 @NullMarked
-final class RecursiveRemovals implements Stage {
+final class RecursiveRemovals extends Gate implements Stage {
     private static final ClientLog LOG = ClientLog.of(RecursiveRemovals.class);
     /** Another removal is admitted below this part of the share. Small ones run together, large ones one at a time. */
     private static final int PARTS_OF_SHARE = 8;
@@ -28,18 +27,21 @@ final class RecursiveRemovals implements Stage {
     private static final int MIN_LIMIT = 1000;
 
     private final LongSupplier shareBytes;
-    private final WaitList waitList;
+    private final BooleanSupplier isShortOfMemory;
     private final Set<Request> inFlight = new HashSet<>();
     private long bytesInFlight;
     private int loggedLimit;
     private boolean lastWasLimitedByDisk;
 
     RecursiveRemovals(LongSupplier shareBytes, BooleanSupplier isShortOfMemory, BackgroundTasks tasks) {
+        super(tasks, 1);
         this.shareBytes = shareBytes;
-        waitList = new WaitList(
-                () -> bytesInFlight <= shareBytes.getAsLong() / PARTS_OF_SHARE && !isShortOfMemory.getAsBoolean(),
-                tasks,
-                1);
+        this.isShortOfMemory = isShortOfMemory;
+    }
+
+    @Override
+    boolean isOpen() {
+        return bytesInFlight <= shareBytes.getAsLong() / PARTS_OF_SHARE && !isShortOfMemory.getAsBoolean();
     }
 
     @Override
@@ -47,7 +49,7 @@ final class RecursiveRemovals implements Stage {
         if (request.removableZnodes == 0) {
             return Outcome.NEXT;
         }
-        if (!waitList.tryPass(request.connection)) {
+        if (!tryPass(request.connection)) {
             return Outcome.NOT_YET;
         }
         int limit = Math.max(MIN_LIMIT, RemovalBudget.largestLimit(shareBytes.getAsLong()));
@@ -95,17 +97,8 @@ final class RecursiveRemovals implements Stage {
     void release(Request request) {
         if (request.removableZnodes > 0 && inFlight.remove(request)) {
             bytesInFlight -= RemovalBudget.maxHeapBytes(request.removableZnodes);
-            waitList.signal();
+            signal();
         }
-    }
-
-    /** The replica may have freed memory. */
-    void signal() {
-        waitList.signal();
-    }
-
-    void closed(Connection connection) {
-        waitList.remove(connection);
     }
 
     /** All clients are dropped, and the removals in flight may never be applied. */

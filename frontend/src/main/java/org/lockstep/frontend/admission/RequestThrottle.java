@@ -13,18 +13,22 @@ import org.lockstep.wire.door.Refusal;
 
 /** Limits the number of ordered requests in flight ({@code request_throttle_max_requests}). */
 @NullMarked
-final class RequestThrottle implements Stage {
+final class RequestThrottle extends Gate implements Stage {
     private static final int STEPS_PER_REQUEST = 16;
 
     private final ThrottleConfig config;
     private final FrontendClock clock;
-    private final WaitList waitList;
     private int inFlight;
 
     RequestThrottle(ThrottleConfig config, BackgroundTasks tasks, FrontendClock clock) {
+        super(tasks, STEPS_PER_REQUEST);
         this.config = config;
         this.clock = clock;
-        this.waitList = new WaitList(() -> inFlight < config.requestsMax(), tasks, STEPS_PER_REQUEST);
+    }
+
+    @Override
+    boolean isOpen() {
+        return inFlight < config.requestsMax();
     }
 
     @Override
@@ -35,8 +39,8 @@ final class RequestThrottle implements Stage {
         Connection connection = request.connection;
         // A client that closes its session may hang up at once, which would drop a waiting request.
         if (request.opcode() != OpCode.CLOSE_SESSION) {
-            boolean wasWaiting = waitList.contains(connection);
-            if (!waitList.tryPass(connection)) {
+            boolean wasWaiting = isWaiting(connection);
+            if (!tryPass(connection)) {
                 connection.pipelineStats().throttledRequests += wasWaiting ? 0 : 1;
                 return Outcome.NOT_YET;
             }
@@ -63,13 +67,7 @@ final class RequestThrottle implements Stage {
         if (request.holdsThrottlePermit) {
             request.holdsThrottlePermit = false;
             inFlight--;
-            waitList.signal();
-        }
-    }
-
-    void closed(Connection connection) {
-        if (waitList.remove(connection)) {
-            connection.channel.refused(Refusal.STALE);
+            signal();
         }
     }
 }

@@ -3,7 +3,6 @@ package org.lockstep.frontend.admission;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.BackgroundTasks;
-import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.state.Turn;
@@ -15,27 +14,24 @@ import org.lockstep.wire.OpCode;
  * make a checkpoint rewrite megabytes of parents.
  */
 @NullMarked
-final class WriteBacklog implements Stage {
+final class WriteBacklog extends Gate implements Stage {
     private static final int BYTES_MIN = 2 << 10;
 
-    private final WaitList waitList;
+    private final BooleanSupplier isShortOfMemory;
 
     WriteBacklog(BooleanSupplier isShortOfMemory, BackgroundTasks tasks) {
-        this.waitList = new WaitList(() -> !isShortOfMemory.getAsBoolean(), tasks, BYTES_MIN / Turn.BYTES_PER_STEP);
+        super(tasks, BYTES_MIN / Turn.BYTES_PER_STEP);
+        this.isShortOfMemory = isShortOfMemory;
+    }
+
+    @Override
+    boolean isOpen() {
+        return !isShortOfMemory.getAsBoolean();
     }
 
     @Override
     public Outcome process(Request request) {
         boolean isCostly = request.length() >= BYTES_MIN || request.opcode() == OpCode.MULTI;
-        return !isCostly || waitList.tryPass(request.connection) ? Outcome.NEXT : Outcome.NOT_YET;
-    }
-
-    /** The replica may have freed memory. */
-    void signal() {
-        waitList.signal();
-    }
-
-    void closed(Connection connection) {
-        waitList.remove(connection);
+        return !isCostly || tryPass(request.connection) ? Outcome.NEXT : Outcome.NOT_YET;
     }
 }

@@ -2,69 +2,70 @@ package org.lockstep.frontend.admission;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.state.Turn;
 
-/** The connections whose next request waits for a shared resource. They are served in the order in which they came. */
+/**
+ * Holds back the connections whose next request needs a scarce resource, and resumes them in the order in which they
+ * came. A subclass says when the resource is available, and counts what its requests hold of it.
+ */
 @NullMarked
-final class WaitList implements BackgroundTasks.Task {
+abstract class Gate implements BackgroundTasks.Task {
     private final Set<Connection> waiting = new LinkedHashSet<>();
-    private final BooleanSupplier isAvailable;
     private final BackgroundTasks tasks;
     private final int stepsPerRequest;
     /** The connection whose turn it is, while it is being resumed. */
     private @Nullable Connection admitted;
 
     /** @param stepsPerRequest what admitting one request costs of a {@link Turn} */
-    WaitList(BooleanSupplier isAvailable, BackgroundTasks tasks, int stepsPerRequest) {
-        this.isAvailable = isAvailable;
+    Gate(BackgroundTasks tasks, int stepsPerRequest) {
         this.tasks = tasks;
         this.stepsPerRequest = stepsPerRequest;
     }
 
-    /**
-     * Whether the connection may take the resource now. If not, it joins the list and is resumed when its turn comes.
-     */
-    boolean tryPass(Connection connection) {
+    /** Whether one more request may take the resource. */
+    abstract boolean isOpen();
+
+    /** Whether the connection may take the resource now. If not, it waits and is resumed when its turn comes. */
+    final boolean tryPass(Connection connection) {
         if (connection == admitted) {
             admitted = null;
             return true;
         }
-        if (waiting.isEmpty() && isAvailable.getAsBoolean()) {
+        if (waiting.isEmpty() && isOpen()) {
             return true;
         }
         waiting.add(connection);
         return false;
     }
 
-    /** Whether the connection has joined the list and has not passed yet. */
-    boolean contains(Connection connection) {
+    /** Whether the connection has had to wait and has not passed yet. */
+    final boolean isWaiting(Connection connection) {
         return connection == admitted || waiting.contains(connection);
     }
 
-    int size() {
+    final int waitingCount() {
         return waiting.size();
     }
 
-    /** Returns whether the connection was waiting. */
-    boolean remove(Connection connection) {
+    /** Forgets a closed connection, and returns whether it was waiting. */
+    final boolean remove(Connection connection) {
         return waiting.remove(connection);
     }
 
     /** The resource may have become available. */
-    void signal() {
+    final void signal() {
         if (!waiting.isEmpty()) {
             tasks.add(this);
         }
     }
 
     @Override
-    public boolean runFor(Turn turn) {
-        while (!waiting.isEmpty() && isAvailable.getAsBoolean()) {
+    public final boolean runFor(Turn turn) {
+        while (!waiting.isEmpty() && isOpen()) {
             Connection first = waiting.iterator().next();
             waiting.remove(first);
             admitted = first;
