@@ -50,6 +50,7 @@ final class Pipeline {
     private final ExpiryGuard expiryGuard;
     private final Admission admission;
     private final LongReads longReads;
+    private final LargeReplyQueue largeReplyQueue;
     private final Replies replies;
     private final ReplyStreams streams;
     private final ReadStage reads;
@@ -57,6 +58,7 @@ final class Pipeline {
     private final KeeperExtensions keeper;
     private Stage[] readStages = {};
     private Stage[] writeStages = {};
+    private @Nullable ProviderAuth providers;
     private @Nullable ProviderWrites providerWrites;
 
     Pipeline(
@@ -75,6 +77,7 @@ final class Pipeline {
         this.expiryGuard = expiryGuard;
         this.admission = admission;
         this.replies = replies;
+        this.largeReplyQueue = largeReplyQueue;
         this.keeper = order.state().keeperExtensions();
         this.longReads = new LongReads(order.state(), tasks);
         this.streams = new ReplyStreams(tasks, clock);
@@ -110,11 +113,17 @@ final class Pipeline {
 
     /** To be called before the first request. */
     void enableProviders(ProviderAuth providers, ProviderWrites batches) {
+        this.providers = providers;
         providerWrites = batches;
         authenticator.enableProviders(providers);
         reads.enableProviders(providers);
         writes.enableProviders(batches);
         listStages();
+    }
+
+    /** Only to be called if providers are enabled. */
+    ProviderAuth providers() {
+        return requireNonNull(providers);
     }
 
     void enableReconfig(Reconfigurations reconfigurations) {
@@ -252,7 +261,18 @@ final class Pipeline {
     }
 
     void tick() {
+        admission.tick();
         streams.tick();
+    }
+
+    /** The replica may have freed memory. */
+    void roomMade() {
+        admission.roomMade();
+    }
+
+    /** All clients are dropped. */
+    void reset() {
+        admission.reset();
     }
 
     /** Drops the requests that are still in the stages. */
@@ -270,6 +290,7 @@ final class Pipeline {
 
     /** Forgets the requests of a closed connection. Those that were submitted are still applied. */
     void closed(Connection connection) {
+        largeReplyQueue.closed(connection);
         longReads.cancel(connection);
         replays.closed(connection);
         streams.closed(connection);

@@ -131,7 +131,7 @@ final class FrontendRig implements AutoCloseable {
             frontend = on(() -> new Frontend(loop, this, options, lostWrites, metrics,
                     new FrontendClock(() -> nowNanos), UNREAD_BYTES_MAX, WAITING_READ_BYTES_MAX));
             door = ClientDoor.open(loop, new DoorOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50, 1 << 20,
-                    false), frontend);
+                    false), frontend.reception());
         }
 
         MemberId self() {

@@ -110,7 +110,7 @@ class LargeMultiReadTest {
             assertEquals(ErrorCode.OK, reader.ping());
             unanswered.remove(reader);
         }
-        assertEquals(0, server.frontend.inputBudget().usedBytes());
+        assertEquals(0, server.frontend.reception().inputBudget().usedBytes());
     }
 
     @Test
@@ -152,7 +152,7 @@ class LargeMultiReadTest {
         String data = "x".repeat(5000);
         ordinary.create(path, 0);
         ordinary.call(OpCode.SET_DATA, setBody(path, data));
-        int count = (int) (server.frontend.inputBudget().bytesMax() / 2 / path.length()) + 10;
+        int count = (int) (server.frontend.reception().inputBudget().bytesMax() / 2 / path.length()) + 10;
         RawClient clickHouse = connectClickHouse();
         clickHouse.ask(OpCode.MULTI_READ, repeated(count, OpCode.GET_DATA, getBody(path, false)));
         awaitInput(clickHouse);
@@ -200,11 +200,11 @@ class LargeMultiReadTest {
         RawClient clickHouse = connectClickHouse();
         clickHouse.ask(OpCode.MULTI_READ, reads(MANY, true));
         awaitInput(clickHouse);
-        assertTrue(server.frontend.inputBudget().usedBytes() > 1 << 20);
+        assertTrue(server.frontend.reception().inputBudget().usedBytes() > 1 << 20);
 
         clickHouse.abort();
 
-        FrontendRig.await(() -> server.frontend.inputBudget().usedBytes() == 0);
+        FrontendRig.await(() -> server.frontend.reception().inputBudget().usedBytes() == 0);
         FrontendRig.await(() -> rig.on(server.state::watchCount) == 0);
     }
 

@@ -35,6 +35,7 @@ import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.DetachedListener;
 import org.lockstep.wire.door.InheritedListeners;
+import org.lockstep.wire.door.Reception;
 
 /** Wires the front end, the client ports and the admin interfaces to the replica of one opening. */
 @NullMarked
@@ -130,13 +131,14 @@ final class ClientService {
             AuditLog audit = closer.add(new AuditLog());
             main.run(() -> frontend.setAudit(audit));
         }
+        Reception reception = frontend.reception();
         InheritedListeners inherited = host.inheritedListeners();
         if (config.clientPortUntilTakeover() == 0) {
-            addPorts(closer.add(ClientPorts.open(config, main.loop(), frontend, failed, inherited)));
+            addPorts(closer.add(ClientPorts.open(config, main.loop(), reception, failed, inherited)));
         } else {
-            addPorts(closer.add(ClientPorts.openUntilTakeover(config, main.loop(), frontend, failed, inherited)));
+            addPorts(closer.add(ClientPorts.openUntilTakeover(config, main.loop(), reception, failed, inherited)));
             closer.add(new TakeoverPorts(
-                    host::config, main.loop(), frontend, failed, inherited, this::isTakenOver, this::addPorts));
+                    host::config, main.loop(), reception, failed, inherited, this::isTakenOver, this::addPorts));
         }
     }
 

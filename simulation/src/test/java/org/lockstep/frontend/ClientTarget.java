@@ -99,7 +99,7 @@ public final class ClientTarget implements Target {
         return (Reception) Proxy.newProxyInstance(Reception.class.getClassLoader(), new Class<?>[] {Reception.class},
                 (proxy, method, arguments) -> {
                     try {
-                        return method.invoke(frontend, arguments);
+                        return method.invoke(frontend.reception(), arguments);
                     } catch (InvocationTargetException e) {
                         failure = e.getCause();
                         throw e.getCause();

@@ -30,17 +30,8 @@ import org.lockstep.wire.door.Refusal;
 public final class Connection implements Watcher, FreshReads.Waiter {
     private static final ClientLog LOG = ClientLog.of(Connection.class);
 
-    /** What a connection needs from the front end. */
+    /** The handler that moves a connection's requests. */
     public interface Host {
-        ServerStats stats();
-
-        Flushes flushes();
-
-        UnreadOutput unreadOutput();
-
-        /** The time that session timeouts go by. */
-        long nowMillis();
-
         /** Runs a task after the event loop has served the sockets that are ready. */
         void runLater(Runnable task);
 
@@ -64,6 +55,10 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     public final boolean isAboveLimit;
 
     final Host host;
+    private final UnreadOutput unreadOutput;
+    private final Flushes flushes;
+    private final ServerStats stats;
+    private final FrontendClock clock;
 
     /**
      * Bits for protocol variants that the client has chosen. A restart that keeps the connection passes them to another
@@ -111,15 +106,26 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     private long loggedRefusals;
 
     public Connection(
-            Host host, ClientConnection channel, QueueBudget queueBudget, long nowMillis, boolean isAboveLimit) {
+            Host host,
+            ClientConnection channel,
+            QueueBudget queueBudget,
+            UnreadOutput unreadOutput,
+            Flushes flushes,
+            ServerStats stats,
+            FrontendClock clock,
+            boolean isAboveLimit) {
         InetAddress remote = channel.remoteAddress().getAddress();
         List<Id> ids = new ArrayList<>(channel.identities());
         ids.add(0, new Id("ip", remote.getHostAddress()));
         this.host = host;
         this.channel = channel;
+        this.unreadOutput = unreadOutput;
+        this.flushes = flushes;
+        this.stats = stats;
+        this.clock = clock;
         this.address = remote.getAddress();
         this.identities = new Identities(ids);
-        this.acceptedMillis = nowMillis;
+        this.acceptedMillis = clock.nowMillis();
         this.isAboveLimit = isAboveLimit;
         this.queue = new RequestQueue(this, queueBudget);
     }
@@ -130,7 +136,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
 
     /** The statistics of the whole server. */
     public PipelineStats pipelineStats() {
-        return host.stats().pipeline();
+        return stats.pipeline();
     }
 
     // ---- who the client is
@@ -221,7 +227,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     /** Ends a pause. If the server caused it, the session's timeout restarts: pings may still be unread. */
     public void resumeReading(Pause reason) {
         if (session != null && isKeptWaiting()) {
-            session.heard(host.nowMillis());
+            session.heard(clock.nowMillis());
         }
         channel.resumeReading(reason);
     }
@@ -235,8 +241,8 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         }
         channel.event(type, path, zxid);
         countEvent(type, path, zxid);
-        host.flushes().notified(this);
-        host.unreadOutput().check(this); // memory could run out before the delivery ends
+        flushes.notified(this);
+        unreadOutput.check(this); // memory could run out before the delivery ends
     }
 
     /** The event takes its place in the output, which is held until the providers have decided whether it may stay. */
@@ -256,7 +262,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
                 wakeStreams.run();
             }
         });
-        host.unreadOutput().check(this);
+        unreadOutput.check(this);
     }
 
     private void countEvent(int type, String path, long zxid) {
@@ -269,7 +275,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
 
     /** Counts a packet whose latency is not recorded. */
     public void countSent() {
-        host.stats().sent();
+        stats.sent();
     }
 
     /** Holds all further output until the matching {@link #releaseBarrier}. Barriers complete in order. */
@@ -285,7 +291,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
             resumeLater();
         }
         removeHold();
-        host.flushes().replied(this);
+        flushes.replied(this);
     }
 
     /**
@@ -303,7 +309,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     /** Records the size of a streamed reply, which was not known when its read was answered. */
     public void countStreamed(int frameBytes) {
         channel.stats().sentCount++;
-        host.stats().replied(frameBytes);
+        stats.replied(frameBytes);
     }
 
     /** The streamed reply at this mark is complete. */

@@ -16,7 +16,7 @@ class FrontendFaultTest {
                 "a barrier at .* is over, and server \\d+ has not flushed", 1),
         READ_OF_HALF_A_MULTI("ReadStage", "state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length())", "false", "sees half a multi", 99),
         ORPHANS_UNGUARDED("session/Sessions", " || isGuardian(owner));", ");", "sessions do not end", 3),
-        REQUESTS_KEEP_NOBODY_ALIVE("Frontend", "connection.session().heard(clock.burstMillis());", "", "expires \\d+ ms after an answer", 1),
+        REQUESTS_KEEP_NOBODY_ALIVE("RequestHandler", "connection.session().heard(clock.burstMillis());", "", "expires \\d+ ms after an answer", 1),
         NOBODY_HEARS_THAT_EPHEMERALS_GO("connection/Connection", "channel.event(type, path, zxid);",
                 "if (!path.startsWith(\"/e\")) channel.event(type, path, zxid);", "is not told that .* went with its session", 2),
         HANGS_UP_BEFORE_THE_ANSWER_TO_A_CLOSE("connection/Connection", "closesSession = true;", "",

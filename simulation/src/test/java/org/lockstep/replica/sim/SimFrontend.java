@@ -65,7 +65,7 @@ final class SimFrontend {
     /** Of what the front end throws the door would only close one connection: here it fails the run. */
     private Object receive(Object proxy, Method method, Object[] arguments) {
         try {
-            Object result = Proxies.pass(frontend, method, arguments);
+            Object result = Proxies.pass(frontend.reception(), method, arguments);
             if (method.getName().equals("onRequest")) {
                 requireFreshClock();
             } else if (method.getName().equals("onClosed")) {
