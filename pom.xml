@@ -11,10 +11,10 @@
   <description>A coordination service that existing ZooKeeper clients use unchanged.</description>
 
   <modules>
+    <module>metrics</module>
     <module>wire-compat</module>
     <module>auth-provider</module>
     <module>fsync-policy</module>
-    <module>metrics</module>
     <module>state</module>
     <module>ensemble</module>
     <module>rdma</module>

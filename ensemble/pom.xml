@@ -14,7 +14,8 @@
 
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>fsync-policy</artifactId></dependency>
-    <!-- The transport's; the core sees neither. -->
+    <!-- The transport's; the core sees none of them. -->
+    <dependency><groupId>org.lockstep</groupId><artifactId>metrics</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -5,7 +5,7 @@
   <parent><groupId>org.lockstep</groupId><artifactId>lockstep</artifactId><version>0.4.0</version></parent>
   <artifactId>metrics</artifactId>
   <name>Lockstep metrics</name>
-  <description>Timers and histograms for hot places.</description>
+  <description>Timers and histograms for hot places, and the log limiter.</description>
 
   <dependencies>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>

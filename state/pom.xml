@@ -17,6 +17,7 @@
       <groupId>org.lockstep</groupId><artifactId>wire-compat</artifactId>
       <!-- The door's: a state machine sees records. -->
       <exclusions>
+        <exclusion><groupId>org.lockstep</groupId><artifactId>metrics</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>

@@ -8,6 +8,7 @@
   <description>ZooKeeper on the wire: records, opcodes, error codes, and the Netty front end.</description>
 
   <dependencies>
+    <dependency><groupId>org.lockstep</groupId><artifactId>metrics</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- The official client's records and path rules, as the oracle of the codec tests. -->

@@ -34,7 +34,7 @@ class ArchitectureTest {
         noClasses().that().resideInAPackage("org.lockstep.ensemble.tcp..")
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.ensemble.tcp..",
                         "org.lockstep.ensemble.codec..", "org.lockstep.ensemble.core..", "io.netty..", "org.slf4j..", "java..",
-                        "org.jspecify..")
+                        "org.jspecify..", "org.lockstep.metrics..")
                 .check(classes);
     }
 

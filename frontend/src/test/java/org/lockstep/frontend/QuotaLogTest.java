@@ -16,9 +16,9 @@ class QuotaLogTest {
         QuotaExcess excess = new QuotaExcess("/q", false, false, false, 3, 2);
         assertEquals("Quota exceeded: /q [current count=3, soft CountLimit=2] by session 0xabc", log.line(excess, SESSION, 1_000));
         assertNull(log.line(excess, SESSION, 1_001));
-        assertNull(log.line(excess, SESSION, 1_000 + QuotaLog.SILENT_MILLIS - 1));
+        assertNull(log.line(excess, SESSION, 10_999));
         assertEquals("Quota exceeded: /q [current count=3, soft CountLimit=2] by session 0xabc; 2 more times since the last such line",
-                log.line(excess, SESSION, 1_000 + QuotaLog.SILENT_MILLIS));
+                log.line(excess, SESSION, 11_000));
     }
 
     @Test

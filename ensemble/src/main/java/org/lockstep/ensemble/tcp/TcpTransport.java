@@ -41,7 +41,7 @@ public final class TcpTransport implements Transport {
     private final RandomGenerator random;
     private final TransportListener listener;
     private final Frames frames;
-    private final RateLimitedLog rareLog = new RateLimitedLog(LOG, System::nanoTime);
+    private final RateLimitedLog rareLog = new RateLimitedLog(LOG);
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private Peer[] peerList;
     private final Map<Integer, AddressHint> unusedHints = new LinkedHashMap<>();

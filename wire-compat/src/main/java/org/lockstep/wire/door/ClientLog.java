@@ -1,9 +1,7 @@
 package org.lockstep.wire.door;
 
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import org.lockstep.metrics.LogLimiter;
 import org.lockstep.wire.ClientText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,17 +12,11 @@ import org.slf4j.event.Level;
  * within ten seconds; the first one after that says how many were left out. For any thread.
  */
 public final class ClientLog {
-    static final int LINES_MAX = 10;
-    static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int LINES_MAX = 10;
 
     private final Logger log;
-    private final Map<String, Kind> kinds = new HashMap<>();
-
-    private static final class Kind {
-        long beganNanos;
-        int lines;
-        int leftOut;
-    }
+    /** The kinds are formats, so the code bounds their number. */
+    private final LogLimiter limiter = new LogLimiter(LINES_MAX, Integer.MAX_VALUE);
 
     private ClientLog(Logger log) {
         this.log = log;
@@ -67,7 +59,7 @@ public final class ClientLog {
     }
 
     private void write(Level level, String format, Object... arguments) {
-        int leftOut = leftOutBefore(format, System.nanoTime());
+        long leftOut = limiter.admit(format, System.nanoTime());
         if (leftOut == 0) {
             emit(level, format, inOneLine(arguments));
         } else if (leftOut > 0) {
@@ -87,22 +79,5 @@ public final class ClientLog {
     /** Libraries quote in their messages what they refuse, so no text is trusted. */
     private static Object[] inOneLine(Object[] arguments) {
         return Arrays.stream(arguments).map(each -> each instanceof String text ? ClientText.inOneLine(text) : each).toArray();
-    }
-
-    /** How many lines of this kind were left out since the last that was written; -1: so is this one. */
-    synchronized int leftOutBefore(String format, long nowNanos) {
-        Kind kind = kinds.computeIfAbsent(format, key -> new Kind());
-        if (kind.lines == 0 || nowNanos - kind.beganNanos >= EVERY_NANOS) {
-            kind.beganNanos = nowNanos;
-            kind.lines = 0;
-        }
-        if (kind.lines == LINES_MAX) {
-            kind.leftOut++;
-            return -1;
-        }
-        kind.lines++;
-        int before = kind.leftOut;
-        kind.leftOut = 0;
-        return before;
     }
 }
