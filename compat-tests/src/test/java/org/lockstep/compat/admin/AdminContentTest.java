@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.compat.admin.ObservedEnsemble.Client;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 
 /**
@@ -274,7 +274,7 @@ class AdminContentTest {
         }
         create(ensemble.client(0), "/shared", CreateMode.PERSISTENT);
         for (int rank = 0; rank < SIZE; rank++) {
-            Client client = ensemble.client(rank);
+            RawClient client = ensemble.client(rank);
             String own = "/own" + rank;
             create(client, own, CreateMode.PERSISTENT);
             create(client, own + "/ephemeral", CreateMode.EPHEMERAL);
@@ -294,25 +294,25 @@ class AdminContentTest {
             client.call(OpCode.getData, new GetDataRequest(own + "/ephemeral", true));
             client.call(OpCode.setData, new SetDataRequest(own + "/ephemeral", new byte[7], -1));
 
-            Client gone = ensemble.openSession(rank, 700_000);
+            RawClient gone = ensemble.openSession(rank, 700_000);
             create(gone, own + "/orphan", CreateMode.EPHEMERAL);
             gone.call(OpCode.getData, new GetDataRequest("/shared", true));
             ensemble.disconnect(gone);
             ensemble.connect(rank);
         }
-        Client emptied = ensemble.openSession(0, TIMEOUT_MILLIS);
+        RawClient emptied = ensemble.openSession(0, TIMEOUT_MILLIS);
         create(emptied, "/brief", CreateMode.EPHEMERAL);
         emptied.call(OpCode.getData, new GetDataRequest("/brief", true));
         emptied.call(OpCode.delete, new DeleteRequest("/brief", -1));
         long zxid = create(ensemble.client(0), "/last", CreateMode.PERSISTENT);
         ensemble.name(zxid, "LAST_ZXID");
-        for (Client client : List.of(ensemble.client(0), ensemble.client(1), ensemble.client(2), emptied)) {
+        for (RawClient client : List.of(ensemble.client(0), ensemble.client(1), ensemble.client(2), emptied)) {
             client.call(OpCode.sync, new SyncRequest("/"));
             client.call(OpCode.exists, new ExistsRequest("/last", false));
         }
     }
 
-    private static long create(Client client, String path, CreateMode mode) throws IOException {
+    private static long create(RawClient client, String path, CreateMode mode) throws IOException {
         return client.call(
                 mode.isContainer() ? OpCode.createContainer : OpCode.create,
                 new CreateRequest(path, new byte[3], ZooDefs.Ids.OPEN_ACL_UNSAFE, mode.toFlag()));

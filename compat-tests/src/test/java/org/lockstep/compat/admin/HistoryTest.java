@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
@@ -31,11 +30,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.cli.Lockstep;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.door.FreePorts;
 
 /** {@code lockstep history} against running servers. */
@@ -222,17 +221,8 @@ class HistoryTest {
     /** Ends the client without closing its session, and resumes that once with the shortest timeout. */
     private static void abandon(ZooKeeper zk) throws Exception {
         zk.getTestable().injectSessionExpiration();
-        JuteWriter handshake = new JuteWriter()
-                .writeInt(0)
-                .writeInt(0)
-                .writeLong(0)
-                .writeInt(1)
-                .writeLong(zk.getSessionId())
-                .writeBuffer(zk.getSessionPasswd());
-        handshake.setInt(0, handshake.length() - Integer.BYTES);
-        try (Socket socket = new Socket(server.host(), server.port())) {
-            socket.getOutputStream().write(handshake.toByteArray());
-            assertTrue(socket.getInputStream().read() >= 0);
+        try (RawClient client = new RawClient(server)) {
+            client.handshake(0, 1, zk.getSessionId(), zk.getSessionPasswd());
         }
     }
 

@@ -1,17 +1,13 @@
 package org.lockstep.compat.admin;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,18 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.jute.BinaryInputArchive;
-import org.apache.jute.BinaryOutputArchive;
-import org.apache.jute.Record;
-import org.apache.zookeeper.proto.ConnectRequest;
-import org.apache.zookeeper.proto.ConnectResponse;
-import org.apache.zookeeper.proto.ReplyHeader;
-import org.apache.zookeeper.proto.RequestHeader;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.compat.wire.FrameSocket;
 import org.lockstep.wire.door.FreePorts;
 
 /**
@@ -49,7 +40,7 @@ final class ObservedEnsemble implements AutoCloseable {
     private final EnsembleProcesses processes;
     private final List<ServerOptions> options = new ArrayList<>();
     private final List<Integer> indexByRank = new ArrayList<>();
-    private final List<Client> clients = new ArrayList<>();
+    private final List<RawClient> clients = new ArrayList<>();
     private final Map<String, String> names = new LinkedHashMap<>();
 
     ObservedEnsemble(Kind kind, Path parent) throws IOException {
@@ -103,28 +94,31 @@ final class ObservedEnsemble implements AutoCloseable {
     }
 
     /** Clients are numbered in the order in which they connected. */
-    Client client(int number) {
+    RawClient client(int number) {
         return clients.get(number);
     }
 
-    /** Opens a connection without a session. */
-    Client connect(int rank) throws IOException {
-        Client client = new Client(server(rank));
-        name(client.socket.getLocalPort(), "SOCKET" + clients.size());
+    /** Opens a connection without a session. It sends no pings, so its counters depend only on the test. */
+    RawClient connect(int rank) throws IOException {
+        Socket socket = new Socket();
+        // Binding gives each client a port of its own, even if they connect to different servers.
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        InetSocketAddress address = processes.addresses().get(indexByRank.get(rank));
+        RawClient client = new RawClient(new FrameSocket(socket, address, TIMEOUT_MILLIS, TIMEOUT_MILLIS));
+        name(socket.getLocalPort(), "SOCKET" + clients.size());
         clients.add(client);
         return client;
     }
 
-    Client openSession(int rank, int timeoutMillis) throws IOException {
-        Client client = connect(rank);
-        client.send(new ConnectRequest(0, 0, timeoutMillis, 0, new byte[16], false));
-        name(client.receive(new ConnectResponse()).getSessionId(), "SESSION" + clients.indexOf(client));
+    RawClient openSession(int rank, int timeoutMillis) throws IOException {
+        RawClient client = connect(rank);
+        name(client.handshake(timeoutMillis).getSessionId(), "SESSION" + clients.indexOf(client));
         return client;
     }
 
-    void disconnect(Client client) throws IOException {
-        names.remove(Integer.toString(client.socket.getLocalPort())); // another socket may get the port
-        client.socket.close();
+    void disconnect(RawClient client) throws IOException {
+        names.remove(Integer.toString(client.socket().getLocalPort())); // another socket may get the port
+        client.close();
     }
 
     /** Asks a four-letter word, or an admin command if {@code question} starts with a slash. */
@@ -180,54 +174,8 @@ final class ObservedEnsemble implements AutoCloseable {
     @Override
     public void close() throws IOException {
         processes.close();
-        for (Client client : clients) {
-            client.socket.close();
-        }
-    }
-
-    /** A client that sends no pings, so that the counters of its connection depend only on the test. */
-    static final class Client {
-        private final Socket socket;
-        private int xid;
-
-        private Client(ServerProcess server) throws IOException {
-            // Binding gives each client a port of its own, even if they connect to different servers.
-            socket = new Socket(server.host(), server.port(), InetAddress.getLoopbackAddress(), 0);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-        }
-
-        /** Skips watch events, and returns the zxid of the reply. */
-        long call(int opcode, Record request, int expectedError) throws IOException {
-            send(new RequestHeader(++xid, opcode), request);
-            ReplyHeader reply;
-            do {
-                reply = receive(new ReplyHeader());
-            } while (reply.getXid() != xid);
-            assertEquals(expectedError, reply.getErr(), request::toString);
-            return reply.getZxid();
-        }
-
-        long call(int opcode, Record request) throws IOException {
-            return call(opcode, request, 0);
-        }
-
-        private void send(Record... records) throws IOException {
-            ByteArrayOutputStream body = new ByteArrayOutputStream();
-            for (Record record : records) {
-                record.serialize(BinaryOutputArchive.getArchive(body), "");
-            }
-            socket.getOutputStream()
-                    .write(ByteBuffer.allocate(Integer.BYTES + body.size())
-                            .putInt(body.size())
-                            .put(body.toByteArray())
-                            .array());
-        }
-
-        private <T extends Record> T receive(T record) throws IOException {
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            record.deserialize(
-                    BinaryInputArchive.getArchive(new ByteArrayInputStream(in.readNBytes(in.readInt()))), "");
-            return record;
+        for (RawClient client : clients) {
+            client.close();
         }
     }
 }

@@ -100,7 +100,7 @@ class AdmissionTest {
     }
 
     private RawClient client() throws IOException {
-        RawClient client = new RawClient(server.host(), server.port());
+        RawClient client = new RawClient(server);
         clients.add(client);
         return client;
     }

@@ -67,7 +67,7 @@ class AuthRulesTest {
         try (ServerProcess apache = new ApacheProcess(options(null, false)).start();
                 ServerProcess lockstep = new LockstepProcess(options(null, false)).start()) {
             for (ServerProcess server : List.of(apache, lockstep)) {
-                try (RawClient client = new RawClient(server.host(), server.port())) {
+                try (RawClient client = new RawClient(server)) {
                     client.handshake(40_000);
                     proveSuper(client);
                     assertEquals(Code.OK, readNodeOf(new Id("sasl", "bob"), client), server.name());
@@ -107,7 +107,7 @@ class AuthRulesTest {
 
     /** The first error, with which the connection must end. */
     private static String outcome(ServerProcess server, byte[]... requests) throws IOException {
-        try (RawClient client = new RawClient(server.host(), server.port())) {
+        try (RawClient client = new RawClient(server)) {
             client.handshake(40_000);
             for (byte[] request : requests) {
                 client.write(request);

@@ -74,7 +74,7 @@ class BurstKillTest {
     }
 
     private static RawClient connect(ServerProcess server) throws IOException {
-        RawClient client = new RawClient(server.host(), server.port());
+        RawClient client = new RawClient(server);
         client.handshake(SESSION_MILLIS);
         return client;
     }

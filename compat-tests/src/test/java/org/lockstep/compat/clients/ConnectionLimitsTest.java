@@ -76,7 +76,7 @@ class ConnectionLimitsTest {
     }
 
     private RawClient connect() throws IOException {
-        return SERVER.closeLater(new RawClient(SERVER.server().host(), SERVER.server().port()));
+        return SERVER.closeLater(new RawClient(SERVER.server()));
     }
 
     private RawClient session() throws Exception {

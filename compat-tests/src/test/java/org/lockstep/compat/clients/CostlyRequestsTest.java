@@ -329,7 +329,7 @@ class CostlyRequestsTest {
     }
 
     private RawClient session() throws IOException {
-        RawClient client = new RawClient(SERVER.server().host(), SERVER.server().port());
+        RawClient client = new RawClient(SERVER.server());
         clients.add(client);
         client.handshake(SESSION_TIMEOUT_MILLIS);
         return client;

@@ -85,7 +85,7 @@ class DeadlyRequestEnsembleTest {
         ensemble.start();
         ServerProcess first = ensemble.server(0);
         create(first, "/before");
-        try (RawClient client = new RawClient(first.host(), first.port())) {
+        try (RawClient client = new RawClient(first)) {
             client.handshake(10_000);
             client.write(RawClient.framed(DeadlyRequestRestartTest.multi(REQUEST_BYTES)));
             victim.awaitExit(PATIENCE);

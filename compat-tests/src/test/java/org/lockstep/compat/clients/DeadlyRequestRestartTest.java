@@ -42,7 +42,7 @@ class DeadlyRequestRestartTest {
         try (LockstepProcess server = new LockstepProcess(options)) {
             server.start();
             create(server, "/before");
-            try (RawClient client = new RawClient(server.host(), server.port())) {
+            try (RawClient client = new RawClient(server)) {
                 client.handshake(10_000);
                 client.write(RawClient.framed(multi(REQUEST_BYTES)));
                 server.awaitExit(PATIENCE);

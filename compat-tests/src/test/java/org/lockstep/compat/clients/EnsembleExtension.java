@@ -180,7 +180,7 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
 
     /** A connection without a session. */
     RawClient raw(int server) throws IOException {
-        return closeLater(new RawClient(server(server).host(), server(server).port()));
+        return closeLater(new RawClient(server(server)));
     }
 
     /**

@@ -96,7 +96,7 @@ class ForgedLinesTest {
     }
 
     private static RawClient session() throws IOException {
-        RawClient client = new RawClient(server.process.host(), server.process.port());
+        RawClient client = new RawClient(server.process);
         client.handshake(30_000);
         return client;
     }

@@ -40,7 +40,7 @@ class HangingAuditFileTest {
                 .jvmFlag("-Dlogback.configurationFile=" + Path.of("../conf/logback.xml").toAbsolutePath())
                 .jvmFlag("-Dzookeeper.log.dir=" + directory);
         try (ServerProcess server = new LockstepProcess(options).start();
-                RawClient client = new RawClient(server.host(), server.port())) {
+                RawClient client = new RawClient(server)) {
             client.handshake(40_000);
             for (int i = 0; i < identities; i++) {
                 byte[] proof = (i + "u".repeat(200) + ":secret").getBytes(StandardCharsets.UTF_8);

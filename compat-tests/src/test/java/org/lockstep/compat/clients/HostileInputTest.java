@@ -196,7 +196,7 @@ class HostileInputTest {
     }
 
     private RawClient connect() throws IOException {
-        RawClient client = new RawClient(SERVER.server().host(), SERVER.server().port());
+        RawClient client = new RawClient(SERVER.server());
         clients.add(client);
         return client;
     }

@@ -141,7 +141,7 @@ class JavaClientLimitsTest {
     }
 
     private static int negotiated(int requestedMillis) throws IOException {
-        try (RawClient client = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient client = new RawClient(SERVER.server())) {
             return client.handshake(requestedMillis).getTimeOut();
         }
     }

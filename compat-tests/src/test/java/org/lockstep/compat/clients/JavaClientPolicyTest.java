@@ -90,7 +90,7 @@ class JavaClientPolicyTest {
         SERVER.client().create(root + "/large", new byte[LARGE_BYTES], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         long before = ServerHealth.residentBytes(SERVER);
         try (Bystander bystander = new Bystander(SERVER);
-                RawClient client = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+                RawClient client = new RawClient(SERVER.server())) {
             client.handshake(20_000);
             client.send(1, OpCode.setData, new SetDataRequest(root, null, -1));
             client.send(2, OpCode.sync, new SyncRequest("/"));

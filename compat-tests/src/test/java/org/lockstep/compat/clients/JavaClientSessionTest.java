@@ -77,7 +77,7 @@ class JavaClientSessionTest {
         watching.addWatch(root + "/e", events, AddWatchMode.PERSISTENT); // beforehand: the node may be gone before anybody looks
         ConnectResponse session;
         long lostNanos;
-        try (RawClient vanishing = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient vanishing = new RawClient(SERVER.server())) {
             session = vanishing.handshake(TIMEOUT_MILLIS);
             assertEquals(TIMEOUT_MILLIS, session.getTimeOut());
             lostNanos = System.nanoTime();
@@ -89,7 +89,7 @@ class JavaClientSessionTest {
         long livedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lostNanos);
         assertTrue(livedMillis >= TIMEOUT_MILLIS - TICK_MILLIS, "expired after " + livedMillis + " ms");
         assertNull(watching.exists(root + "/e", false));
-        try (RawClient returning = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient returning = new RawClient(SERVER.server())) {
             ConnectResponse refused = returning.handshake(0, TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd());
             assertEquals(0, refused.getTimeOut());
             assertEquals(0, refused.getSessionId());
@@ -106,7 +106,7 @@ class JavaClientSessionTest {
         zk.create(root + "/e", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         Events events = new Events();
         zk.getChildren(root, events);
-        try (RawClient thief = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient thief = new RawClient(SERVER.server())) {
             // A second connection with the right password takes the session over, as a client's own reconnect does.
             assertEquals(id, thief.handshake(0, LONG_TIMEOUT_MILLIS, id, zk.getSessionPasswd()).getSessionId());
         }
@@ -121,7 +121,7 @@ class JavaClientSessionTest {
     @Test
     void aWrongPasswordOpensNothing() throws Exception {
         ZooKeeper zk = SERVER.client();
-        try (RawClient stranger = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient stranger = new RawClient(SERVER.server())) {
             ConnectResponse refused = stranger.handshake(0, LONG_TIMEOUT_MILLIS, zk.getSessionId(), new byte[16]);
             assertEquals(0, refused.getSessionId());
             assertEquals(0, refused.getTimeOut());
@@ -146,10 +146,10 @@ class JavaClientSessionTest {
         ZooKeeper zk = SERVER.client();
         SERVER.newRoot("ahead");
         long seen = zk.exists("/", false).getPzxid();
-        try (RawClient ahead = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient ahead = new RawClient(SERVER.server())) {
             assertThrows(IOException.class, () -> ahead.handshake(seen + 1_000_000_000_000L, 4_000, 0, new byte[16]));
         }
-        try (RawClient level = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient level = new RawClient(SERVER.server())) {
             assertNotEquals(0, level.handshake(seen, 4_000, 0, new byte[16]).getSessionId());
         }
     }
@@ -171,7 +171,7 @@ class JavaClientSessionTest {
         // Another session of the same timeout expires twice over meanwhile: the measure of time is the server's own.
         for (int round = 0; round < 2; round++) {
             String root = SERVER.newRoot("idle");
-            try (RawClient dying = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+            try (RawClient dying = new RawClient(SERVER.server())) {
                 dying.handshake(timeoutMillis);
                 dying.send(1, OpCode.create, new CreateRequest(root + "/e", null, OPEN_ACL_UNSAFE, 1));
                 assertEquals(0, dying.readReply().getErr());
@@ -224,7 +224,7 @@ class JavaClientSessionTest {
     void aServerThatStoodStillExpiresNobodyForIt() throws Exception {
         assumeTrue(ServerExtension.isLockstep(), "Apache ZooKeeper counts the time in which it stood still");
         String root = SERVER.newRoot("still");
-        try (RawClient client = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient client = new RawClient(SERVER.server())) {
             assertEquals(10 * TICK_MILLIS, client.handshake(10 * TICK_MILLIS).getTimeOut());
             client.send(1, OpCode.create, new CreateRequest(root + "/e", null, OPEN_ACL_UNSAFE, 1));
             assertEquals(0, client.readReply().getErr());

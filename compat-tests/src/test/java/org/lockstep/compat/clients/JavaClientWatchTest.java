@@ -50,7 +50,7 @@ class JavaClientWatchTest {
     void aSilentClientHearsAtOnce() throws Exception {
         String root = SERVER.newRoot("silent");
         ZooKeeper whole = SERVER.client();
-        try (RawClient silent = new RawClient(SERVER.server().host(), SERVER.server().port())) {
+        try (RawClient silent = new RawClient(SERVER.server())) {
             silent.handshake(40_000);
             silent.send(1, OpCode.addWatch, new AddWatchRequest(root, AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
             assertEquals(0, silent.readReply().getErr());

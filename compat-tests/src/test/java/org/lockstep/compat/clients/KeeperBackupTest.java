@@ -7,7 +7,6 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,10 +90,9 @@ class KeeperBackupTest {
             backup.run(stop::get);
             return null;
         });
-        try (FrameSocket client =
-                new FrameSocket(new InetSocketAddress(ServerProcess.HOST, port), TIMEOUT_MILLIS, TIMEOUT_MILLIS)) {
-            client.send(FrameSocket.handshake(0, TIMEOUT_MILLIS, 0, new byte[16]));
-            client.readFrame();
+        try (RawClient client = new RawClient(
+                new FrameSocket(new InetSocketAddress(ServerProcess.HOST, port), TIMEOUT_MILLIS, TIMEOUT_MILLIS))) {
+            client.handshake(TIMEOUT_MILLIS);
             createIfNotExists(client, "/old");
             createIfNotExists(client, "/old/child");
             new Thread(running, "backup").start();
@@ -112,27 +110,20 @@ class KeeperBackupTest {
         running.get();
     }
 
-    private void createIfNotExists(FrameSocket client, String path) throws IOException {
+    private void createIfNotExists(RawClient client, String path) throws IOException {
         List<Acl> open = List.of(new Acl(Perms.ALL, new Id("world", "anyone")));
-        JuteWriter create = request(OpCode.CREATE_IF_NOT_EXISTS, path).writeBuffer(null);
-        assertEquals(ErrorCode.OK, call(client, create.writeAcls(open).writeInt(0)));
+        JuteWriter create = new JuteWriter().writeString(path).writeBuffer(null);
+        write(client, OpCode.CREATE_IF_NOT_EXISTS, create.writeAcls(open).writeInt(0));
     }
 
-    private void removeRecursive(FrameSocket client, String path) throws IOException {
-        assertEquals(
-                ErrorCode.OK,
-                call(client, request(OpCode.REMOVE_RECURSIVE, path).writeInt(1000)));
+    private void removeRecursive(RawClient client, String path) throws IOException {
+        write(client, OpCode.REMOVE_RECURSIVE, new JuteWriter().writeString(path).writeInt(1000));
     }
 
-    private static JuteWriter request(int opcode, String path) {
-        return FrameSocket.newFrame().writeInt(1).writeInt(opcode).writeString(path);
-    }
-
-    private int call(FrameSocket client, JuteWriter request) throws IOException {
-        client.send(request);
-        ByteBuffer reply = ByteBuffer.wrap(client.readFrame()).position(Integer.BYTES);
-        lastZxid = reply.getLong();
-        return reply.getInt();
+    private void write(RawClient client, int opcode, JuteWriter body) throws IOException {
+        RawClient.Reply reply = client.call(opcode, body);
+        assertEquals(ErrorCode.OK, reply.error());
+        lastZxid = reply.zxid();
     }
 
     private void awaitBackup(Path backups, FutureTask<Void> running) throws Exception {

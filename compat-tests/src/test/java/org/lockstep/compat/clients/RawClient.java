@@ -1,5 +1,7 @@
 package org.lockstep.compat.clients;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -16,30 +18,97 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
+import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.compat.wire.FrameSocket;
+import org.lockstep.wire.JuteReader;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.MalformedRecordException;
 
-/** A client of bare frames, for what no well-behaved library does. Not thread-safe. */
-final class RawClient implements AutoCloseable {
+/**
+ * A client of bare frames: it pipelines, sees every zxid, sends no pings, and does what no well-behaved library does. Requests
+ * are ZooKeeper's records or Lockstep's {@link JuteWriter}s. Not thread-safe.
+ */
+public final class RawClient implements AutoCloseable {
     private static final int READ_TIMEOUT_MILLIS = 30_000;
+    private static final int EVENT_XID = -1;
 
     private final FrameSocket socket;
+    private final JuteWriter gathered = new JuteWriter();
+    private ConnectResponse session;
+    private int lastXid;
+
+    /**
+     * A reply's header and where its body starts.
+     *
+     * @param receivedNanos System.nanoTime() as soon as the reply had come
+     */
+    public record Reply(int xid, long zxid, int error, JuteReader body, long receivedNanos) {}
+
+    /** The server refused to resume the session. */
+    public static final class SessionExpiredException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        SessionExpiredException(long sessionId) {
+            super("session 0x" + Long.toHexString(sessionId) + " is unknown to the server");
+        }
+    }
+
+    /** Takes over a connection, and sends nothing. */
+    public RawClient(FrameSocket socket) {
+        this.socket = socket;
+    }
 
     /** Connects and sends nothing. */
-    RawClient(String host, int port) throws IOException {
-        socket = new FrameSocket(new InetSocketAddress(host, port), READ_TIMEOUT_MILLIS, READ_TIMEOUT_MILLIS);
+    public RawClient(String host, int port) throws IOException {
+        this(new FrameSocket(new InetSocketAddress(host, port), READ_TIMEOUT_MILLIS, READ_TIMEOUT_MILLIS));
+    }
+
+    /** Connects and sends nothing. */
+    public RawClient(ServerProcess server) throws IOException {
+        this(server.host(), server.port());
+    }
+
+    /** Opens a session on loopback. The client waits for replies as long as a server may take to start. */
+    public static RawClient withSession(int port, int timeoutMillis) throws IOException {
+        return withSession(port, timeoutMillis, 0, new byte[16]);
+    }
+
+    /** The same, but resumes the session unless {@code sessionId} is 0. */
+    public static RawClient withSession(int port, int timeoutMillis, long sessionId, byte[] password) throws IOException {
+        int patienceMillis = (int) ServerProcess.PATIENCE.toMillis();
+        InetSocketAddress address = new InetSocketAddress(ServerProcess.HOST, port);
+        RawClient client = new RawClient(new FrameSocket(address, patienceMillis, patienceMillis));
+        try {
+            ConnectResponse response = client.handshake(0, timeoutMillis, sessionId, password);
+            if (response.getTimeOut() <= 0 || response.getProtocolVersion() != 0) {
+                throw new SessionExpiredException(sessionId);
+            }
+            return client;
+        } catch (IOException e) {
+            client.close();
+            throw e;
+        }
     }
 
     /** A connection with a new session, or a resumed one. */
-    ConnectResponse handshake(long lastZxidSeen, int timeoutMillis, long sessionId, byte[] password) throws IOException {
+    public ConnectResponse handshake(long lastZxidSeen, int timeoutMillis, long sessionId, byte[] password) throws IOException {
         write(frame(new ConnectRequest(0, lastZxidSeen, timeoutMillis, sessionId, password, false)));
-        ConnectResponse response = new ConnectResponse();
-        response.deserialize(readFrame(), "connect");
-        return response;
+        session = new ConnectResponse();
+        session.deserialize(readFrame(), "connect");
+        return session;
     }
 
     /** A connection with a new session. */
-    ConnectResponse handshake(int timeoutMillis) throws IOException {
+    public ConnectResponse handshake(int timeoutMillis) throws IOException {
         return handshake(0, timeoutMillis, 0, new byte[16]);
+    }
+
+    public long sessionId() {
+        return session.getSessionId();
+    }
+
+    public byte[] password() {
+        return session.getPasswd();
     }
 
     /** Sends bytes as they are. */
@@ -50,6 +119,52 @@ final class RawClient implements AutoCloseable {
     /** Sends a request; {@code body} may be null for those without one. */
     void send(int xid, int opCode, Record body) throws IOException {
         write(request(xid, opCode, body));
+    }
+
+    /** Queues a request with the next xid; {@link #flush} sends it. */
+    public void gather(int opCode, JuteWriter body) {
+        gathered.writeInt(2 * Integer.BYTES + body.length()).writeInt(++lastXid).writeInt(opCode);
+        gathered.writeRaw(body.array(), 0, body.length());
+    }
+
+    public void flush() throws IOException {
+        socket.write(gathered.array(), 0, gathered.length());
+        gathered.truncate(0);
+    }
+
+    /** Waits for the next reply or watch event. */
+    public Reply receive() throws IOException {
+        JuteReader frame = new JuteReader(socket.readFrame());
+        long receivedNanos = System.nanoTime();
+        try {
+            return new Reply(frame.readInt(), frame.readLong(), frame.readInt(), frame, receivedNanos);
+        } catch (MalformedRecordException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /** Sends a request and waits for its reply. Skips watch events. */
+    public Reply call(int opCode, JuteWriter body) throws IOException {
+        gather(opCode, body);
+        flush();
+        Reply reply = receive();
+        while (reply.xid() == EVENT_XID) {
+            reply = receive();
+        }
+        return reply;
+    }
+
+    /** The same for a request that must end with {@code expectedError}. Returns the zxid of the reply. */
+    public long call(int opCode, Record request, int expectedError) throws IOException {
+        byte[] bytes = serialize(request);
+        Reply reply = call(opCode, new JuteWriter().writeRaw(bytes, 0, bytes.length));
+        assertEquals(expectedError, reply.error(), request::toString);
+        return reply.zxid();
+    }
+
+    /** The same for a request that must succeed. */
+    public long call(int opCode, Record request) throws IOException {
+        return call(opCode, request, 0);
     }
 
     /** Reads the header of the next reply; its body is left unread. */
@@ -83,7 +198,7 @@ final class RawClient implements AutoCloseable {
         }
     }
 
-    Socket socket() {
+    public Socket socket() {
         return socket.socket();
     }
 

@@ -44,14 +44,14 @@ class RefusalsTest {
             check(server, "lockstep_refused_client_ahead_total", client ->
                     assertThrows(IOException.class, () -> client.handshake(Long.MAX_VALUE, TIMEOUT_MILLIS, 0, new byte[16])));
             long dropped = count(server, "connection_drop_count");
-            new RawClient(server.host(), server.port()).close();
+            new RawClient(server).close();
             Await.until("the drop is counted", () -> count(server, "connection_drop_count") == dropped + 1);
         }
     }
 
     private void check(ServerProcess server, String name, Deed deed) throws Exception {
         assertEquals(0, count(server, name), name);
-        try (RawClient client = new RawClient(server.host(), server.port())) {
+        try (RawClient client = new RawClient(server)) {
             deed.by(client);
             assertTrue(client.isClosedByServer(), name);
         }

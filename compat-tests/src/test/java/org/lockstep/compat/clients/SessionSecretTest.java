@@ -40,7 +40,7 @@ class SessionSecretTest {
     }
 
     private static int timeoutGranted(ServerProcess server, long sessionId, byte[] password) throws Exception {
-        try (RawClient client = new RawClient(server.host(), server.port())) {
+        try (RawClient client = new RawClient(server)) {
             return client.handshake(0, TIMEOUT_MILLIS, sessionId, password).getTimeOut();
         }
     }

@@ -51,7 +51,7 @@ class SlowReaderTest {
     void connect() throws Exception {
         root = SERVER.newRoot("slow");
         SERVER.client().create(root + "/large", new byte[LARGE_BYTES], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        client = new RawClient(SERVER.server().host(), SERVER.server().port());
+        client = new RawClient(SERVER.server());
         client.handshake(40_000);
         bystander = new Bystander(SERVER);
         bystander.assertServed();

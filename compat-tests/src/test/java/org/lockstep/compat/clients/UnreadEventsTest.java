@@ -47,7 +47,7 @@ class UnreadEventsTest {
             }
         }
         for (int i = 0; i < WATCHERS; i++) {
-            RawClient client = SERVER.closeLater(new RawClient(SERVER.server().host(), SERVER.server().port()));
+            RawClient client = SERVER.closeLater(new RawClient(SERVER.server()));
             client.handshake(40_000);
             client.send(1, OpCode.addWatch, new AddWatchRequest(root, RECURSIVE));
             assertEquals(0, client.readReply().getErr());

@@ -3,10 +3,11 @@ package org.lockstep.compat.consistency;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.lockstep.compat.clients.RawClient;
+import org.lockstep.compat.clients.RawClient.Reply;
 import org.lockstep.compat.consistency.Operation.Status;
 import org.lockstep.compat.wire.FrameSocket;
 import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
@@ -20,11 +21,10 @@ final class RawNodeClient implements NodeClient {
     private final List<InetSocketAddress> servers;
     private final int sessionTimeoutMillis;
     private int server;
-    private FrameSocket socket;
+    private RawClient connection;
     private long session;
     private byte[] password = new byte[PASSWORD_BYTES];
     private long lastZxid;
-    private int lastXid;
 
     /**
      * Connects at the first request.
@@ -65,13 +65,13 @@ final class RawNodeClient implements NodeClient {
             send(opcode, Requests.body(parts, flavour));
             if (synced) {
                 Reply sync = receive();
-                if (sync.error != ErrorCode.OK) {
-                    throw new IOException("sync failed with " + sync.error);
+                if (sync.error() != ErrorCode.OK) {
+                    throw new IOException("sync failed with " + sync.error());
                 }
             }
             Reply reply = receive();
-            List<Part> answered = Requests.answered(parts, reply.error, reply.body);
-            return new Answer(status(answered), asking, answered, reply.zxid);
+            List<Part> answered = Requests.answered(parts, reply.error(), reply.body());
+            return new Answer(status(answered), asking, answered, reply.zxid());
         } catch (IOException | MalformedRecordException e) {
             disconnect();
             server = (server + 1) % servers.size();
@@ -98,22 +98,19 @@ final class RawNodeClient implements NodeClient {
         try {
             send(OpCode.CLOSE_SESSION, new JuteWriter());
             Reply reply = receive();
-            return new Answer(Status.OK, asking, List.of(), reply.zxid);
-        } catch (IOException | MalformedRecordException e) {
+            return new Answer(Status.OK, asking, List.of(), reply.zxid());
+        } catch (IOException e) {
             return new Answer(Status.UNKNOWN, asking, List.of(), 0);
         } finally {
             abandon();
         }
     }
 
-    /** A reply's header and its body. */
-    private record Reply(long zxid, int error, JuteReader body) {}
-
     private void connect() throws InterruptedException {
-        while (socket == null) {
+        while (connection == null) {
             try {
                 open();
-            } catch (IOException | MalformedRecordException e) {
+            } catch (IOException e) {
                 disconnect();
                 server = (server + 1) % servers.size();
                 Thread.sleep(RETRY_MILLIS);
@@ -121,18 +118,15 @@ final class RawNodeClient implements NodeClient {
         }
     }
 
-    private void open() throws IOException, MalformedRecordException {
+    private void open() throws IOException {
         // Whoever waits longer for an answer risks its session.
-        socket = new FrameSocket(servers.get(server), CONNECT_TIMEOUT_MILLIS, sessionTimeoutMillis / 2);
-        socket.send(FrameSocket.handshake(lastZxid, sessionTimeoutMillis, session, password));
-        JuteReader answer = new JuteReader(socket.readFrame());
-        answer.readInt();
-        if (answer.readInt() <= 0) {
+        connection = new RawClient(new FrameSocket(servers.get(server), CONNECT_TIMEOUT_MILLIS, sessionTimeoutMillis / 2));
+        if (connection.handshake(lastZxid, sessionTimeoutMillis, session, password).getTimeOut() <= 0) {
             forgetSession();
             throw new IOException("session expired");
         }
-        session = answer.readLong();
-        password = answer.readBuffer();
+        session = connection.sessionId();
+        password = connection.password();
     }
 
     private void forgetSession() {
@@ -141,27 +135,24 @@ final class RawNodeClient implements NodeClient {
     }
 
     private void send(int opcode, JuteWriter body) throws IOException {
-        JuteWriter frame = FrameSocket.newFrame().writeInt(++lastXid).writeInt(opcode);
-        frame.writeRaw(body.array(), 0, body.length());
-        socket.send(frame);
+        connection.gather(opcode, body);
+        connection.flush();
     }
 
-    private Reply receive() throws IOException, MalformedRecordException {
-        JuteReader body = new JuteReader(socket.readFrame());
-        body.readInt();
-        long zxid = body.readLong();
-        lastZxid = Math.max(lastZxid, zxid);
-        return new Reply(zxid, body.readInt(), body);
+    private Reply receive() throws IOException {
+        Reply reply = connection.receive();
+        lastZxid = Math.max(lastZxid, reply.zxid());
+        return reply;
     }
 
     private void disconnect() {
-        if (socket != null) {
+        if (connection != null) {
             try {
-                socket.close();
+                connection.close();
             } catch (IOException ignored) {
                 // nothing is left to be done with it
             }
-            socket = null;
+            connection = null;
         }
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.lockstep.compat.clients.RawClient;
 
 /**
  * What must hold after a crash that loses nothing, when the fate of the requests in flight is not known: every acknowledged write
@@ -25,7 +26,7 @@ final class AckCheck {
      */
     static long check(int port, Workload workload, long highestBefore, long roundBegin) throws IOException {
         List<Write> writes = workload.writes();
-        try (RawClient reader = new RawClient(port, 20_000)) {
+        try (RawClient reader = RawClient.withSession(port, 20_000)) {
             Map<String, NodeView> tree = NodeView.readTree(reader);
             Map<String, Write> deletes = new HashMap<>();
             writes.stream().filter(write -> write.kind() == Write.Kind.DELETE).forEach(write -> deletes.put(write.path(), write));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -18,7 +19,7 @@ public final class Checkpoints {
         long end = System.nanoTime() + patience.toNanos();
         for (int round = 0; round < 2; round++) { // the first may have been under way
             long before = countOf(server);
-            new RawClient(server.port(), TIMEOUT_MILLIS).close(); // a new session gives it something to write
+            RawClient.withSession(server.port(), TIMEOUT_MILLIS).close(); // a new session gives it something to write
             while (countOf(server) == before) {
                 assertTrue(System.nanoTime() < end, () -> "no checkpoint comes: " + server.logTail());
                 Thread.sleep(50);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.fsync.FsyncPolicy;
@@ -139,7 +140,7 @@ final class CrashedRecording {
     }
 
     private static Map<String, NodeView> readTree(LockstepProcess server) throws IOException {
-        try (RawClient reader = new RawClient(server.port(), 10_000)) {
+        try (RawClient reader = RawClient.withSession(server.port(), 10_000)) {
             return NodeView.readTree(reader);
         }
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.fsync.FsyncPolicy;
@@ -83,10 +84,8 @@ class EnsembleDiskFaultTest {
     }
 
     private static void check(int port, Map<String, Long> acknowledged) throws Exception {
-        try (RawClient client = new RawClient(port, 20_000)) {
-            client.send(OpCode.SYNC, new JuteWriter().writeString("/"));
-            client.flush();
-            assertEquals(0, client.receive().error());
+        try (RawClient client = RawClient.withSession(port, 20_000)) {
+            assertEquals(0, client.call(OpCode.SYNC, new JuteWriter().writeString("/")).error());
             Map<String, NodeView> tree = NodeView.readTree(client);
             acknowledged.forEach((path, zxid) -> {
                 assertNotNull(tree.get(path), () -> "lost: " + path);

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
@@ -53,7 +54,7 @@ final class ImageChecker {
     List<String> check(Path dataDir, long cut, Loss.Kind kind, String bootId) {
         List<String> broken = new ArrayList<>();
         try (EmbeddedServer server = EmbeddedServer.start(dataDir, policy, bootId);
-                RawClient client = new RawClient(server.port(), SESSION_TIMEOUT_MILLIS)) {
+                RawClient client = RawClient.withSession(server.port(), SESSION_TIMEOUT_MILLIS)) {
             Map<String, NodeView> tree = NodeView.readTree(client);
             long last = History.lastZxid(tree);
             emptyImages += tree.isEmpty() ? 1 : 0;
@@ -119,7 +120,7 @@ final class ImageChecker {
                     && (all && connect.isAckedAt(cut) || history.hasWrites(connect.session(), last));
             if (expected) {
                 byte[] password = connect.sessionPassword();
-                try (RawClient resumed = new RawClient(port, SESSION_TIMEOUT_MILLIS, connect.session(), password)) {
+                try (RawClient resumed = RawClient.withSession(port, SESSION_TIMEOUT_MILLIS, connect.session(), password)) {
                     if (resumed.sessionId() != connect.session()) {
                         broken.add("asked for session " + hex(connect.session()) + ", got " + hex(resumed.sessionId()));
                     }
@@ -137,10 +138,9 @@ final class ImageChecker {
             return;
         }
         String stem = WorkloadClient.SEQUENTIAL_PARENT + "/after-";
-        client.send(OpCode.CREATE, new JuteWriter().writeString(stem).writeBuffer("after".getBytes(StandardCharsets.UTF_8))
+        RawClient.Reply reply = client.call(OpCode.CREATE, new JuteWriter().writeString(stem)
+                .writeBuffer("after".getBytes(StandardCharsets.UTF_8))
                 .writeAcls(List.of(new Acl(Perms.ALL, new Id("world", "anyone")))).writeInt(SEQUENTIAL));
-        client.flush();
-        RawClient.Reply reply = client.receive();
         if (reply.error() != 0) {
             broken.add("a create after recovery failed with " + reply.error());
             return;

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.fsync.FsyncPolicy;
@@ -116,14 +117,12 @@ record KilledEnsemble(Path directory, int size, FsyncPolicy policy) {
     static Map<String, Long> create(int port, String stem, AtomicInteger count, IntSupplier enough) {
         Map<String, Long> done = new TreeMap<>();
         Deque<String> underWay = new ArrayDeque<>();
-        try (RawClient client = new RawClient(port, SESSION_MILLIS)) {
-            client.send(OpCode.CREATE, body(PARENT));
-            client.flush();
-            client.receive();
+        try (RawClient client = RawClient.withSession(port, SESSION_MILLIS)) {
+            client.call(OpCode.CREATE, body(PARENT));
             for (int i = 0; count.get() < enough.getAsInt() || !underWay.isEmpty(); i++) {
                 if (count.get() < enough.getAsInt()) {
                     underWay.add(stem + i);
-                    client.send(OpCode.CREATE, body(stem + i));
+                    client.gather(OpCode.CREATE, body(stem + i));
                     client.flush();
                 }
                 if (underWay.size() >= DEPTH || count.get() >= enough.getAsInt()) {

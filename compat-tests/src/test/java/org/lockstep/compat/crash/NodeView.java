@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -40,7 +41,7 @@ record NodeView(String data, long czxid, long mzxid, long pzxid, int version, in
     private static void readNodes(RawClient client, List<String> paths, Map<String, NodeView> tree, List<String> parents)
             throws IOException, MalformedRecordException {
         for (String path : paths) {
-            client.send(OpCode.GET_DATA, new JuteWriter().writeString(path).writeBoolean(false));
+            client.gather(OpCode.GET_DATA, new JuteWriter().writeString(path).writeBoolean(false));
         }
         client.flush();
         for (String path : paths) {
@@ -59,7 +60,7 @@ record NodeView(String data, long czxid, long mzxid, long pzxid, int version, in
 
     private static List<String> children(RawClient client, List<String> parents) throws IOException, MalformedRecordException {
         for (String parent : parents) {
-            client.send(OpCode.GET_CHILDREN, new JuteWriter().writeString(parent).writeBoolean(false));
+            client.gather(OpCode.GET_CHILDREN, new JuteWriter().writeString(parent).writeBoolean(false));
         }
         client.flush();
         Deque<String> found = new ArrayDeque<>();

@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -214,7 +215,7 @@ final class RecordedEnsemble {
 
     private void stayConnected(int port, Work work) {
         while (!over) {
-            try (RawClient client = new RawClient(port, SESSION_MILLIS)) {
+            try (RawClient client = RawClient.withSession(port, SESSION_MILLIS)) {
                 work.goOn(client);
             } catch (IOException | InterruptedException e) {
                 LockSupport.parkNanos(RECONNECT_NANOS); // killed, or out of the view: it comes back, or all is over
@@ -224,13 +225,11 @@ final class RecordedEnsemble {
 
     private void write(RawClient client, int own, long seed) throws IOException, InterruptedException {
         String stem = WorkloadClient.ROOT + "/" + seed + "-" + client.sessionId() + "-";
-        client.send(OpCode.CREATE, KilledEnsemble.body(WorkloadClient.ROOT));
-        client.flush();
-        client.receive();
+        client.call(OpCode.CREATE, KilledEnsemble.body(WorkloadClient.ROOT));
         Deque<String> underWay = new ArrayDeque<>();
         for (int i = 0; !over; i++) {
             underWay.add(stem + i);
-            client.send(OpCode.CREATE, body(stem + i, i % 8 == 0 ? i * 31 % 9000 : 0));
+            client.gather(OpCode.CREATE, body(stem + i, i % 8 == 0 ? i * 31 % 9000 : 0));
             client.flush();
             newest[own] = stem + i;
             if (underWay.size() >= DEPTH) {
@@ -248,9 +247,7 @@ final class RecordedEnsemble {
     private void writeLocks(RawClient client) throws IOException, InterruptedException {
         for (int i = 0; !over; i++) {
             String path = i == 0 ? LOCKS : LOCKS + "/" + client.sessionId() + "-" + i;
-            client.send(OpCode.CREATE, body(path, 0));
-            client.flush();
-            RawClient.Reply reply = client.receive();
+            RawClient.Reply reply = client.call(OpCode.CREATE, body(path, 0));
             if (reply.error() == 0) {
                 known.put(path, new Known(reply.zxid(), reply.receivedNanos()));
             } else if (reply.error() == ErrorCode.NO_NODE) {
@@ -266,9 +263,7 @@ final class RecordedEnsemble {
             Thread.sleep(1);
             String path = newest[i % SIZE];
             if (path != null) {
-                client.send(OpCode.EXISTS, new JuteWriter().writeString(path).writeBoolean(false));
-                client.flush();
-                RawClient.Reply reply = client.receive();
+                RawClient.Reply reply = client.call(OpCode.EXISTS, new JuteWriter().writeString(path).writeBoolean(false));
                 if (reply.error() == 0) {
                     known.putIfAbsent(path, new Known(czxid(reply), reply.receivedNanos()));
                 }

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.StartException;
@@ -97,7 +98,7 @@ final class RestartedEnsemble {
             assertNull(awaitView(early));
             start(List.of(late));
             assertNull(awaitView(IntStream.rangeClosed(1, size).boxed().toList()));
-            try (RawClient client = new RawClient(ports[2 * early.get(0)], SESSION_MILLIS)) {
+            try (RawClient client = RawClient.withSession(ports[2 * early.get(0)], SESSION_MILLIS)) {
                 Set<String> paths = NodeView.readTree(client).keySet();
                 assertNull(awaitEqualStates());
                 return paths;
@@ -191,10 +192,8 @@ final class RestartedEnsemble {
     }
 
     private String check(int id, Map<String, Long> acknowledged) {
-        try (RawClient client = new RawClient(ports[2 * id], SESSION_MILLIS)) {
-            client.send(OpCode.SYNC, new JuteWriter().writeString("/"));
-            client.flush();
-            client.receive();
+        try (RawClient client = RawClient.withSession(ports[2 * id], SESSION_MILLIS)) {
+            client.call(OpCode.SYNC, new JuteWriter().writeString("/"));
             Map<String, NodeView> tree = NodeView.readTree(client);
             List<String> lost = new ArrayList<>();
             long lastKept = 0;
@@ -213,9 +212,7 @@ final class RestartedEnsemble {
                 return "server " + id + " has lost " + lost.size() + " of " + acknowledged.size() + ": "
                         + lost.subList(0, Math.min(3, lost.size()));
             }
-            client.send(OpCode.CREATE, KilledEnsemble.body("/after-" + id));
-            client.flush();
-            int error = client.receive().error();
+            int error = client.call(OpCode.CREATE, KilledEnsemble.body("/after-" + id)).error();
             return error == 0 ? null : "server " + id + " answers a create with " + error;
         } catch (IOException e) {
             return "server " + id + " does not serve: " + e + " " + failures;

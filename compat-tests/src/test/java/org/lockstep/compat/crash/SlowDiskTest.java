@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
@@ -73,9 +74,7 @@ class SlowDiskTest {
     }
 
     private static void call(RawClient client, int opcode, JuteWriter body) throws IOException {
-        client.send(opcode, body);
-        client.flush();
-        assertEquals(0, client.receive().error());
+        assertEquals(0, client.call(opcode, body).error());
     }
 
     private static JuteWriter create(String path, int bytes) {
@@ -88,7 +87,7 @@ class SlowDiskTest {
     void syncsGoOnWithoutADiskThatHangs() throws Exception {
         try (EnsembleProcesses ensemble = ensemble("write-barrier", 128, HANGS_MICROS, server -> server == SLOW)) {
             ensemble.start();
-            try (RawClient client = new RawClient(ensemble.server(0).port(), SESSION_TIMEOUT_MILLIS)) {
+            try (RawClient client = RawClient.withSession(ensemble.server(0).port(), SESSION_TIMEOUT_MILLIS)) {
                 call(client, OpCode.SYNC, new JuteWriter().writeString("/"));
                 Files.createFile(slow());
                 for (int i = 0; i < 3; i++) {
@@ -108,7 +107,7 @@ class SlowDiskTest {
         try (ServerProcess server = new LockstepProcess(options)) {
             options.environment(new NativeShim.Options(Files.createDirectories(server.dataDir())).delayFlush(HANGS_MICROS, slow())
                     .environment());
-            try (RawClient client = new RawClient(server.start().port(), SESSION_TIMEOUT_MILLIS)) {
+            try (RawClient client = RawClient.withSession(server.start().port(), SESSION_TIMEOUT_MILLIS)) {
                 call(client, OpCode.CREATE, create("/before", 0));
                 long logBytes = Files.size(server.logFile());
                 Files.createFile(slow());
@@ -159,7 +158,7 @@ class SlowDiskTest {
     }
 
     private static void writeLarge(int port, String stem) {
-        try (RawClient client = new RawClient(port, SESSION_TIMEOUT_MILLIS)) {
+        try (RawClient client = RawClient.withSession(port, SESSION_TIMEOUT_MILLIS)) {
             for (int i = 0; i < LARGE_WRITES; i++) {
                 call(client, OpCode.CREATE, create(stem + i, LARGE_BYTES));
             }
@@ -188,9 +187,9 @@ class SlowDiskTest {
     }
 
     private void writeOn(int port, String stem) {
-        try (RawClient client = new RawClient(port, SESSION_TIMEOUT_MILLIS)) {
+        try (RawClient client = RawClient.withSession(port, SESSION_TIMEOUT_MILLIS)) {
             for (int i = 0; !stopping; i++) {
-                client.send(OpCode.CREATE, create(stem + i, SMALL_BYTES));
+                client.gather(OpCode.CREATE, create(stem + i, SMALL_BYTES));
                 client.flush();
                 if (i >= PIPELINED) {
                     assertEquals(0, client.receive().error());

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteReader;
@@ -106,7 +107,7 @@ final class WorkloadClient {
     /** Connects; resumes the session of the last connection. */
     void connect(int port) throws IOException {
         long sent = System.nanoTime();
-        connection = new RawClient(port, SESSION_TIMEOUT_MILLIS, session, password);
+        connection = RawClient.withSession(port, SESSION_TIMEOUT_MILLIS, session, password);
         if (session == 0) {
             done.add(new Write(number, Write.Kind.CONNECT, "", HexFormat.of().formatHex(connection.password()),
                     connection.sessionId(), sent, System.nanoTime(), 0, 0, ""));
@@ -203,7 +204,7 @@ final class WorkloadClient {
 
     private void send(Write.Kind kind, String path, String data, int opcode, JuteWriter body) throws IOException {
         inFlight.add(new Write(number, kind, path, data, session, System.nanoTime(), Write.NO_REPLY, 0, 0, path));
-        connection.send(opcode, body);
+        connection.gather(opcode, body);
     }
 
     /** Reads replies until no more than {@code left} are outstanding. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.ServerOptions;
 
@@ -30,7 +31,7 @@ class WorkloadTest {
             Path file = scratch.resolve("history");
             Write.save(workload.writes(), file);
             History history = new History(Write.load(file));
-            try (RawClient reader = new RawClient(server.port(), 10_000)) {
+            try (RawClient reader = RawClient.withSession(server.port(), 10_000)) {
                 Map<String, NodeView> tree = NodeView.readTree(reader);
                 long last = History.lastZxid(tree);
                 assertEquals(history.ackedAt(Long.MAX_VALUE), last);
