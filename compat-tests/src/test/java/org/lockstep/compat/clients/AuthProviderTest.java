@@ -18,7 +18,6 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher.Event.EventType;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
@@ -81,14 +80,8 @@ class AuthProviderTest {
     }
 
     private ZooKeeper client(ServerProcess of, String scheme, String proof, int timeoutMillis) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper client = new ZooKeeper(of.connectString(), timeoutMillis, event -> {
-            if (event.getState() == KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        });
+        ZooKeeper client = JavaClients.connect(of.connectString(), timeoutMillis);
         clients.add(client);
-        Await.open("connection", connected);
         if (proof != null) {
             client.addAuthInfo(scheme, proof.getBytes(UTF_8));
         }

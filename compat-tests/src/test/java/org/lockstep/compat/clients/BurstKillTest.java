@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
@@ -54,10 +53,8 @@ class BurstKillTest {
 
     @Test
     void threeServersLoseNothing() throws Exception {
-        try (EnsembleProcesses ensemble = new EnsembleProcesses(
-                EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, temp, BurstKillTest::configure)) {
-            List<ServerProcess> servers =
-                    IntStream.range(0, 3).mapToObj(ensemble::server).toList();
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(3, temp, BurstKillTest::configure)) {
+            List<ServerProcess> servers = ensemble.servers();
             createZnodes(ensemble.start().server(0));
             for (int kill = 0; kill < (KILLS + 1) / 2; kill++) {
                 writeBursts(servers, ensemble::killAll);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
+import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.compat.servers.ServerOptions;
 
 /**
@@ -53,7 +54,7 @@ class CuratorEnsembleTest {
     @BeforeAll
     static void runAllThroughTheKills() throws Exception {
         Path directory = Path.of("target", "clients", CuratorEnsembleTest.class.getSimpleName());
-        ServerExtension.deleteTree(directory);
+        FileTrees.delete(directory);
         Files.createDirectories(directory);
         ensemble = new EnsembleProcesses(KIND, 3, Place.LOOPBACK, directory, CuratorEnsembleTest::settings).start();
         work = new CuratorAtWork(ensemble.addresses().stream().map(at -> at.getHostString() + ":" + at.getPort()).toList(), CLIENTS,

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -34,7 +32,7 @@ class DeadlyRequestEnsembleTest {
     Path directory;
 
     private EnsembleProcesses prepare(int largeCount) throws IOException {
-        return new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, directory, options -> set(options, largeCount));
+        return new EnsembleProcesses(3, directory, options -> set(options, largeCount));
     }
 
     private static void set(ServerOptions options, int largeCount) {

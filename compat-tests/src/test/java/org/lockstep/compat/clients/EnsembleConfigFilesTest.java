@@ -10,10 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,14 +116,8 @@ class EnsembleConfigFilesTest {
     }
 
     private static String ask(ServerProcess server, String node) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper zk = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> {
-            if (event.getState() == KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        });
+        ZooKeeper zk = JavaClients.connect(server.connectString(), TIMEOUT_MILLIS);
         try {
-            Await.open("connection to " + server.connectString(), connected);
             zk.create(node + "-", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
             return new String(zk.getConfig(false, null), UTF_8);
         } finally {

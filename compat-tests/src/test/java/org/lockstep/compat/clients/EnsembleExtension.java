@@ -12,13 +12,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -29,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
+import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -67,7 +66,7 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         Path directory = Path.of("target", "clients", context.getRequiredTestClass().getSimpleName());
-        ServerExtension.deleteTree(directory);
+        FileTrees.delete(directory);
         Files.createDirectories(directory);
         ensemble = new EnsembleProcesses(KIND, VOTERS + observers, observers, Place.LOOPBACK, directory, this::allSettings);
         ensemble.start();
@@ -102,7 +101,7 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
                 Path log = ensemble.server(server).logFile();
                 assertEquals(List.of(), ServerExtension.complaints(log), "in " + log);
             }
-            ServerExtension.deleteTree(ensemble.server(server).dataDir());
+            FileTrees.delete(ensemble.server(server).dataDir());
         }
     }
 
@@ -205,14 +204,10 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     }
 
     private ZooKeeper connected(List<InetSocketAddress> servers, Watcher watcher) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper zk = closeLater(new ZooKeeper(ensemble.connectString(), SESSION_TIMEOUT_MILLIS, event -> {
+        String all = ensemble.connectString();
+        return closeLater(JavaClients.connect(servers.toString(), states -> new ZooKeeper(all, SESSION_TIMEOUT_MILLIS, event -> {
             watcher.process(event);
-            if (event.getState() == KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        }, false, new ServersInOrder(servers), new ZKClientConfig()));
-        Await.open("connection to " + servers, connected);
-        return zk;
+            states.process(event);
+        }, false, new ServersInOrder(servers), new ZKClientConfig())));
     }
 }

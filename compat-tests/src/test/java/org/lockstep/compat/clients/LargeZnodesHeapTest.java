@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.LockstepProcess;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -40,19 +40,19 @@ class LargeZnodesHeapTest {
     @TempDir
     Path directory;
 
-    private final List<ServerProcess> servers = new ArrayList<>();
+    private EnsembleProcesses servers;
     private ZooKeeper writer;
     private ZooKeeper reader;
 
     @AfterEach
     void stop() throws InterruptedException {
         disconnect();
-        servers.forEach(ServerProcess::close);
+        servers.close();
     }
 
     @Test
     void multisOverLargeZnodesAreAppliedAndReplayed() throws Exception {
-        createServers();
+        servers = EnsembleProcesses.standaloneOrEnsemble(Kind.LOCKSTEP, SERVERS, directory, this::configure);
         start();
         reader.create("/other", new byte[1], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         for (int i = 0; i < ZNODES; i++) {
@@ -70,7 +70,7 @@ class LargeZnodesHeapTest {
             return null;
         });
         disconnect();
-        for (ServerProcess server : servers) {
+        for (ServerProcess server : servers.servers()) {
             server.stop();
         }
 
@@ -79,29 +79,19 @@ class LargeZnodesHeapTest {
             assertArrayEquals(data(i), writer.getData(path(i), false, null));
         }
         whileReading("delete", () -> writer.multi(each(path -> Op.delete(path, -1))));
-        servers.forEach(ServerProcess::kill);
+        servers.killAll();
         disconnect();
 
         long killed = System.nanoTime();
         start();
         System.out.printf("replay: %d ms%n", (System.nanoTime() - killed) / 1_000_000);
         assertEquals(2, reader.getChildren("/", false).size());
-        for (ServerProcess server : servers) {
+        for (ServerProcess server : servers.servers()) {
             String log = server.log();
             assertFalse(log.contains("OutOfMemoryError"), server::logTail);
             String recovery = log.substring(log.lastIndexOf("Recovered "));
             assertFalse(recovery.contains("replayed 0 slots"), recovery);
         }
-    }
-
-    private void createServers() throws Exception {
-        if (SERVERS == 1) {
-            servers.add(new LockstepProcess(configure(new ServerOptions(directory))));
-            return;
-        }
-        var ensemble = new EnsembleProcesses(
-                EnsembleProcesses.Kind.LOCKSTEP, SERVERS, EnsembleProcesses.Place.LOOPBACK, directory, this::configure);
-        IntStream.range(0, SERVERS).mapToObj(ensemble::server).forEach(servers::add);
     }
 
     /** With so long an interval, no checkpoint follows the deletes, and the restart has to replay them. */
@@ -113,14 +103,9 @@ class LargeZnodesHeapTest {
     }
 
     private void start() throws Exception {
-        for (ServerProcess server : servers) {
-            server.launch();
-        }
-        for (ServerProcess server : servers) {
-            server.awaitServing(ServerProcess.PATIENCE);
-        }
-        writer = new ZooKeeper(servers.get(0).connectString(), 120_000, event -> {});
-        reader = new ZooKeeper(servers.get(SERVERS - 1).connectString(), 120_000, event -> {});
+        servers.start();
+        writer = new ZooKeeper(servers.server(0).connectString(), 120_000, event -> {});
+        reader = new ZooKeeper(servers.server(SERVERS - 1).connectString(), 120_000, event -> {});
         reader.exists("/other", false);
     }
 
@@ -149,7 +134,7 @@ class LargeZnodesHeapTest {
         System.out.printf(
                 "%s: %d ms; %d reads, the longest %d ms%n",
                 name, (System.nanoTime() - start) / 1_000_000, reads, longestNanos / 1_000_000);
-        servers.forEach(server -> assertTrue(server.isAlive(), server::logTail));
+        servers.servers().forEach(server -> assertTrue(server.isAlive(), server::logTail));
     }
 
     private static List<Op> each(Function<String, Op> op) {

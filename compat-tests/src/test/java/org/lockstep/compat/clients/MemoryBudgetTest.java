@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.LockstepProcess;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.compat.wire.FrameSocket;
@@ -46,8 +46,8 @@ class MemoryBudgetTest {
     private static final byte[] DATA = new byte[DATA_BYTES];
 
     private final List<FrameSocket> sockets = new ArrayList<>();
-    private final List<ServerProcess> servers = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private EnsembleProcesses servers;
 
     private interface Step {
         void run(FrameSocket client, String path) throws IOException;
@@ -59,12 +59,13 @@ class MemoryBudgetTest {
             socket.close();
         }
         threads.shutdownNow();
-        servers.forEach(ServerProcess::close);
+        servers.close();
     }
 
     @Test
     void largeWritesAndReadsWaitForMemory(@TempDir Path directory) throws Exception {
-        start(directory);
+        servers = EnsembleProcesses.standaloneOrEnsemble(Kind.LOCKSTEP, SERVERS, directory, MemoryBudgetTest::configure);
+        servers.start();
         FrameSocket bystander = connect(0);
         create(bystander, "/bystander");
         List<FrameSocket> clients = new ArrayList<>();
@@ -87,27 +88,9 @@ class MemoryBudgetTest {
         runOnAll(clients, bystander, MemoryBudgetTest::sendAndHangUp);
         runOnAll(List.of(connect(0)), bystander, (client, path) -> set(client, path, DATA_BYTES));
 
-        for (ServerProcess server : servers) {
+        for (ServerProcess server : servers.servers()) {
             assertTrue(server.isAlive() && !server.log().contains("OutOf"), server.logTail());
         }
-    }
-
-    private void start(Path directory) throws IOException {
-        if (SERVERS == 1) {
-            servers.add(new LockstepProcess(configure(new ServerOptions(directory))));
-            servers.get(0).start();
-            return;
-        }
-        EnsembleProcesses ensemble = new EnsembleProcesses(
-                EnsembleProcesses.Kind.LOCKSTEP,
-                SERVERS,
-                EnsembleProcesses.Place.LOOPBACK,
-                directory,
-                MemoryBudgetTest::configure);
-        for (int i = 0; i < SERVERS; i++) {
-            servers.add(ensemble.server(i));
-        }
-        ensemble.start();
     }
 
     private static ServerOptions configure(ServerOptions options) {
@@ -146,7 +129,7 @@ class MemoryBudgetTest {
                 result.get();
             }
         } catch (Exception e) {
-            throw new AssertionError(servers.get(0).logTail(), e);
+            throw new AssertionError(servers.server(0).logTail(), e);
         }
         System.out.printf(
                 "%d clients took %s; the bystander waited at most %s%n",
@@ -154,7 +137,7 @@ class MemoryBudgetTest {
     }
 
     private FrameSocket connect(int number) throws IOException {
-        ServerProcess server = servers.get(number % SERVERS);
+        ServerProcess server = servers.server(number % SERVERS);
         Socket socket = new Socket();
         socket.setReceiveBufferSize(32 << 10); // or the kernel would hold the replies instead of the server
         InetSocketAddress address = new InetSocketAddress(server.host(), server.port());

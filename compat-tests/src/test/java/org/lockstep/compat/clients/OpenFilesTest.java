@@ -118,13 +118,9 @@ class OpenFilesTest {
     @Test
     @Tag("slow")
     void aServerRejoinsPeersThatAreAtTheirLimit() throws Exception {
-        List<ServerOptions> options = new ArrayList<>();
-        EnsembleProcesses ensemble = new EnsembleProcesses(
-                EnsembleProcesses.Kind.LOCKSTEP,
-                3,
-                EnsembleProcesses.Place.LOOPBACK,
+        EnsembleProcesses ensemble = new EnsembleProcesses(3,
                 directory,
-                each -> options.add(limited(each).patient().set("logKeptBytes", "64k")));
+                each -> limited(each).patient().set("logKeptBytes", "64k"));
         servers.add(ensemble);
         ensemble.start();
         ServerProcess first = ensemble.server(0);

@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 
 /** Servers that prove to each other by SASL who they are, by a password and by a real Kerberos. */
@@ -28,7 +26,7 @@ class PeerSaslTest {
 
     private EnsembleProcesses ensemble(int size, String jaas, String... flags) throws Exception {
         Path file = Files.writeString(directory.resolve("jaas.conf"), jaas);
-        return new EnsembleProcesses(Kind.LOCKSTEP, size, Place.LOOPBACK, directory, each -> {
+        return new EnsembleProcesses(size, directory, each -> {
             each.patient().heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
                     .jvmFlag("-Dio.netty.leakDetection.level=paranoid").jvmFlag("-Djava.security.auth.login.config=" + file)
                     .set("quorum.auth.enableSasl", "true");
@@ -47,7 +45,7 @@ class PeerSaslTest {
         options.subList(1, 3).forEach(each -> each.set("quorum.auth.learnerRequireSasl", "true"));
         try (EnsembleProcesses ensemble = made.start();
                 AcknowledgedWrites writes = new AcknowledgedWrites(ensemble.connectString())) {
-            RollingChange change = new RollingChange(ensemble, options);
+            RollingChange change = new RollingChange(ensemble);
             change.setOn(0, writes, "quorum.auth.learnerRequireSasl", "true");
             change.setOn(0, writes, "quorum.auth.serverRequireSasl", "true");
             change.setOn(1, writes, "quorum.auth.serverRequireSasl", "true");
@@ -95,7 +93,7 @@ class PeerSaslTest {
                 options.get(1).set("quorum.auth.kerberos.servicePrincipal", "zkquorum/_HOST");
                 options.get(1).set("quorum.auth.learner.saslLoginContext", "Stranger");
                 ensemble.launch();
-                RollingChange change = new RollingChange(ensemble, options);
+                RollingChange change = new RollingChange(ensemble);
                 change.awaitLine(0, "principal " + stranger + "@" + Kdc.REALM + " does not match 127.0.0.1");
                 change.awaitLine(0, "Cannot reach server 2");
                 assertEquals("", change.members(0));

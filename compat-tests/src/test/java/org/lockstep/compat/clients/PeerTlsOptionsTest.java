@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -21,8 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.providers.OwnKeys;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -31,11 +27,10 @@ import org.lockstep.compat.servers.ServerProcess;
 class PeerTlsOptionsTest {
     @TempDir
     Path directory;
-    private final List<ServerOptions> options = new ArrayList<>();
 
     private EnsembleProcesses ensemble(int size) throws IOException {
-        return new EnsembleProcesses(Kind.LOCKSTEP, size, Place.LOOPBACK, directory, each -> options.add(each.patient().heapMegabytes(192)
-                .jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1").set("sslQuorum", "true")));
+        return new EnsembleProcesses(size, directory, each -> each.patient().heapMegabytes(192)
+                .jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1").set("sslQuorum", "true"));
     }
 
     @ParameterizedTest
@@ -44,13 +39,13 @@ class PeerTlsOptionsTest {
         TlsKeys keys = new TlsKeys(directory.resolve("keys"));
         Path key = keys.keyFile("server", checksHosts ? keys.server() : keys.client("CN=elsewhere"), "pem");
         try (EnsembleProcesses ensemble = ensemble(2)) {
-            for (ServerOptions each : options) {
+            for (ServerOptions each : ensemble.options()) {
                 each.set("ssl.quorum.context.supplier.class", OwnKeys.class.getName()).set("own.key", key.toString())
                         .set("own.trust", keys.trustFile("pem").toString())
                         .set("ssl.quorum.hostnameVerification", Boolean.toString(checksHosts));
             }
             ensemble.launch();
-            new RollingChange(ensemble, options).awaitView(0, "1,2");
+            new RollingChange(ensemble).awaitView(0, "1,2");
         }
     }
 
@@ -61,13 +56,13 @@ class PeerTlsOptionsTest {
         X509Bundle first = keys.server();
         Path forClients = keys.keyFile("door", first, "pem");
         try (EnsembleProcesses ensemble = ensemble(2)) {
-            for (ServerOptions each : options) {
+            for (ServerOptions each : ensemble.options()) {
                 each.heedingHangup().set("ssl.quorum.keyStore.location", forServers.toString()).set("client.certReload", "false")
                         .set("ssl.quorum.trustStore.location", keys.trustFile("pem").toString()).set("ssl.clientAuth", "none")
                         .set("client.portUnification", "true").set("ssl.keyStore.location", forClients.toString());
             }
             ensemble.launch();
-            RollingChange change = new RollingChange(ensemble, options);
+            RollingChange change = new RollingChange(ensemble);
             change.awaitView(0, "1,2");
             keys.keyFile("door", keys.server(), "pem");
             Files.writeString(forServers, "no key");
@@ -89,7 +84,7 @@ class PeerTlsOptionsTest {
         RevocationServer lists = RevocationServer.getInstance();
         lists.register(keys.authority());
         try (EnsembleProcesses ensemble = ensemble(3)) {
-            for (ServerOptions each : options) {
+            for (ServerOptions each : ensemble.options()) {
                 X509Bundle key = new CertificateBuilder().subject("CN=server").addSanIpAddress("127.0.0.1").ecp256()
                         .addCrlDistributionPoint(lists.getCrlUri(keys.authority())).buildIssuedBy(keys.authority());
                 if (each.serverId() == 3) {
@@ -100,7 +95,7 @@ class PeerTlsOptionsTest {
                         .set("ssl.quorum.crl", "true").set("bootstrap.expect", "2");
             }
             ensemble.launch();
-            RollingChange change = new RollingChange(ensemble, options);
+            RollingChange change = new RollingChange(ensemble);
             change.awaitView(0, "1,2");
             change.awaitLine(0, "TLS handshake failed");
             assertEquals("1,2", change.members(0));

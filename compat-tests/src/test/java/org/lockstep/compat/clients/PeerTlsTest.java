@@ -8,7 +8,6 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.ZooKeeper;
@@ -17,8 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 
 /** Three servers that speak TLS with each other, come to do so while they serve, and take no stranger for one of them. */
@@ -29,7 +26,6 @@ class PeerTlsTest {
     @TempDir
     Path directory;
     private TlsKeys keys;
-    private final List<ServerOptions> options = new ArrayList<>();
 
     @BeforeEach
     void makeKeys() throws Exception {
@@ -37,10 +33,9 @@ class PeerTlsTest {
     }
 
     private EnsembleProcesses ensemble() throws IOException {
-        return new EnsembleProcesses(Kind.LOCKSTEP, SIZE, Place.LOOPBACK, directory, each -> {
+        return new EnsembleProcesses(SIZE, directory, each -> {
             each.patient().heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
                     .jvmFlag("-Dio.netty.leakDetection.level=paranoid");
-            options.add(each);
         });
     }
 
@@ -58,11 +53,11 @@ class PeerTlsTest {
                 """.formatted("org.apache.zookeeper.server.auth.DigestLoginModule"));
         try (EnsembleProcesses ensemble = ensemble().start();
                 AcknowledgedWrites writes = new AcknowledgedWrites(ensemble.connectString())) {
-            for (ServerOptions each : options) {
+            for (ServerOptions each : ensemble.options()) {
                 giveKey(each, keys.server());
                 each.jvmFlag("-Djava.security.auth.login.config=" + jaas);
             }
-            RollingChange change = new RollingChange(ensemble, options);
+            RollingChange change = new RollingChange(ensemble);
             change.set(writes, Map.of("portUnification", "true", "quorum.auth.enableSasl", "true"));
             change.set(writes, Map.of("sslQuorum", "true", "quorum.auth.learnerRequireSasl", "true"));
             change.set(writes, Map.of("portUnification", "false", "quorum.auth.serverRequireSasl", "true"));
@@ -82,14 +77,14 @@ class PeerTlsTest {
     @Test
     void whoProvesNothingIsNoServerOfTheEnsemble() throws Exception {
         try (EnsembleProcesses ensemble = ensemble()) {
-            for (ServerOptions each : options) {
+            for (ServerOptions each : ensemble.options()) {
                 giveKey(each, keys.server());
                 each.set("sslQuorum", "true").set("bootstrap.expect", "2");
             }
             // Somebody else vouches for it.
             keys.keyFile("server-3", new TlsKeys(directory.resolve("strangers")).server(), "pem");
             ensemble.launch();
-            RollingChange change = new RollingChange(ensemble, options);
+            RollingChange change = new RollingChange(ensemble);
             change.awaitView(0, "1,2");
             change.awaitLine(0, "TLS handshake failed");
             // The right authority, but it is the key of another machine. It is read without a restart.

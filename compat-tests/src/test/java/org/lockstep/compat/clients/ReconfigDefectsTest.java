@@ -10,19 +10,14 @@ import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.proto.ExistsRequest;
@@ -31,58 +26,29 @@ import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.crash.Checkpoints;
 import org.lockstep.compat.servers.FourLetterWord;
-import org.lockstep.compat.servers.LockstepProcess;
-import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
 /** Reconfigs that once left a server or the whole ensemble unable to serve. Each test fails for a defect of its own. */
 @Tag("slow")
-class ReconfigDefectsTest {
-    @TempDir
-    Path directory;
-    private final Map<Integer, String> lines = new TreeMap<>();
-    private final Map<Integer, Integer> ports = new TreeMap<>();
-    private final Map<Integer, ServerProcess> servers = new TreeMap<>();
+class ReconfigDefectsTest extends ReconfigFixture {
     private final List<ZooKeeperAdmin> clients = new ArrayList<>();
-    private final List<String> settings = new ArrayList<>();
+
+    ReconfigDefectsTest() {
+        super("slowTimeout=30000");
+    }
 
     @AfterEach
-    void stopAll() throws Exception {
+    void closeClients() throws Exception {
         for (ZooKeeperAdmin client : clients) {
             client.close(100);
         }
-        servers.values().forEach(ServerProcess::close);
-    }
-
-    private String line(int id) {
-        return lines.computeIfAbsent(id, next -> {
-            ports.put(next, FreePorts.next());
-            return "server." + next + "=127.0.0.1:" + FreePorts.next() + ":" + FreePorts.next() + ":participant;127.0.0.1:" + ports.get(next);
-        });
     }
 
     private String observer(int id) {
         return line(id).replace("participant", "observer");
-    }
-
-    private void start(int id, int... listed) throws Exception {
-        Path place = Files.createDirectories(directory.resolve("server-" + id + "/data")).getParent();
-        Files.writeString(place.resolve("data/myid"), id + "\n");
-        List<String> config = new ArrayList<>(List.of("tickTime=500", "maxSessionTimeout=30000", "initLimit=20", "syncLimit=6",
-                "lagTimeout=off", "slowTimeout=30000", "heartbeatMillis=125", "dataDir=" + place.resolve("data"),
-                "admin.enableServer=false", "4lw.commands.whitelist=*", "standaloneEnabled=false", "reconfigEnabled=true", "skipACL=yes"));
-        config.addAll(settings);
-        for (int other : listed) {
-            config.add(line(other));
-        }
-        ServerProcess server = new LockstepProcess(new ServerOptions(place).zooCfg(Files.write(place.resolve("zoo.cfg"), config))
-                .port(ports.get(id)).heapMegabytes(128).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1"));
-        servers.put(id, server);
-        server.launch();
     }
 
     private void startThree() throws Exception {
@@ -105,18 +71,12 @@ class ReconfigDefectsTest {
     }
 
     private ZooKeeperAdmin connect(int id) throws Exception {
-        return connect(id, 30_000);
+        return connect(id, TIMEOUT_MILLIS);
     }
 
     private ZooKeeperAdmin connect(int id, int timeoutMillis) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeperAdmin zk = new ZooKeeperAdmin("127.0.0.1:" + ports.get(id), timeoutMillis, event -> {
-            if (event.getState() == KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        });
+        ZooKeeperAdmin zk = admin(id, timeoutMillis);
         clients.add(zk);
-        Await.open("connection to server " + id, connected);
         return zk;
     }
 

@@ -7,73 +7,30 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
-import org.lockstep.wire.door.FreePorts;
 
 /** Servers come and go while the ensemble serves, by the reconfig of ZooKeeper's own client. */
 @Tag("slow")
-class ReconfigTest {
-    private static final int TIMEOUT_MILLIS = 30_000;
-
-    @TempDir
-    Path directory;
-    private final Map<Integer, String> lines = new TreeMap<>();
-    private final Map<Integer, Integer> ports = new TreeMap<>();
-    private final Map<Integer, ServerProcess> servers = new TreeMap<>();
-    private Function<ServerOptions, ServerProcess> program = LockstepProcess::new;
-    private String home = "server";
+class ReconfigTest extends ReconfigFixture {
     private int answeredBy;
 
-    @AfterEach
-    void stopAll() throws Exception {
-        for (ServerProcess server : servers.values()) {
-            server.close();
-        }
-    }
-
-    private String line(int id) {
-        return lines.computeIfAbsent(id, next -> {
-            ports.put(next, FreePorts.next());
-            return "server." + next + "=127.0.0.1:" + FreePorts.next() + ":" + FreePorts.next() + ":participant;127.0.0.1:" + ports.get(next);
-        });
-    }
-
-    /** Starts a server whose configuration lists these. */
-    private ServerProcess start(int id, int... listed) throws Exception {
-        Path place = Files.createDirectories(directory.resolve(home + "-" + id + "/data")).getParent();
-        Files.writeString(place.resolve("data/myid"), id + "\n");
-        List<String> config = new ArrayList<>(List.of("tickTime=500", "maxSessionTimeout=30000", "initLimit=20", "syncLimit=6",
-                "lagTimeout=off", "failureTimeout=3000", "heartbeatMillis=125", "dataDir=" + place.resolve("data"),
-                "admin.enableServer=false", "4lw.commands.whitelist=*", "standaloneEnabled=false", "reconfigEnabled=true", "skipACL=yes"));
-        IntStream.of(listed).mapToObj(this::line).forEach(config::add);
-        ServerOptions options = new ServerOptions(place).zooCfg(Files.write(place.resolve("zoo.cfg"), config)).port(ports.get(id))
-                .heapMegabytes(128).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
-        ServerProcess server = program.apply(options);
-        servers.put(id, server);
-        server.launch();
-        return server;
+    ReconfigTest() {
+        super("failureTimeout=3000");
     }
 
     /** A session that ends with its block. */
@@ -89,14 +46,7 @@ class ReconfigTest {
     }
 
     private Admin connect(int id) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeperAdmin zk = new ZooKeeperAdmin("127.0.0.1:" + ports.get(id), TIMEOUT_MILLIS, event -> {
-            if (event.getState() == KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        });
-        Await.open("connection to server " + id, connected);
-        return new Admin(zk);
+        return new Admin(admin(id, TIMEOUT_MILLIS));
     }
 
     private String text(int... ids) {

@@ -21,9 +21,9 @@ final class RollingChange {
     private final EnsembleProcesses ensemble;
     private final List<ServerOptions> options;
 
-    RollingChange(EnsembleProcesses ensemble, List<ServerOptions> options) {
+    RollingChange(EnsembleProcesses ensemble) {
         this.ensemble = ensemble;
-        this.options = options;
+        this.options = ensemble.options();
     }
 
     private static String srvr(ServerProcess server) {

@@ -4,22 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -27,6 +22,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.lockstep.compat.servers.ApacheProcess;
+import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -81,7 +77,7 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
     @Override
     public void beforeAll(ExtensionContext context) throws Exception {
         directory = Path.of("target", "clients", context.getRequiredTestClass().getSimpleName());
-        deleteTree(directory);
+        FileTrees.delete(directory);
         Files.createDirectories(directory);
         ServerOptions options = new ServerOptions(directory)
                 .heapMegabytes(256)
@@ -120,7 +116,7 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
         if (isLockstep()) {
             assertEquals(List.of(), complaints(), "in " + server.logFile());
         }
-        deleteTree(server.dataDir());
+        FileTrees.delete(server.dataDir());
     }
 
     /** For an embedded server, this has its address and its files, but no process. */
@@ -150,15 +146,11 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
 
     /** A connected client with a default watcher of its own. */
     ZooKeeper client(String chroot, int sessionTimeoutMillis, Watcher watcher) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper zk = closeLater(new ZooKeeper(connectString() + chroot, sessionTimeoutMillis, event -> {
+        String servers = connectString() + chroot;
+        return closeLater(JavaClients.connect(servers, states -> new ZooKeeper(servers, sessionTimeoutMillis, event -> {
             watcher.process(event);
-            if (event.getState() == KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        }));
-        Await.open("connection to " + connectString(), connected);
-        return zk;
+            states.process(event);
+        })));
     }
 
     /** The path of a new node of this name and a number, open to all, for one test alone. */
@@ -189,24 +181,5 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
     private static boolean isComplaint(String line) {
         return line.contains(" ERROR [") || line.contains("LEAK:") || line.startsWith("\tat ")
                 || line.contains("Exception in thread");
-    }
-
-    static void deleteTree(Path root) throws IOException {
-        if (!Files.exists(root)) {
-            return;
-        }
-        Files.walkFileTree(root, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path visited, IOException failure) throws IOException {
-                Files.delete(visited);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }

@@ -5,21 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
-import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
@@ -48,24 +42,16 @@ class SessionSecretTest {
     @Test
     void noSessionIsLostOnTheWayAndNoneCanBeTakenOverAtTheEnd() throws Exception {
         Path secret = Files.writeString(directory.resolve("secret"), "x7Vd0p3m9sLq2aTz\n");
-        List<ServerOptions> options = new ArrayList<>();
-        EnsembleProcesses made = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, directory, each -> {
+        EnsembleProcesses made = new EnsembleProcesses(3, directory, each -> {
             each.patient().heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
                     .set("maxSessionTimeout", "" + TIMEOUT_MILLIS);
-            options.add(each);
         });
         try (EnsembleProcesses ensemble = made.start();
                 AcknowledgedWrites writes = new AcknowledgedWrites(ensemble.connectString())) {
-            CountDownLatch connected = new CountDownLatch(1);
-            ZooKeeper owner = new ZooKeeper(ensemble.connectString(), TIMEOUT_MILLIS, event -> {
-                if (event.getState() == KeeperState.SyncConnected) {
-                    connected.countDown();
-                }
-            });
-            Await.open("connection", connected);
+            ZooKeeper owner = JavaClients.connect(ensemble.connectString(), TIMEOUT_MILLIS);
             long session = owner.getSessionId();
             owner.create("/lock", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-            RollingChange change = new RollingChange(ensemble, options);
+            RollingChange change = new RollingChange(ensemble);
             change.set(writes, "sessionSecretFile", secret.toString());
             change.set(writes, "sessionSecretUse", "given");
             change.set(writes, "sessionSecretUse", "required");

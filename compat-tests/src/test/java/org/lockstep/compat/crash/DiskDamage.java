@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.lockstep.compat.servers.FileTrees;
 
 /**
  * What happens to the disk of a server that does not run.
@@ -127,7 +128,7 @@ record DiskDamage(int victim, Kind kind, String file, long at) {
                 }
             }
             case DELETED -> Files.delete(target);
-            case BLANK -> ImageCheckers.deleteTree(dataDir);
+            case BLANK -> FileTrees.delete(dataDir);
         }
     }
 

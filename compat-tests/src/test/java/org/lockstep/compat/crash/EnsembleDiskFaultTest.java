@@ -20,7 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
@@ -40,14 +39,11 @@ class EnsembleDiskFaultTest {
     @ValueSource(strings = {"flush:5:3", "write:28:4+"})
     void aFailingDiskStopsItsServerOnly(String fault) throws Exception {
         Path arm = scratch.resolve("armed");
-        List<ServerOptions> options = new ArrayList<>();
-        try (EnsembleProcesses servers = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, 3,
-                EnsembleProcesses.Place.LOOPBACK, scratch, each -> {
+        try (EnsembleProcesses servers = new EnsembleProcesses(3, scratch, each -> {
                     KilledEnsemble.configure(each.patient(), FsyncPolicy.DURABLE);
-                    options.add(each);
                 })) {
             Path data = Files.createDirectories(servers.server(VICTIM).dataDir());
-            options.get(VICTIM).environment(new NativeShim.Options(data).fail(fault, arm).environment());
+            servers.options().get(VICTIM).environment(new NativeShim.Options(data).fail(fault, arm).environment());
             servers.start();
             AtomicInteger count = new AtomicInteger();
             AtomicInteger enough = new AtomicInteger(Integer.MAX_VALUE);
@@ -67,7 +63,7 @@ class EnsembleDiskFaultTest {
             for (CompletableFuture<Map<String, Long>> client : clients) {
                 acknowledged.putAll(client.get());
             }
-            options.get(VICTIM).environment(new NativeShim.Options(data).environment());
+            servers.options().get(VICTIM).environment(new NativeShim.Options(data).environment());
             servers.server(VICTIM).start(PATIENCE);
             for (int i = 0; i < servers.size(); i++) {
                 check(servers.server(i).port(), acknowledged);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.compat.clients.RawClient;
+import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
@@ -187,7 +188,7 @@ final class ImageChecker {
             images.write(cuts.get(i), new Loss(kind, seed + i), image);
             String bootId = kill ? Recording.BOOT_ID : "boot-" + i;
             checker.check(image, cuts.get(i), kind, bootId).forEach(text -> System.out.println("BROKEN " + label + ": " + text));
-            ImageCheckers.deleteTree(image);
+            FileTrees.delete(image);
             done++;
         }
         System.out.println("DONE " + done + " " + checker.emptyImages + " " + checker.lossyImages);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.lockstep.compat.servers.FastStart;
+import org.lockstep.compat.servers.FileTrees;
 
 /** Runs {@link ImageChecker} in processes of their own, each with a share of the images. */
 final class ImageCheckers {
@@ -46,7 +47,7 @@ final class ImageCheckers {
             }
             return new Outcome(sums[0], sums[1], sums[2], broken);
         } finally {
-            deleteTree(images);
+            FileTrees.delete(images);
         }
     }
 
@@ -104,13 +105,5 @@ final class ImageCheckers {
                   <root level="%s"><appender-ref ref="OUT"/></root>
                 </configuration>
                 """.formatted(level));
-    }
-
-    static void deleteTree(Path directory) throws IOException {
-        try (var walk = Files.walk(directory)) {
-            for (Path path : walk.sorted((a, b) -> b.compareTo(a)).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -49,8 +49,7 @@ record KilledEnsemble(Path directory, int size, FsyncPolicy policy) {
     static KilledEnsemble make(Path directory, int size, FsyncPolicy policy, int writes, boolean rests) throws Exception {
         KilledEnsemble made = new KilledEnsemble(Files.createDirectories(directory), size, policy);
         Map<String, Long> acknowledged = new TreeMap<>();
-        try (EnsembleProcesses servers = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, size,
-                EnsembleProcesses.Place.LOOPBACK, Files.createDirectories(directory.resolve("servers")),
+        try (EnsembleProcesses servers = new EnsembleProcesses(size, Files.createDirectories(directory.resolve("servers")),
                 options -> configure(options.patient(), policy))) {
             for (String run : List.of("older", "now")) {
                 servers.launch();

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 
 /** A durable write waits for the fsync of a majority, and for no other disk. Needs gcc for the shim. */
@@ -38,7 +36,7 @@ class MajorityFsyncTest {
     void oneHangingDiskOfThreeDelaysNoWriteAndTwoDo() throws Exception {
         List<ServerOptions> options = new ArrayList<>();
         try (EnsembleProcesses ensemble =
-                new EnsembleProcesses(Kind.LOCKSTEP, SERVERS, Place.LOOPBACK, directory, options::add)) {
+                new EnsembleProcesses(SERVERS, directory, options::add)) {
             for (int i = 0; i < SERVERS; i++) {
                 NativeShim.Options shim = new NativeShim.Options(
                         Files.createDirectories(ensemble.server(i).dataDir()));

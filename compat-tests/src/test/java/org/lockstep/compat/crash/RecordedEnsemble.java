@@ -104,8 +104,7 @@ final class RecordedEnsemble {
     }
 
     private RecordedEnsemble record(Path base, long seed) throws Exception {
-        try (EnsembleProcesses servers = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, SIZE,
-                EnsembleProcesses.Place.LOOPBACK, directory, each -> configure(each, seed))) {
+        try (EnsembleProcesses servers = new EnsembleProcesses(SIZE, directory, each -> configure(each, seed))) {
             run(servers, base, seed);
         } finally {
             over = true;

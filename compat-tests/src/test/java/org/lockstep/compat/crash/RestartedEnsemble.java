@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.lockstep.compat.clients.RawClient;
+import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.StartException;
@@ -114,7 +115,7 @@ final class RestartedEnsemble {
                 servers[id].close();
                 servers[id] = null;
             }
-            ImageCheckers.deleteTree(dataDir(id));
+            FileTrees.delete(dataDir(id));
         }
     }
 

@@ -19,8 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -54,7 +52,7 @@ class SlowDiskTest {
     }
 
     private EnsembleProcesses ensemble(String policy, int heapMegabytes, int delayMicros, IntPredicate isSlow) throws IOException {
-        return new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, scratch, options -> {
+        return new EnsembleProcesses(3, scratch, options -> {
             Recording.shortLived(options);
             options.set("fsyncPolicy", policy).set("slowTimeout", "2000").set("lagTimeout", "off").heapMegabytes(heapMegabytes);
             options.set("failureTimeout", "6000").set("heartbeatMillis", "125");

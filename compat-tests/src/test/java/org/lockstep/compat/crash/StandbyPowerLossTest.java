@@ -12,8 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -34,8 +32,7 @@ class StandbyPowerLossTest {
     @ValueSource(booleans = {false, true})
     void writesThatTheStandbyAcknowledgedSurvive(boolean hasShortCopy) throws Exception {
         Path bootId = Files.writeString(directory.resolve("boot-id"), "-Dlockstep.bootId=before");
-        try (EnsembleProcesses ensemble = new EnsembleProcesses(
-                Kind.LOCKSTEP, 3, Place.LOOPBACK, directory, options -> configure(options, bootId, hasShortCopy))) {
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(3, directory, options -> configure(options, bootId, hasShortCopy))) {
             ensemble.start();
             awaitLog(ensemble.server(2), "is standby from view");
             for (int i = 0; i < ZNODES; i += 100) {

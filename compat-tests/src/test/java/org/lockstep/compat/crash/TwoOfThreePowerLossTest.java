@@ -10,8 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 
 /**
@@ -40,7 +38,7 @@ class TwoOfThreePowerLossTest {
 
     @Test
     void theyServeWithoutTheThird() throws Exception {
-        try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, directory,
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(3, directory,
                 options -> set(options.jvmFlag("-Dlockstep.bootId=" + bootId)))) {
             ensemble.start();
             write(ensemble.addresses().get(0));
@@ -48,7 +46,7 @@ class TwoOfThreePowerLossTest {
             ensemble.killAll();
             bootId = "after";
         }
-        try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, directory,
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(3, directory,
                 options -> set(options.jvmFlag("-Dlockstep.bootId=" + bootId)))) {
             ensemble.server(0).launch();
             ensemble.server(1).launch();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.wire.OpCode;
 
 /** The comparison itself: two equal servers are found equal, and one that errs in a single byte is found out. */
@@ -26,7 +27,7 @@ class DifferentialCheckTest {
 
     @BeforeAll
     static void startTwoEqualServers() throws IOException {
-        pair = new ServerPair(Profile.STOCK, ServerPair.Candidate.APACHE, directory);
+        pair = new ServerPair(Profile.STOCK, Kind.APACHE, directory);
     }
 
     @AfterAll

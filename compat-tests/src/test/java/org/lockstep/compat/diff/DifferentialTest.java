@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 
 /**
  * Runs seeded random programs on Apache ZooKeeper and on Lockstep, one server and an ensemble; what clients see must be equal.
@@ -34,8 +35,7 @@ class DifferentialTest {
     private static final int ENSEMBLE_SERVERS = 3;
     private static final boolean TRACE = Boolean.getBoolean("diff.trace");
     private static final int FAILURES_MAX = Integer.getInteger("diff.failures", 3);
-    private static final ServerPair.Candidate CANDIDATE =
-            ServerPair.Candidate.valueOf(System.getProperty("diff.candidate", "lockstep").toUpperCase(Locale.ROOT));
+    private static final Kind CANDIDATE = Kind.valueOf(System.getProperty("diff.candidate", "lockstep").toUpperCase(Locale.ROOT));
 
     @TempDir
     Path directory;

@@ -1,11 +1,9 @@
 package org.lockstep.compat.diff;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerProcess;
@@ -23,23 +21,15 @@ final class Endpoint implements AutoCloseable {
     private static final int WORDS_EVERY = 4;
 
     private final List<ServerProcess> servers;
-    private final Runnable processes;
+    private final EnsembleProcesses processes;
     private final Side side;
     private final List<Control> controls = new ArrayList<>();
     private List<Long> idleCounters;
 
-    Endpoint(ServerProcess server) throws IOException {
-        this(List.of(server), server::close);
-    }
-
-    Endpoint(EnsembleProcesses ensemble) throws IOException {
-        this(IntStream.range(0, ensemble.size()).mapToObj(ensemble::server).toList(), ensemble::close);
-    }
-
-    private Endpoint(List<ServerProcess> servers, Runnable processes) throws IOException {
-        this.servers = servers;
+    Endpoint(EnsembleProcesses processes) throws IOException {
         this.processes = processes;
-        side = new Side(servers.stream().map(server -> new InetSocketAddress(server.host(), server.port())).toList());
+        servers = processes.servers();
+        side = new Side(processes.addresses());
         for (ServerProcess server : servers) {
             controls.add(new Control(server.host(), server.port()));
         }
@@ -146,6 +136,6 @@ final class Endpoint implements AutoCloseable {
     public void close() {
         side.close();
         controls.forEach(Control::close);
-        processes.run();
+        processes.close();
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.ApacheProcess;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -44,7 +45,7 @@ class KnownDifferencesTest {
 
     @BeforeAll
     static void start() throws IOException {
-        pair = new ServerPair(Profile.STOCK, ServerPair.Candidate.LOCKSTEP, directory);
+        pair = new ServerPair(Profile.STOCK, Kind.LOCKSTEP, directory);
     }
 
     @AfterAll
@@ -185,7 +186,7 @@ class KnownDifferencesTest {
         Requests.Op two = Requests.multi(OpCode.MULTI, List.of(
                 Requests.create(NODE, null, Requests.OPEN_ACL, 0),
                 Requests.create(CHILD, null, Requests.OPEN_ACL, 0)));
-        try (ServerPair strict = new ServerPair(Profile.EXTENDED, ServerPair.Candidate.LOCKSTEP, directory)) {
+        try (ServerPair strict = new ServerPair(Profile.EXTENDED, Kind.LOCKSTEP, directory)) {
             Comparison comparison = strict.run(new Program(0, Profile.EXTENDED, List.of(CONNECT, burst(quota), burst(two))));
             assertTrue(comparison.expected().get(2).get(0).contains("'/p/a/b'"), comparison::trace);
             assertTrue(comparison.actual().get(2).get(0).contains("(-1 0 code 0)(-1 -125 code -125)"), comparison::trace);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.wire.OpCode;
 
 /** What servers do by themselves as time passes: sessions expire, empty containers and outlived TTL nodes go. */
@@ -28,7 +29,7 @@ class PassingTimeTest {
 
     @BeforeAll
     static void start() throws IOException {
-        pair = new ServerPair(Profile.SHORT_LIVED, ServerPair.Candidate.LOCKSTEP, directory);
+        pair = new ServerPair(Profile.SHORT_LIVED, Kind.LOCKSTEP, directory);
     }
 
     @AfterAll

@@ -10,11 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.LockstepProcess;
-import org.lockstep.compat.servers.ServerOptions;
-import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 
 /**
  * Apache ZooKeeper and the server that is compared with it, started alike. Both run a program at the same time, each on a
@@ -32,24 +29,16 @@ final class ServerPair implements AutoCloseable {
     private Endpoint reference;
     private Endpoint candidate;
 
-    /** Which server is compared with Apache ZooKeeper. */
-    enum Candidate {
-        LOCKSTEP,
-        /** Apache ZooKeeper itself, to show that equal servers are found equal. */
-        APACHE
-    }
-
-    ServerPair(Profile profile, Candidate kind, Path directory) throws IOException {
+    ServerPair(Profile profile, Kind kind, Path directory) throws IOException {
         this(profile, kind, 1, directory);
     }
 
     /** @param servers of the candidate: one, or an ensemble over which the program's sessions are spread */
-    ServerPair(Profile profile, Candidate kind, int servers, Path directory) throws IOException {
-        ServerOptions referenceOptions = new ServerOptions(Files.createTempDirectory(directory, "reference"));
-        profile.configure(referenceOptions);
+    ServerPair(Profile profile, Kind kind, int servers, Path directory) throws IOException {
         try {
             List<Endpoint> started = onBoth(
-                    () -> endpoint(new ApacheProcess(referenceOptions)), () -> candidate(profile, kind, servers, directory));
+                    () -> start(profile, Kind.APACHE, 1, Files.createTempDirectory(directory, "reference")),
+                    () -> start(profile, kind, servers, Files.createTempDirectory(directory, "candidate")));
             reference = started.get(0);
             candidate = started.get(1);
         } catch (IOException | RuntimeException e) {
@@ -58,29 +47,12 @@ final class ServerPair implements AutoCloseable {
         }
     }
 
-    private static Endpoint candidate(Profile profile, Candidate kind, int servers, Path parent) throws IOException {
-        Path directory = Files.createTempDirectory(parent, "candidate");
-        if (servers > 1) {
-            EnsembleProcesses ensemble = new EnsembleProcesses(
-                    kind == Candidate.APACHE ? EnsembleProcesses.Kind.APACHE : EnsembleProcesses.Kind.LOCKSTEP, servers,
-                    EnsembleProcesses.Place.LOOPBACK, directory, profile::configure);
-            try {
-                return new Endpoint(ensemble.start());
-            } catch (IOException | RuntimeException e) {
-                ensemble.close();
-                throw e;
-            }
-        }
-        ServerOptions options = new ServerOptions(directory);
-        profile.configure(options);
-        return endpoint(kind == Candidate.APACHE ? new ApacheProcess(options) : new LockstepProcess(options));
-    }
-
-    private static Endpoint endpoint(ServerProcess server) throws IOException {
+    private static Endpoint start(Profile profile, Kind kind, int servers, Path directory) throws IOException {
+        EnsembleProcesses processes = EnsembleProcesses.standaloneOrEnsemble(kind, servers, directory, profile::configure);
         try {
-            return new Endpoint(server.start());
+            return new Endpoint(processes.start());
         } catch (IOException | RuntimeException e) {
-            server.close();
+            processes.close();
             throw e;
         }
     }

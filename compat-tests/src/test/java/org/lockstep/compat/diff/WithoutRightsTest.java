@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.diff.Requests.Op;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.Id;
@@ -48,7 +49,7 @@ class WithoutRightsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        pair = new ServerPair(Profile.STOCK, ServerPair.Candidate.LOCKSTEP, directory);
+        pair = new ServerPair(Profile.STOCK, Kind.LOCKSTEP, directory);
     }
 
     @AfterAll

@@ -54,10 +54,7 @@ class EnsembleUpgradeTest {
 
     private void start(Release release) throws Exception {
         old = release;
-        ensemble = new EnsembleProcesses(
-                EnsembleProcesses.Kind.LOCKSTEP,
-                SERVERS,
-                EnsembleProcesses.Place.LOOPBACK,
+        ensemble = new EnsembleProcesses(SERVERS,
                 directory,
                 each -> options.add(old.install(each)
                         .patient()

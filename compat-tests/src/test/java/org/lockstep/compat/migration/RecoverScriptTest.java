@@ -68,8 +68,7 @@ class RecoverScriptTest {
     }
 
     private void create(int size, Consumer<ServerOptions> build) throws IOException {
-        ensemble = new EnsembleProcesses(
-                EnsembleProcesses.Kind.LOCKSTEP, size, EnsembleProcesses.Place.LOOPBACK, temp, each -> {
+        ensemble = new EnsembleProcesses(size, temp, each -> {
                     each.patient().heapMegabytes(128).set("maxSessionTimeout", String.valueOf(SESSION_MILLIS));
                     build.accept(each.set("checkpointMillis", "600000"));
                 });

@@ -8,20 +8,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.lockstep.cli.Lockstep;
+import org.lockstep.compat.clients.JavaClients;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
-import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
 /** Three stock servers of ZooKeeper, and three of Lockstep that are to follow them and to have their client ports in the end. */
@@ -123,14 +121,7 @@ final class TwoEnsembles implements AutoCloseable {
     }
 
     private static ZooKeeper connect(String servers, boolean canBeReadOnly) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper client = new ZooKeeper(servers, LiveClients.TIMEOUT_MILLIS, event -> {
-            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        }, canBeReadOnly);
-        connected.await();
-        return client;
+        return JavaClients.connect(servers, watcher -> new ZooKeeper(servers, LiveClients.TIMEOUT_MILLIS, watcher, canBeReadOnly));
     }
 
     static void until(String what, Callable<Boolean> condition) throws Exception {

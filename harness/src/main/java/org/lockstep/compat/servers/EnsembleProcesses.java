@@ -65,6 +65,11 @@ public final class EnsembleProcesses implements AutoCloseable {
         this(kind, size, 0, place, directory, settings);
     }
 
+    /** Prepares a Lockstep ensemble on loopback. */
+    public EnsembleProcesses(int size, Path directory, Consumer<ServerOptions> settings) throws IOException {
+        this(Kind.LOCKSTEP, size, Place.LOOPBACK, directory, settings);
+    }
+
     /** @param observers how many of them are observers: the last ones */
     public EnsembleProcesses(Kind kind, int size, int observers, Place place, Path directory, Consumer<ServerOptions> settings)
             throws IOException {
@@ -91,6 +96,22 @@ public final class EnsembleProcesses implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private EnsembleProcesses(ServerProcess standalone) {
+        network = null;
+        servers.add(standalone);
+    }
+
+    /** Prepares an ensemble on loopback or, if {@code size} is 1, a standalone server that has {@code directory} to itself. */
+    public static EnsembleProcesses standaloneOrEnsemble(Kind kind, int size, Path directory, Consumer<ServerOptions> settings)
+            throws IOException {
+        if (size > 1) {
+            return new EnsembleProcesses(kind, size, Place.LOOPBACK, directory, settings);
+        }
+        ServerOptions options = new ServerOptions(directory);
+        settings.accept(options);
+        return new EnsembleProcesses(kind.process(options));
     }
 
     /** {@code host:port:port} of each; no port is used twice, and no port that a server takes clients on. */
@@ -147,6 +168,15 @@ public final class EnsembleProcesses implements AutoCloseable {
 
     public ServerProcess server(int index) {
         return servers.get(index);
+    }
+
+    public List<ServerProcess> servers() {
+        return List.copyOf(servers);
+    }
+
+    /** The options of the servers, in their order. A change applies from a server's next start. */
+    public List<ServerOptions> options() {
+        return servers.stream().map(ServerProcess::options).toList();
     }
 
     /** SIGKILL to all that run, without waiting for one before the next is killed. */

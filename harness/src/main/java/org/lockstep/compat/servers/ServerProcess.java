@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +56,10 @@ public abstract class ServerProcess implements AutoCloseable {
 
     /** A name for messages. */
     public abstract String name();
+
+    final ServerOptions options() {
+        return options;
+    }
 
     public final String host() {
         return options.host();
@@ -191,14 +194,7 @@ public abstract class ServerProcess implements AutoCloseable {
         if (isAlive()) {
             throw new IllegalStateException(describe("runs"));
         }
-        if (!Files.exists(dataDir())) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(dataDir())) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FileTrees.delete(dataDir());
     }
 
     private void signal(String name) throws IOException {
