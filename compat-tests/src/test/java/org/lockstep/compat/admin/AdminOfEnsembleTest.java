@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.wire.door.FreePorts;
@@ -144,9 +145,7 @@ class AdminOfEnsembleTest {
         int port = port(Kind.LOCKSTEP, 1);
         assertEquals(200, AdminHttp.get(port, "/health/ready").statusCode());
         ENSEMBLES.get(Kind.LOCKSTEP).server(LEADERS.get(Kind.LOCKSTEP)).kill();
-        while (AdminHttp.get(port, "/health/ready").statusCode() == 200) {
-            Thread.sleep(20);
-        }
+        Await.until("the server is not ready", () -> AdminHttp.get(port, "/health/ready").statusCode() != 200);
         assertEquals(503, AdminHttp.get(port, "/health/ready").statusCode());
         assertEquals(200, AdminHttp.get(port, "/health/live").statusCode());
         assertTrue(AdminHttp.command(port, "ruok").get("error").textValue().contains("not currently serving requests"));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -162,10 +163,7 @@ class AdminServerShapeTest {
         ServerOptions options = options("second").set("admin.serverPort", Integer.toString(PORTS.get(1)));
         try (ServerProcess second = new LockstepProcess(options)) {
             second.start();
-            while (!Files.readString(second.logFile()).contains("the server runs without it")) {
-                assertTrue(second.isAlive());
-                Thread.sleep(20);
-            }
+            Await.logged(second, "the server runs without it");
         }
     }
 }

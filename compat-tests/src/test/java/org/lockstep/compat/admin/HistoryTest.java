@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.cli.Lockstep;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.LockstepProcess;
@@ -106,11 +107,7 @@ class HistoryTest {
         expiring.create("/container/expired", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         closing.close();
         abandon(expiring);
-        long deadlineNanos = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
-        while (client.exists("/container", false) != null) {
-            assertTrue(System.nanoTime() < deadlineNanos, "the container is still there");
-            Thread.sleep(50);
-        }
+        Await.until(server, () -> client.exists("/container", false) == null);
 
         JsonNode changes = json("/container", "--limit", "3").get("changes");
         assertEquals(List.of("server", "session_expired", "session_closed"), changes.findValuesAsText("cause"));

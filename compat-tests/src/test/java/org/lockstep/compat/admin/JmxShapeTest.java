@@ -16,6 +16,7 @@ import javax.management.InvalidAttributeValueException;
 import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanInfo;
 import javax.management.MBeanOperationInfo;
+import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -143,15 +145,12 @@ class JmxShapeTest {
             connected.await();
             String id = "0x" + Long.toHexString(client.getSessionId());
             ObjectName bean = new ObjectName(name(i, CONNECTION).toString().replaceAll("0x[0-9a-f]+", id));
-            while (!BEANS.get(i).beans().isRegistered(bean)) {
-                Thread.sleep(50);
-            }
+            MBeanServerConnection beans = BEANS.get(i).beans();
+            Await.until(SERVERS.get(i), () -> beans.isRegistered(bean));
             BEANS.get(i).beans().invoke(bean, "terminateSession", new Object[0], new String[0]);
             expired.await();
             client.close();
-            while (BEANS.get(i).beans().isRegistered(bean)) { // it goes a moment later, and no other test may find it
-                Thread.sleep(50);
-            }
+            Await.until(SERVERS.get(i), () -> !beans.isRegistered(bean)); // it goes a moment later, and no other test may find it
         }
     }
 }

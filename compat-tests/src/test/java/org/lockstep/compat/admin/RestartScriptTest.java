@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +25,7 @@ import org.lockstep.bench.restart.CuratorClients;
 import org.lockstep.bench.restart.PlainClients;
 import org.lockstep.compat.admin.ScriptRunner.Run;
 import org.lockstep.compat.admin.ScriptRunner.Running;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.server.handover.Step;
 import org.lockstep.wire.door.FreePorts;
@@ -113,7 +113,7 @@ class RestartScriptTest {
         String pid = needed.pid();
         servers.get(2).run(0, "stop");
         try (Running waiting = needed.launch("restart", "--when-safe")) {
-            await(() -> waiting.said().contains("Waiting: "), "no reason is given");
+            Await.until("a reason is given", PATIENCE, () -> waiting.said().contains("Waiting: "));
             assertTrue(needed.runner
                     .start(
                             "second",
@@ -138,15 +138,15 @@ class RestartScriptTest {
         String pid = server.pid();
         Path pause = pauseAt(server, Step.CHECKED);
         try (Running restart = server.launch("restart", "--when-safe", "--keep-clients")) {
-            await(() -> isReached(pause), "no new process");
+            Await.until("a new process", PATIENCE, () -> isReached(pause));
             servers.get(2).run(0, "stop");
             Path answer = server.home.resolve("data/restart.answer");
-            await(() -> Files.readString(answer).contains(" waiting "), "the turn is still granted");
+            Await.until("the turn is taken back", PATIENCE, () -> Files.readString(answer).contains(" waiting "));
             Files.delete(pause);
-            await(
+            Await.until(
+                    "the script gives a reason", PATIENCE,
                     () -> restart.said().contains("POSTPONED") && restart.said().contains("Waiting: Writes would stop")
-                            || !restart.process().isAlive(),
-                    "the script gives no reason");
+                            || !restart.process().isAlive());
             assertEquals(pid, server.pid(), restart::said);
             assertTrue(server.serves());
 
@@ -163,7 +163,7 @@ class RestartScriptTest {
         Server server = servers.get(0);
         Path pause = pauseAt(server, Step.RELEASED);
         try (Running restart = server.launch("restart", "--keep-clients")) {
-            await(() -> isReached(pause), "no new process");
+            Await.until("a new process", PATIENCE, () -> isReached(pause));
             String pid = Files.readString(server.home.resolve("data/zookeeper_server.pid.new"));
             ProcessHandle frozen = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
             try {
@@ -175,7 +175,7 @@ class RestartScriptTest {
                 Run run = restart.await();
                 assertTrue(run.code() == 0 && run.err().contains("stopped responding"), run::toString);
                 assertFalse(isRunning(pid));
-                await(server::serves, "the server does not serve");
+                Await.until("the server serves", PATIENCE, server::serves);
             } finally {
                 frozen.destroyForcibly();
             }
@@ -220,9 +220,9 @@ class RestartScriptTest {
 
         // The script is killed. The new process takes over all the same, and the next command finds it.
         try (Running killed = server.launch("restart", "--keep-clients")) {
-            await(() -> !killed.process().isAlive() || nextPid.toFile().length() > 0, "no new process");
+            Await.until("a new process", PATIENCE, () -> !killed.process().isAlive() || nextPid.toFile().length() > 0);
         }
-        await(() -> !isRunning(pid) && server.serves(), "the new process does not take over");
+        Await.until("the new process takes over", PATIENCE, () -> !isRunning(pid) && server.serves());
         server.run(1, "start");
         assertNotEquals(pid, server.pid());
         assertTrue(isRunning(server.pid()));
@@ -263,7 +263,7 @@ class RestartScriptTest {
             Run run = script.await();
             assertEquals(0, run.code(), run::toString);
         }
-        await(() -> servers.stream().allMatch(Server::serves), "the servers do not serve");
+        Await.until("the servers serve", PATIENCE, () -> servers.stream().allMatch(Server::serves));
     }
 
     private List<Running> launchAll(String command, String... options) throws IOException {
@@ -272,13 +272,5 @@ class RestartScriptTest {
             scripts.add(server.launch(command, options));
         }
         return scripts;
-    }
-
-    private static void await(Callable<Boolean> condition, String failure) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() - deadline < 0, failure);
-            Thread.sleep(50);
-        }
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.ScriptRunner.Run;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -126,10 +127,7 @@ class ZkServerScriptTest {
                 assertEquals(0, new ProcessBuilder("kill", "-HUP", String.valueOf(server.pid())).start().waitFor());
             }
             server.awaitServing(PATIENCE);
-            while (!Files.readString(server.logFile()).contains("Configuration read again: nothing has changed")) {
-                assertTrue(server.isAlive(), server::logTail);
-                Thread.sleep(10);
-            }
+            Await.logged(server, "Configuration read again: nothing has changed");
         }
     }
 
@@ -137,11 +135,7 @@ class ZkServerScriptTest {
     void whoCannotHearSighupSaysSo() throws Exception {
         ServerOptions options = new ServerOptions(Files.createDirectory(directory.resolve("deaf"))).commandPrefix(List.of("nohup"));
         try (ServerProcess server = new LockstepProcess(options).start()) {
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
-            while (!server.logTail().contains("SIGHUP is ignored")) { // lines are written by a thread of their own
-                assertTrue(System.nanoTime() < deadline, server::logTail);
-                Thread.sleep(20);
-            }
+            Await.logged(server, "SIGHUP is ignored");
         }
     }
 
@@ -156,10 +150,7 @@ class ZkServerScriptTest {
             Run reload = runner.run("reload", cfg.toString());
             assertEquals(0, reload.code(), reload.toString());
             assertTrue(reload.out().startsWith("process " + server.pid() + " was told to read "), reload.toString());
-            while (!server.logTail().contains("maxClientCnxns is now 7")) {
-                assertTrue(server.isAlive(), server.logTail());
-                Thread.sleep(20);
-            }
+            Await.logged(server, "maxClientCnxns is now 7");
             Run erase = new ScriptRunner(directory, "zkServer-initialize.sh").run("--force", "--configfile=" + cfg);
             assertEquals(1, erase.code(), erase.toString());
             assertTrue(erase.err().contains("as process " + server.pid() + "; stop it first."), erase.toString());
@@ -220,9 +211,8 @@ class ZkServerScriptTest {
         Run start = runner.run("--config", directory.toString(), "start", config.toString());
         assertEquals(0, start.code(), start.toString());
         try (Jmx jmx = new Jmx(port)) {
-            while (!jmx.all().containsKey("org.apache.ZooKeeperService:name0=StandaloneServer_portN")) {
-                Thread.sleep(50);
-            }
+            Await.until("the server's bean", PATIENCE,
+                    () -> jmx.all().containsKey("org.apache.ZooKeeperService:name0=StandaloneServer_portN"));
         }
     }
 

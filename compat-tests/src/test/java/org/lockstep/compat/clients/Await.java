@@ -1,5 +1,6 @@
 package org.lockstep.compat.clients;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.time.Duration;
@@ -8,9 +9,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.lockstep.compat.servers.ServerProcess;
 
 /** Waits for conditions with a hard bound; a test never sleeps and hopes. */
-final class Await {
+public final class Await {
     /** Long enough for any healthy server on a busy machine: only a failing test waits so long. */
     static final Duration LIMIT = Duration.ofSeconds(120);
 
@@ -35,21 +38,40 @@ final class Await {
     }
 
     /** Returns once {@code condition} holds; fails naming {@code what} when it does not within {@link #LIMIT}. */
-    static void until(String what, Callable<Boolean> condition) throws Exception {
+    public static void until(String what, Callable<Boolean> condition) throws Exception {
         until(what, LIMIT, condition);
     }
 
     /** Returns once {@code condition} holds; fails naming {@code what} when it does not within {@code limit}. */
-    static void until(String what, Duration limit, Callable<Boolean> condition) throws Exception {
+    public static void until(String what, Duration limit, Callable<Boolean> condition) throws Exception {
+        poll(limit, () -> "not within " + limit + ": " + what, condition);
+    }
+
+    private static void poll(Duration limit, Supplier<String> failure, Callable<Boolean> condition) throws Exception {
         long beganNanos = System.nanoTime();
         long deadlineNanos = beganNanos + limit.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadlineNanos) {
-                fail("not within " + limit + ": " + what);
+                fail(failure);
             }
             // Many conditions ask a server, so the pause grows with the wait.
             LockSupport.parkNanos(Math.min(PAUSE_NANOS_MAX, PAUSE_NANOS + (System.nanoTime() - beganNanos) / 10));
         }
+    }
+
+    /** Returns once {@code condition} holds; fails with the server's log when it ends first, or the wait is too long. */
+    public static void until(ServerProcess server, Callable<Boolean> condition) throws Exception {
+        poll(ServerProcess.PATIENCE, () -> "not in time; the server's log ends with:\n" + server.logTail(), () -> {
+            boolean wasAlive = server.isAlive();
+            boolean holds = condition.call();
+            assertTrue(holds || wasAlive, server::logTail);
+            return holds;
+        });
+    }
+
+    /** Returns once the server has logged {@code text}, in this run or an earlier one. */
+    public static void logged(ServerProcess server, String text) throws Exception {
+        until(server, () -> server.log().contains(text));
     }
 
     /** Fails naming {@code what} when the latch does not open in time. */

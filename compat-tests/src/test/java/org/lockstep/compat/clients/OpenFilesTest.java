@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -83,7 +82,7 @@ class OpenFilesTest {
                 .set("metricsProvider.httpPort", Integer.toString(metrics)));
         servers.add(server);
         server.start();
-        await("the HTTP ports are open", () -> server.log().contains("metricsProvider.httpPort: listening"));
+        Await.until("the HTTP ports are open", ServerProcess.PATIENCE, () -> server.log().contains("metricsProvider.httpPort: listening"));
         startWriter(server);
 
         int refused = CONNECTIONS - openSessions(server);
@@ -96,12 +95,12 @@ class OpenFilesTest {
             awaitWrites(server);
         }
 
-        await(
-                "a plain probe is answered",
+        Await.until(
+                "a plain probe is answered", ServerProcess.PATIENCE,
                 () -> ask(new Socket(HOST, server.port()), "ruok").equals("imok"));
         SSLContext tls = trusting(keys);
-        await(
-                "a TLS probe is answered",
+        Await.until(
+                "a TLS probe is answered", ServerProcess.PATIENCE,
                 () -> ask(tls.getSocketFactory().createSocket(HOST, secure), "ruok")
                         .equals("imok"));
         assertTrue(get(metrics, "/metrics").contains("\nlockstep_serving 1"));
@@ -111,7 +110,7 @@ class OpenFilesTest {
         assertUnharmed(server);
 
         closeConnections();
-        await("clients are accepted again", () -> openSession(server));
+        Await.until("clients are accepted again", ServerProcess.PATIENCE, () -> openSession(server));
         stopWriter();
     }
 
@@ -130,7 +129,7 @@ class OpenFilesTest {
         openSessions(ensemble.server(1));
 
         // A blank server copies a state only once its peers have deleted the start of their logs.
-        await("a state is copied", () -> {
+        Await.until("a state is copied", ServerProcess.PATIENCE, () -> {
             restarted.kill();
             restarted.wipe();
             for (int index = 0; index < 2; index++) {
@@ -139,8 +138,8 @@ class OpenFilesTest {
             awaitWrites(first);
             return restarted.start().log().contains("Copying the state of server");
         });
-        await(
-                "all servers are in the view",
+        Await.until(
+                "all servers are in the view", ServerProcess.PATIENCE,
                 () -> "3"
                         .equals(FourLetterWord.monitor(HOST, first.port(), PATIENCE_MILLIS)
                                 .get("zk_lockstep_view_members")));
@@ -190,7 +189,7 @@ class OpenFilesTest {
 
     private void awaitWrites(ServerProcess server) throws Exception {
         int target = writes.get() + 20;
-        await("the writer is served", () -> {
+        Await.until("the writer is served", ServerProcess.PATIENCE, () -> {
             assertTrue(server.isAlive(), server::logTail);
             if (writer.isDone()) {
                 writer.get();
@@ -302,13 +301,5 @@ class OpenFilesTest {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trust.getTrustManagers(), null);
         return context;
-    }
-
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() - deadline < 0, "timed out waiting until " + what);
-            Thread.sleep(10);
-        }
     }
 }

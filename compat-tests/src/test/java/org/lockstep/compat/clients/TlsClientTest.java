@@ -105,7 +105,7 @@ class TlsClientTest {
         TlsKeys strangers = new TlsKeys(directory.resolve("scrapers"));
         String strange = strangers.keyFile("scraper", strangers.client("CN=scraper"), "pem").toString();
         assertFalse(server.openssl(METRICS_PORT, request, "-cert", strange, "-key", strange).contains("lockstep_serving"));
-        awaitLogged(METRICS_PORT + ": TLS handshake failed: the certificate CN=scraper, issued by CN=Authority of scrapers");
+        Await.logged(server.process, METRICS_PORT + ": TLS handshake failed: the certificate CN=scraper, issued by CN=Authority of scrapers");
         assertThrows(IOException.class, () -> status("https://127.0.0.1:" + METRICS_PORT + "/metrics", server.keys));
         assertThrows(IOException.class, () -> status("http://127.0.0.1:" + METRICS_PORT + "/metrics", server.keys));
         assertFalse(Files.readString(server.process.logFile()).contains("metricsProvider.httpPort"));
@@ -115,11 +115,7 @@ class TlsClientTest {
     void theAdminServerLogsWhyAHandshakeFailed() throws Exception {
         AdminHttp.awaitListening(server.process, ADMIN_PORT);
         server.openssl(ADMIN_PORT, "", "-tls1_2", "-cipher", "ECDHE-ECDSA-AES128-GCM-SHA256");
-        awaitLogged(ADMIN_PORT + ": TLS handshake failed: no cipher suite suits both sides");
-    }
-
-    private static void awaitLogged(String text) throws Exception {
-        Await.until(text, () -> Files.readString(server.process.logFile()).contains(text));
+        Await.logged(server.process, ADMIN_PORT + ": TLS handshake failed: no cipher suite suits both sides");
     }
 
     @AfterAll
@@ -188,10 +184,10 @@ class TlsClientTest {
         }
         String none = server.openssl("srvr");
         assertFalse(none.contains("Mode: "), none);
-        awaitLogged("TLS handshake failed: it presented no certificate");
+        Await.logged(server.process, "TLS handshake failed: it presented no certificate");
         String stranger = server.askAs(new TlsKeys(directory.resolve("strangers")).client("CN=alice,O=Example"));
         assertFalse(stranger.contains("Mode: "), stranger);
-        awaitLogged("issued by CN=Authority of strangers, was rejected");
+        Await.logged(server.process, "issued by CN=Authority of strangers, was rejected");
     }
 
     @Test

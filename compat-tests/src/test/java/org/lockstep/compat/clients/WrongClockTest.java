@@ -72,17 +72,17 @@ class WrongClockTest {
             servers.start();
             assertRightTimes(1, OBSERVER, 0, 2);
             assertRightBackupTimes();
-            awaitLog(1, "s behind the ensemble's time");
-            awaitLog(OBSERVER, "s ahead of the ensemble's time");
+            Await.logged(ensemble.server(1), "s behind the ensemble's time");
+            Await.logged(ensemble.server(OBSERVER), "s ahead of the ensemble's time");
             assertSkewIsReported(servers.server(1));
 
             setClock(1, 0);
-            awaitLog(1, "agrees with the ensemble's time again");
+            Await.logged(ensemble.server(1), "agrees with the ensemble's time again");
 
             int reaper = servers.leader(Await.LIMIT);
             int right = (reaper + 1) % VOTERS;
             setClock(reaper, HOUR_SECONDS);
-            awaitLog(reaper, "s ahead of the ensemble's time");
+            Await.logged(ensemble.server(reaper), "s ahead of the ensemble's time");
             assertRightTimes(reaper, right);
 
             // The remaining voters disagree, and one of them then forgets what was agreed.
@@ -137,12 +137,6 @@ class WrongClockTest {
         assertTrue(srvr.matches("(?s).*\nClock: 3[56]\\d\\d\\.\\d s behind the ensemble's time\n.*"), srvr);
         Map<String, String> mntr = FourLetterWord.monitor(slow.host(), slow.port(), timeoutMillis);
         assertEquals(-1000.0 * HOUR_SECONDS, Long.parseLong(mntr.get("zk_clock_skew_ms")), TOLERANCE_MILLIS);
-    }
-
-    private void awaitLog(int index, String text) throws Exception {
-        ServerProcess server = ensemble.server(index);
-        Await.until(
-                "server " + (index + 1) + " logs: " + text, () -> server.log().contains(text));
     }
 
     /** Creates two TTL znodes through each server. When the short-lived one is gone, the reaper has run. */

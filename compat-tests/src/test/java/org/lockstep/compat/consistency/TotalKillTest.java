@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.consistency.Operation.Status;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
@@ -70,11 +70,7 @@ class TotalKillTest {
                 for (int kill = 0; kill < KILLS; kill++) {
                     long acknowledged = run.history().count(Status.OK);
                     Thread.sleep(LOAD_MILLIS);
-                    long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-                    while (run.history().count(Status.OK) == acknowledged) {
-                        assertTrue(System.nanoTime() < deadlineNanos, "no load before the kill");
-                        Thread.sleep(20);
-                    }
+                    Await.until("load before the kill", PATIENCE, () -> run.history().count(Status.OK) != acknowledged);
                     ensemble.killAll();
                     Duration serving = restart(ensemble, run.history());
                     System.out.println(policy + ", kill " + kill + ": writes after " + serving.toMillis() + " ms");

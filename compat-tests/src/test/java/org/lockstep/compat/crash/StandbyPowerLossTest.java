@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.bench.client.BenchClient;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -34,7 +35,7 @@ class StandbyPowerLossTest {
         Path bootId = Files.writeString(directory.resolve("boot-id"), "-Dlockstep.bootId=before");
         try (EnsembleProcesses ensemble = new EnsembleProcesses(3, directory, options -> configure(options, bootId, hasShortCopy))) {
             ensemble.start();
-            awaitLog(ensemble.server(2), "is standby from view");
+            Await.logged(ensemble.server(2), "is standby from view");
             for (int i = 0; i < ZNODES; i += 100) {
                 String stem = "/n" + i + "-";
                 withClient(ensemble, 2, client -> {
@@ -72,14 +73,6 @@ class StandbyPowerLossTest {
             if (hasShortCopy) {
                 options.set("logKeptBytes", "1m").set("checkpointMillis", "100");
             }
-        }
-    }
-
-    private static void awaitLog(ServerProcess server, String text) throws Exception {
-        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
-        while (!server.log().contains(text)) {
-            assertTrue(System.nanoTime() < deadline, server::logTail);
-            Thread.sleep(50);
         }
     }
 

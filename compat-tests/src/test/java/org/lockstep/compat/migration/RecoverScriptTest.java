@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -59,14 +57,6 @@ class RecoverScriptTest {
         }
     }
 
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, "timed out waiting until " + what);
-            Thread.sleep(10);
-        }
-    }
-
     private void create(int size, Consumer<ServerOptions> build) throws IOException {
         ensemble = new EnsembleProcesses(size, temp, each -> {
                     each.patient().heapMegabytes(128).set("maxSessionTimeout", String.valueOf(SESSION_MILLIS));
@@ -77,7 +67,7 @@ class RecoverScriptTest {
     private ZooKeeper connect(ServerProcess server) throws Exception {
         ZooKeeper client = new ZooKeeper(server.connectString(), SESSION_MILLIS, event -> {});
         clients.add(client);
-        await("a session begins", () -> client.getState().isConnected());
+        TwoEnsembles.until("a session begins", () -> client.getState().isConnected());
         return client;
     }
 
@@ -106,7 +96,7 @@ class RecoverScriptTest {
         for (int i = 0; i < REQUESTS_IN_FLIGHT; i++) {
             clients.forEach(this::write);
         }
-        await("enough writes are acknowledged", () -> acknowledged.size() >= writes);
+        TwoEnsembles.until("enough writes are acknowledged", () -> acknowledged.size() >= writes);
         for (int i = ensemble.size() - 1; i >= 0; i--) {
             ensemble.server(i).kill();
         }
@@ -165,7 +155,7 @@ class RecoverScriptTest {
 
         for (int i = 0; i < clients.size(); i++) {
             ZooKeeper client = clients.get(i);
-            await(
+            TwoEnsembles.until(
                     "the client reconnects",
                     () -> client.getState().isConnected() || !client.getState().isAlive());
             assertEquals(

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,11 +14,13 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.lockstep.cli.Lockstep;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.JavaClients;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
 /** Three stock servers of ZooKeeper, and three of Lockstep that are to follow them and to have their client ports in the end. */
@@ -29,11 +30,7 @@ final class TwoEnsembles implements AutoCloseable {
     static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
     private static final String DATA = System.getProperty("live.data");
     private static final int CREATES_AT_ONCE = 500;
-    /** Many conditions run a tool. */
-    private static final int POLL_MILLIS = 80;
     private static final int MANY_NODES = 100_000;
-    /** Nothing takes so long on any machine where something still happens. */
-    private static final long LIMIT_NANOS = Duration.ofSeconds(180).toNanos();
 
     private final List<String> early = new ArrayList<>();
     private final Path password;
@@ -125,13 +122,7 @@ final class TwoEnsembles implements AutoCloseable {
     }
 
     static void until(String what, Callable<Boolean> condition) throws Exception {
-        long untilNanos = System.nanoTime() + LIMIT_NANOS;
-        while (!condition.call()) {
-            if (System.nanoTime() > untilNanos) {
-                throw new AssertionError("not in time: " + what);
-            }
-            Thread.sleep(POLL_MILLIS);
-        }
+        Await.until(what, ServerProcess.PATIENCE, condition);
     }
 
     static void requireWrites(String what, LiveClients clients) throws Exception {
