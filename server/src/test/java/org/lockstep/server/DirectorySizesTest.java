@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.log.DataDirectory;
-import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.serving.TestServer;
 
 class DirectorySizesTest {
     private static final long FOLDERS = 20;
@@ -36,11 +35,7 @@ class DirectorySizesTest {
     @Test
     @Timeout(600)
     void whoAsksDoesNotCountButHearsOfChangesLater() throws Exception {
-        Properties settings = new Properties();
-        settings.setProperty("dataDir", temp.toString());
-        settings.setProperty("clientPort", "0");
-        settings.setProperty("clientPortAddress", "127.0.0.1");
-        try (LockstepServer server = LockstepServer.start(ServerConfig.of(settings))) {
+        try (LockstepServer server = LockstepServer.start(TestServer.config(temp))) {
             boolean behind = false;
             for (int made = 1; made <= FOLDERS; made++) {
                 Files.createDirectory(temp.resolve("damaged-" + made));

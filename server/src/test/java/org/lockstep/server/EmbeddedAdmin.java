@@ -14,7 +14,7 @@ public final class EmbeddedAdmin implements Facts {
     private final EmbeddedEnsemble ensemble;
     private final int id;
 
-    private EmbeddedAdmin(EmbeddedEnsemble ensemble, int id) {
+    EmbeddedAdmin(EmbeddedEnsemble ensemble, int id) {
         this.ensemble = ensemble;
         this.id = id;
     }

@@ -11,19 +11,15 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.lockstep.server.admin.Facts;
-import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.ensemble.EmbeddedEnsemble;
 import org.lockstep.server.http.AdminServer;
 import org.lockstep.server.http.Json;
 import org.lockstep.wire.door.FreePorts;
 
 /** An embedded server with the Prometheus provider and the admin server, read as monitoring agents read it. */
-final class MonitoredServer implements Facts {
+final class MonitoredServer {
     /** Telegraf discards the whole response if one line does not begin like this. */
     private static final Pattern MNTR_LINE = Pattern.compile("zk_(\\w+)\\t([\\w.-].*)");
 
@@ -47,7 +43,7 @@ final class MonitoredServer implements Facts {
                         "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                 .with(id, "metricsProvider.httpHost", "127.0.0.1")
                 .with(id, "metricsProvider.httpPort", String.valueOf(metricsPort));
-        AdminServer.open(ensemble.config(id).admin(), this, "");
+        AdminServer.open(ensemble.config(id).admin(), new EmbeddedAdmin(ensemble, id), "");
     }
 
     String word(String word) {
@@ -118,21 +114,5 @@ final class MonitoredServer implements Facts {
         try (var in = http.getResponseCode() == 200 ? http.getInputStream() : http.getErrorStream()) {
             return in.readAllBytes();
         }
-    }
-
-    @Override
-    public <T> T ask(Function<ServerFacts, T> question) {
-        LockstepServer server = ensemble.server(id);
-        return server == null ? null : server.ask(question);
-    }
-
-    @Override
-    public long standsStillMillis() {
-        return 0;
-    }
-
-    @Override
-    public void onNote(BiConsumer<Integer, byte[]> listener) {
-        // only the web page uses notes
     }
 }

@@ -11,7 +11,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Properties;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.log.DirectoryReplacement;
-import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.serving.TestServer;
 import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
 
@@ -42,13 +41,8 @@ class ZooKeeperTakeoverTest {
     }
 
     private static LockstepServer start(Path dataDir) throws Exception {
-        Properties cfg = new Properties();
-        cfg.setProperty("dataDir", dataDir.toString());
         Path logDir = dataDir.resolveSibling(dataDir.getFileName() + "-log");
-        cfg.setProperty("dataLogDir", (Files.exists(logDir) ? logDir : dataDir).toString());
-        cfg.setProperty("clientPort", "0");
-        cfg.setProperty("clientPortAddress", "127.0.0.1");
-        return LockstepServer.start(ServerConfig.of(cfg));
+        return LockstepServer.start(TestServer.config(dataDir, "dataLogDir", (Files.exists(logDir) ? logDir : dataDir).toString()));
     }
 
     @Test

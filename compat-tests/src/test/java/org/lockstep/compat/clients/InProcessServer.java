@@ -9,7 +9,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Properties;
+import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * A Lockstep server in the tests' JVM. Its log file gets what a process would print: log lines, leaked buffers and
  * uncaught exceptions. Only one can run at a time, because the loggers are shared.
  */
-final class InProcessServer implements AutoCloseable {
+public final class InProcessServer implements AutoCloseable {
     private final Logger lockstep = (Logger) LoggerFactory.getLogger("org.lockstep");
     private final Logger leaks = (Logger) LoggerFactory.getLogger(ResourceLeakDetector.class);
     private final FileAppender<ILoggingEvent> log = new FileAppender<>();
@@ -38,6 +40,16 @@ final class InProcessServer implements AutoCloseable {
         }
         ByteBufAllocator.DEFAULT.directBuffer().release();
         leaks.addAppender(log);
+    }
+
+    /** For a test that starts {@link LockstepServer} itself: any free port on loopback, unless the settings name one. */
+    public static ServerConfig config(Path dataDir, Map<String, String> settings) throws ConfigException {
+        Properties zooCfg = new Properties();
+        zooCfg.setProperty("dataDir", dataDir.toString());
+        zooCfg.setProperty("clientPort", "0");
+        zooCfg.setProperty("clientPortAddress", ServerProcess.HOST);
+        zooCfg.putAll(settings);
+        return ServerConfig.of(zooCfg);
     }
 
     /** Ignores the system properties that other tests may have left, which would be settings too. */

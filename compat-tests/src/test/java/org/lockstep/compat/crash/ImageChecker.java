@@ -9,9 +9,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.server.LockstepServer;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteWriter;
@@ -54,8 +56,9 @@ final class ImageChecker {
      */
     List<String> check(Path dataDir, long cut, Loss.Kind kind, String bootId) {
         List<String> broken = new ArrayList<>();
-        try (EmbeddedServer server = EmbeddedServer.start(dataDir, policy, bootId);
-                RawClient client = RawClient.withSession(server.port(), SESSION_TIMEOUT_MILLIS)) {
+        System.setProperty("lockstep.bootId", bootId); // so only one check can run at a time
+        try (LockstepServer server = LockstepServer.start(InProcessServer.config(dataDir, Recording.config(policy)));
+                RawClient client = RawClient.withSession(server.clientPort(), SESSION_TIMEOUT_MILLIS)) {
             Map<String, NodeView> tree = NodeView.readTree(client);
             long last = History.lastZxid(tree);
             emptyImages += tree.isEmpty() ? 1 : 0;
@@ -66,7 +69,7 @@ final class ImageChecker {
             }
             ModelTree model = history.treeAt(last);
             broken.addAll(model.differences(tree));
-            checkSessions(server.port(), cut, kind, last, broken);
+            checkSessions(server.clientPort(), cut, kind, last, broken);
             checkNextWrite(client, model, cut, broken);
         } catch (Exception e) {
             broken.add("recovery failed: " + e);

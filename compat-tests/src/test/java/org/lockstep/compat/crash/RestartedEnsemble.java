@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -19,12 +18,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.StartException;
-import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.FreePorts;
@@ -138,21 +137,20 @@ final class RestartedEnsemble {
     }
 
     private LockstepServer start(int id) throws Exception {
-        Properties config = new Properties();
-        config.setProperty("dataDir", Files.createDirectories(dataDir(id)).toString());
+        Files.createDirectories(dataDir(id));
         Files.writeString(dataDir(id).resolve("myid"), id + "\n");
-        config.setProperty("clientPort", String.valueOf(ports[2 * id]));
-        config.setProperty("clientPortAddress", "127.0.0.1");
-        config.setProperty("tickTime", "500");
-        config.setProperty("initLimit", "10");
-        config.setProperty("syncLimit", "5");
-        config.setProperty("lagTimeout", "off");
-        config.setProperty("fsyncPolicy", policy.key());
+        Map<String, String> config = new HashMap<>();
+        config.put("clientPort", String.valueOf(ports[2 * id]));
+        config.put("tickTime", "500");
+        config.put("initLimit", "10");
+        config.put("syncLimit", "5");
+        config.put("lagTimeout", "off");
+        config.put("fsyncPolicy", policy.key());
         config.putAll(settings.getOrDefault(id, Map.of()));
         for (int peer = 1; peer <= size && size > 1; peer++) {
-            config.setProperty("server." + peer, "127.0.0.1:" + ports[2 * peer + 1] + ":1");
+            config.put("server." + peer, "127.0.0.1:" + ports[2 * peer + 1] + ":1");
         }
-        return LockstepServer.start(ServerConfig.of(config),
+        return LockstepServer.start(InProcessServer.config(dataDir(id), config),
                 (what, cause) -> failures.add("server " + id + " ended: " + what + ": " + cause));
     }
 

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -15,8 +14,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.server.LockstepServer;
-import org.lockstep.server.config.ServerConfig;
 
 /** ZooKeeper's sample {@code KeyAuthenticationProvider}, which Lockstep serves without any jar. */
 @Tag("slow")
@@ -30,16 +29,7 @@ class KeyProviderTest {
         try (EmbeddedZooKeeper apache = new EmbeddedZooKeeper(directory, SETTINGS)) {
             assertEquals(expected, observe(apache.startStandalone(false)));
         }
-        Properties config = new Properties();
-        config.putAll(SETTINGS);
-        config.putAll(Map.of(
-                "dataDir",
-                directory.resolve("lockstep").toString(),
-                "clientPort",
-                "0",
-                "clientPortAddress",
-                "127.0.0.1"));
-        try (LockstepServer server = LockstepServer.start(ServerConfig.of(config))) {
+        try (LockstepServer server = LockstepServer.start(InProcessServer.config(directory.resolve("lockstep"), SETTINGS))) {
             assertEquals(expected, observe(server.clientPort()));
         }
     }

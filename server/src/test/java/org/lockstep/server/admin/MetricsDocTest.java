@@ -10,13 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.LockstepServer;
-import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.serving.TestServer;
 
 /** docs/metrics.md has the catalogue's tables; run with {@code -Dmetrics.doc=write} to have them written. */
 class MetricsDocTest {
@@ -79,9 +78,7 @@ class MetricsDocTest {
 
     @Test
     void everyMeterOfAServerIsInTheCatalogue(@TempDir Path directory) throws Exception {
-        Properties settings = new Properties();
-        settings.putAll(Map.of("dataDir", directory.toString(), "clientPort", "0", "clientPortAddress", "127.0.0.1"));
-        try (LockstepServer server = LockstepServer.start(ServerConfig.of(settings))) {
+        try (LockstepServer server = LockstepServer.start(TestServer.config(directory))) {
             Set<String> known = Figures.all().stream().map(Figure::metric).collect(Collectors.toSet());
             List<String> strange = server.metrics().getNames().stream().filter(name -> !known.contains(name)).toList();
             assertEquals(List.of(), strange, "add them to Figures");

@@ -14,8 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Properties;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -29,6 +27,7 @@ import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ConfigFiles;
 import org.lockstep.server.config.MembersFile;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.serving.TestServer;
 import org.lockstep.wire.door.FreePorts;
 import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
@@ -148,10 +147,7 @@ class DoctorTest {
     }
 
     private LockstepServer start(String dataDir) throws Exception {
-        Properties settings = new Properties();
-        settings.putAll(Map.of("dataDir", directory.resolve(dataDir).toString(), "clientPort", Integer.toString(port),
-                "clientPortAddress", "127.0.0.1"));
-        return LockstepServer.start(ServerConfig.of(settings));
+        return LockstepServer.start(TestServer.config(directory.resolve(dataDir), "clientPort", Integer.toString(port)));
     }
 
     @Test

@@ -205,11 +205,7 @@ class DivergedServerTest {
     }
 
     private static void assertStopsWithDamage(EmbeddedEnsemble standalone, String reason) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (standalone.failures.isEmpty()) {
-            assertTrue(System.nanoTime() < deadline, "the server did not stop");
-            Thread.sleep(10);
-        }
+        standalone.await("the server stops", () -> !standalone.failures.isEmpty());
         assertTrue(standalone.failures.get(0).contains(reason), standalone.failures.toString());
         standalone.stop(1);
         String refusal =
