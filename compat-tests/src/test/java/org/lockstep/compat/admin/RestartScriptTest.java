@@ -141,10 +141,14 @@ class RestartScriptTest {
             Await.until("a new process", PATIENCE, () -> isReached(pause));
             servers.get(2).run(0, "stop");
             Path answer = server.home.resolve("data/restart.answer");
-            Await.until("the turn is taken back", PATIENCE, () -> Files.readString(answer).contains(" waiting "));
+            Await.until(
+                    "the turn is taken back",
+                    PATIENCE,
+                    () -> Files.readString(answer).contains(" waiting "));
             Files.delete(pause);
             Await.until(
-                    "the script gives a reason", PATIENCE,
+                    "the script gives a reason",
+                    PATIENCE,
                     () -> restart.said().contains("POSTPONED") && restart.said().contains("Waiting: Writes would stop")
                             || !restart.process().isAlive());
             assertEquals(pid, server.pid(), restart::said);
@@ -220,7 +224,10 @@ class RestartScriptTest {
 
         // The script is killed. The new process takes over all the same, and the next command finds it.
         try (Running killed = server.launch("restart", "--keep-clients")) {
-            Await.until("a new process", PATIENCE, () -> !killed.process().isAlive() || nextPid.toFile().length() > 0);
+            Await.until(
+                    "a new process",
+                    PATIENCE,
+                    () -> !killed.process().isAlive() || nextPid.toFile().length() > 0);
         }
         Await.until("the new process takes over", PATIENCE, () -> !isRunning(pid) && server.serves());
         server.run(1, "start");

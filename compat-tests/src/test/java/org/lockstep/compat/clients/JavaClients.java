@@ -20,7 +20,8 @@ public final class JavaClients {
     }
 
     /** @param servers for the message if no connection comes */
-    public static <T extends ZooKeeper> T connect(String servers, Factory<T> factory) throws IOException, InterruptedException {
+    public static <T extends ZooKeeper> T connect(String servers, Factory<T> factory)
+            throws IOException, InterruptedException {
         CountDownLatch connected = new CountDownLatch(1);
         T client = factory.create(event -> {
             if (event.getState() == KeeperState.SyncConnected) {

@@ -117,7 +117,10 @@ class KeeperBackupTest {
     }
 
     private void removeRecursive(RawClient client, String path) throws IOException {
-        write(client, OpCode.REMOVE_RECURSIVE, new JuteWriter().writeString(path).writeInt(1000));
+        write(
+                client,
+                OpCode.REMOVE_RECURSIVE,
+                new JuteWriter().writeString(path).writeInt(1000));
     }
 
     private void write(RawClient client, int opcode, JuteWriter body) throws IOException {

@@ -64,7 +64,8 @@ class MemoryBudgetTest {
 
     @Test
     void largeWritesAndReadsWaitForMemory(@TempDir Path directory) throws Exception {
-        servers = EnsembleProcesses.standaloneOrEnsemble(Kind.LOCKSTEP, SERVERS, directory, MemoryBudgetTest::configure);
+        servers =
+                EnsembleProcesses.standaloneOrEnsemble(Kind.LOCKSTEP, SERVERS, directory, MemoryBudgetTest::configure);
         servers.start();
         FrameSocket bystander = connect(0);
         create(bystander, "/bystander");

@@ -82,7 +82,10 @@ class OpenFilesTest {
                 .set("metricsProvider.httpPort", Integer.toString(metrics)));
         servers.add(server);
         server.start();
-        Await.until("the HTTP ports are open", ServerProcess.PATIENCE, () -> server.log().contains("metricsProvider.httpPort: listening"));
+        Await.until(
+                "the HTTP ports are open",
+                ServerProcess.PATIENCE,
+                () -> server.log().contains("metricsProvider.httpPort: listening"));
         startWriter(server);
 
         int refused = CONNECTIONS - openSessions(server);
@@ -96,11 +99,13 @@ class OpenFilesTest {
         }
 
         Await.until(
-                "a plain probe is answered", ServerProcess.PATIENCE,
+                "a plain probe is answered",
+                ServerProcess.PATIENCE,
                 () -> ask(new Socket(HOST, server.port()), "ruok").equals("imok"));
         SSLContext tls = trusting(keys);
         Await.until(
-                "a TLS probe is answered", ServerProcess.PATIENCE,
+                "a TLS probe is answered",
+                ServerProcess.PATIENCE,
                 () -> ask(tls.getSocketFactory().createSocket(HOST, secure), "ruok")
                         .equals("imok"));
         assertTrue(get(metrics, "/metrics").contains("\nlockstep_serving 1"));
@@ -117,9 +122,8 @@ class OpenFilesTest {
     @Test
     @Tag("slow")
     void aServerRejoinsPeersThatAreAtTheirLimit() throws Exception {
-        EnsembleProcesses ensemble = new EnsembleProcesses(3,
-                directory,
-                each -> limited(each).patient().set("logKeptBytes", "64k"));
+        EnsembleProcesses ensemble = new EnsembleProcesses(
+                3, directory, each -> limited(each).patient().set("logKeptBytes", "64k"));
         servers.add(ensemble);
         ensemble.start();
         ServerProcess first = ensemble.server(0);
@@ -139,7 +143,8 @@ class OpenFilesTest {
             return restarted.start().log().contains("Copying the state of server");
         });
         Await.until(
-                "all servers are in the view", ServerProcess.PATIENCE,
+                "all servers are in the view",
+                ServerProcess.PATIENCE,
                 () -> "3"
                         .equals(FourLetterWord.monitor(HOST, first.port(), PATIENCE_MILLIS)
                                 .get("zk_lockstep_view_members")));

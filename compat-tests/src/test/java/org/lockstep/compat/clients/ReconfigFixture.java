@@ -58,13 +58,28 @@ abstract class ReconfigFixture {
         Path place = directory.resolve(home + "-" + id);
         Path data = Files.createDirectories(place.resolve("data"));
         Files.writeString(data.resolve("myid"), id + "\n");
-        List<String> config = new ArrayList<>(List.of("tickTime=500", "maxSessionTimeout=30000", "initLimit=20", "syncLimit=6",
-                "lagTimeout=off", failureSetting, "heartbeatMillis=125", "dataDir=" + data,
-                "admin.enableServer=false", "4lw.commands.whitelist=*", "standaloneEnabled=false", "reconfigEnabled=true", "skipACL=yes"));
+        List<String> config = new ArrayList<>(List.of(
+                "tickTime=500",
+                "maxSessionTimeout=30000",
+                "initLimit=20",
+                "syncLimit=6",
+                "lagTimeout=off",
+                failureSetting,
+                "heartbeatMillis=125",
+                "dataDir=" + data,
+                "admin.enableServer=false",
+                "4lw.commands.whitelist=*",
+                "standaloneEnabled=false",
+                "reconfigEnabled=true",
+                "skipACL=yes"));
         config.addAll(settings);
         IntStream.of(listed).mapToObj(this::line).forEach(config::add);
-        ServerOptions options = new ServerOptions(place).zooCfg(Files.write(place.resolve("zoo.cfg"), config)).port(ports.get(id))
-                .heapMegabytes(128).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
+        ServerOptions options = new ServerOptions(place)
+                .zooCfg(Files.write(place.resolve("zoo.cfg"), config))
+                .port(ports.get(id))
+                .heapMegabytes(128)
+                .jvmFlag("-XX:+UseSerialGC")
+                .jvmFlag("-XX:TieredStopAtLevel=1");
         ServerProcess server = program.apply(options);
         servers.put(id, server);
         server.launch();

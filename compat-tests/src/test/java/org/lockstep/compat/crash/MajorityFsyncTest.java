@@ -35,8 +35,7 @@ class MajorityFsyncTest {
     @Test
     void oneHangingDiskOfThreeDelaysNoWriteAndTwoDo() throws Exception {
         List<ServerOptions> options = new ArrayList<>();
-        try (EnsembleProcesses ensemble =
-                new EnsembleProcesses(SERVERS, directory, options::add)) {
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(SERVERS, directory, options::add)) {
             for (int i = 0; i < SERVERS; i++) {
                 NativeShim.Options shim = new NativeShim.Options(
                         Files.createDirectories(ensemble.server(i).dataDir()));

@@ -33,7 +33,8 @@ class StandbyPowerLossTest {
     @ValueSource(booleans = {false, true})
     void writesThatTheStandbyAcknowledgedSurvive(boolean hasShortCopy) throws Exception {
         Path bootId = Files.writeString(directory.resolve("boot-id"), "-Dlockstep.bootId=before");
-        try (EnsembleProcesses ensemble = new EnsembleProcesses(3, directory, options -> configure(options, bootId, hasShortCopy))) {
+        try (EnsembleProcesses ensemble =
+                new EnsembleProcesses(3, directory, options -> configure(options, bootId, hasShortCopy))) {
             ensemble.start();
             Await.logged(ensemble.server(2), "is standby from view");
             for (int i = 0; i < ZNODES; i += 100) {

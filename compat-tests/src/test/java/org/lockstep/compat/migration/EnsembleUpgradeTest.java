@@ -54,7 +54,8 @@ class EnsembleUpgradeTest {
 
     private void start(Release release) throws Exception {
         old = release;
-        ensemble = new EnsembleProcesses(SERVERS,
+        ensemble = new EnsembleProcesses(
+                SERVERS,
                 directory,
                 each -> options.add(old.install(each)
                         .patient()

@@ -59,9 +59,9 @@ class RecoverScriptTest {
 
     private void create(int size, Consumer<ServerOptions> build) throws IOException {
         ensemble = new EnsembleProcesses(size, temp, each -> {
-                    each.patient().heapMegabytes(128).set("maxSessionTimeout", String.valueOf(SESSION_MILLIS));
-                    build.accept(each.set("checkpointMillis", "600000"));
-                });
+            each.patient().heapMegabytes(128).set("maxSessionTimeout", String.valueOf(SESSION_MILLIS));
+            build.accept(each.set("checkpointMillis", "600000"));
+        });
     }
 
     private ZooKeeper connect(ServerProcess server) throws Exception {

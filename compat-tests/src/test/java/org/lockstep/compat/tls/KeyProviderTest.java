@@ -29,7 +29,8 @@ class KeyProviderTest {
         try (EmbeddedZooKeeper apache = new EmbeddedZooKeeper(directory, SETTINGS)) {
             assertEquals(expected, observe(apache.startStandalone(false)));
         }
-        try (LockstepServer server = LockstepServer.start(InProcessServer.config(directory.resolve("lockstep"), SETTINGS))) {
+        try (LockstepServer server =
+                LockstepServer.start(InProcessServer.config(directory.resolve("lockstep"), SETTINGS))) {
             assertEquals(expected, observe(server.clientPort()));
         }
     }
