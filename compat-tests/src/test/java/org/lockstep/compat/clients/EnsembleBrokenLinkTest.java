@@ -10,10 +10,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,9 +33,9 @@ import org.lockstep.compat.servers.ServerOptions;
  * One link between two of three servers is broken, and the third hears them both: clients at each of the three go on writing, no
  * session is lost, and the view does not change again and again.
  *
- * <p>{@code -Dlink.seconds=N} (6) sets how long the link is bad. Writes must succeed at every server while it is. A run of 60 s
- * or more needs an idle machine, and requires a write in 95% of all 100 ms intervals at two servers, and in 85% at the one that
- * leaves the view. The figures are printed.
+ * <p>{@code -Dlink.seconds=N} (6) sets how long the link is bad. While it is, the clients of all servers must come to
+ * write at a similar pace. A run of 60 s or more needs an idle machine, and instead requires a write
+ * in 95% of all 100 ms intervals at two servers, and in 85% at the one that leaves the view. The figures are printed.
  * {@code -Dcompat.server=apache} measures Apache ZooKeeper, of which nothing is required.
  */
 @Tag("slow")
@@ -42,6 +45,7 @@ class EnsembleBrokenLinkTest {
     private static final boolean IS_LONG_RUN = SECONDS >= 60;
     private static final double SHARE_MIN = 0.95;
     private static final double SHARE_MIN_PUT_OUT = 0.85;
+    private static final int WINDOW_WRITES = 20;
     private static final int VIEWS_MAX = 8;
     private static final int FLAP_SECONDS = 2;
     private static final int WORD_TIMEOUT_MILLIS = 5000;
@@ -81,8 +85,10 @@ class EnsembleBrokenLinkTest {
             report(trouble, views);
             if (KIND == Kind.LOCKSTEP) {
                 assertTrue(views <= VIEWS_MAX, views + " views");
-                assertTrue(!IS_LONG_RUN || shares.get(0) >= SHARE_MIN_PUT_OUT && shares.get(1) >= SHARE_MIN,
-                        "writes succeed in too few intervals: " + shares);
+                if (IS_LONG_RUN) {
+                    assertTrue(shares.get(0) >= SHARE_MIN_PUT_OUT && shares.get(1) >= SHARE_MIN,
+                            "writes succeed in too few intervals: " + shares);
+                }
                 check(ensemble);
             }
         } finally {
@@ -102,7 +108,7 @@ class EnsembleBrokenLinkTest {
             }
             TimeUnit.SECONDS.sleep(trouble == Trouble.FLAPPING ? FLAP_SECONDS : SECONDS);
             if (KIND == Kind.LOCKSTEP && !IS_LONG_RUN) {
-                awaitWritesEverywhere(); // in a short run, one stall of the machine would spoil the shares
+                Await.until("a similar pace at all servers while the link is cut", this::allKeepPace);
             }
             ensemble.healLink(0, 1);
             if (trouble != Trouble.ONE_WAY) {
@@ -114,11 +120,14 @@ class EnsembleBrokenLinkTest {
         }
     }
 
-    private void awaitWritesEverywhere() throws Exception {
-        for (PinnedWriter writer : writers) {
-            long enough = writer.count() + 5;
-            Await.until("writes at " + writer.path() + " while the link is cut", () -> writer.count() >= enough);
-        }
+    /** Whether each client writes at least half as often as the fastest. Unlike the shares, this holds on a machine that stalls. */
+    private boolean allKeepPace() throws Exception {
+        long[] before = writers.stream().mapToLong(PinnedWriter::count).toArray();
+        Supplier<LongSummaryStatistics> written = () -> IntStream.range(0, before.length)
+                .mapToLong(i -> writers.get(i).count() - before[i]).summaryStatistics();
+        Await.until("writes while the link is cut", () -> written.get().getMax() >= WINDOW_WRITES);
+        LongSummaryStatistics counts = written.get();
+        return 2 * counts.getMin() >= counts.getMax();
     }
 
     private void report(Trouble trouble, long views) {
