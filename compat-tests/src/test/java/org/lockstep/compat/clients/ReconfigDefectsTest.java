@@ -1,5 +1,6 @@
 package org.lockstep.compat.clients;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,11 +11,14 @@ import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -61,9 +65,13 @@ class ReconfigDefectsTest extends ReconfigFixture {
     }
 
     private void awaitUp(int id) throws Exception {
-        Await.until("process of server " + id, () -> {
+        awaitAnswer(id, "ruok", "imok");
+    }
+
+    private void awaitAnswer(int id, String word, String regex) throws Exception {
+        Await.until(servers.get(id), () -> {
             try {
-                return FourLetterWord.ask("127.0.0.1", ports.get(id), "ruok", 2000).contains("imok");
+                return Pattern.compile(regex).matcher(FourLetterWord.ask("127.0.0.1", ports.get(id), word, 2000)).find();
             } catch (java.io.IOException notYet) {
                 return false;
             }
@@ -139,9 +147,11 @@ class ReconfigDefectsTest extends ReconfigFixture {
         zk.reconfigure(observer(1), null, null, -1, null);
         servers.get(1).awaitServing(PATIENCE);
         zk.create("/more", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        Thread.sleep(2500); // until its state is on its disk
+        awaitAnswer(1, "srvr", "Mode: observer");
+        Checkpoints.awaitCurrent(servers.get(1), PATIENCE);
         zk.reconfigure(line(1), null, null, -1, null);
-        Thread.sleep(2500);
+        awaitAnswer(1, "srvr", "View: \\d+ \\(members ([23],)*1(,[23])*; rank");
+        Checkpoints.awaitCurrent(servers.get(1), PATIENCE);
         assertTrue(servers.get(1).isAlive(), servers.get(1)::logTail);
         servers.get(1).awaitServing(PATIENCE);
     }
@@ -217,7 +227,8 @@ class ReconfigDefectsTest extends ReconfigFixture {
                 (rc, path, context, data, stat) -> { }, null);
         ZooKeeperAdmin zk = connect(2);
         awaitPending(zk);
-        Thread.sleep(2500); // until it is on the disks
+        Concurrently.run(servers.values().stream() // all at once, before the change is taken back
+                .map(server -> Concurrently.task(() -> Checkpoints.awaitCurrent(server, PATIENCE))).toList());
         servers.values().forEach(ServerProcess::kill);
         for (int id = 1; id <= 3; id++) {
             start(id, 1, 2, 3);
@@ -327,8 +338,7 @@ class ReconfigDefectsTest extends ReconfigFixture {
 
         servers.get(1).kill();
         servers.get(2).kill();
-        Await.until("server 4 in a view of the new voters", () -> FourLetterWord.ask("127.0.0.1", ports.get(4), "srvr", 30_000)
-                .matches("(?s).*View: \\d+ \\(members ([35],)*4(,[35])*;.*"));
+        awaitAnswer(4, "srvr", "View: \\d+ \\(members ([35],)*4(,[35])*;");
         servers.get(4).awaitServing(PATIENCE);
         connect(4).create("/goes-on", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }
@@ -350,7 +360,8 @@ class ReconfigDefectsTest extends ReconfigFixture {
         }, null);
         zk.reconfigure((String) null, "2,3", null, -1, (rc, path, context, data, stat) -> { }, null);
         stop.waitFor();
-        Thread.sleep(2500); // until its state is on its disk
+        Path state = servers.get(1).dataDir().resolve("lockstep-3/state.mdb"); // without a majority, it answers nobody
+        Await.until(servers.get(1), () -> Files.readString(state, ISO_8859_1).contains(line(1) + "\nversion="));
         servers.get(1).kill();
         servers.get(2).thaw();
         servers.get(3).thaw();

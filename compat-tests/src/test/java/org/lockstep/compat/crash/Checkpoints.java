@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerProcess;
@@ -15,15 +17,22 @@ public final class Checkpoints {
     private Checkpoints() {}
 
     /** Returns when the state on the medium has all that was applied before this call. */
-    public static void awaitCurrent(ServerProcess server, Duration patience) throws IOException, InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
+    public static void awaitCurrent(ServerProcess server, Duration patience) throws Exception {
         for (int round = 0; round < 2; round++) { // the first may have been under way
-            long before = countOf(server);
-            RawClient.withSession(server.port(), TIMEOUT_MILLIS).close(); // a new session gives it something to write
-            while (countOf(server) == before) {
-                assertTrue(System.nanoTime() < end, () -> "no checkpoint comes: " + server.logTail());
-                Thread.sleep(50);
-            }
+            AtomicLong before = new AtomicLong(-1);
+            Await.until("a checkpoint of " + server.logFile(), patience, () -> {
+                try {
+                    long count = countOf(server);
+                    if (before.get() < 0) {
+                        RawClient.withSession(server.port(), TIMEOUT_MILLIS).close(); // a new session gives it something to write
+                        before.set(count);
+                    }
+                    return count != before.get();
+                } catch (IOException notServing) {
+                    assertTrue(server.isAlive(), server::logTail);
+                    return false;
+                }
+            });
         }
     }
 
@@ -31,6 +40,6 @@ public final class Checkpoints {
     private static long countOf(ServerProcess server) throws IOException {
         return FourLetterWord.ask(server.host(), server.port(), "mntr", TIMEOUT_MILLIS).lines()
                 .filter(line -> line.startsWith("zk_cnt_state_checkpoint_us\t")).mapToLong(line -> Long.parseLong(line.split("\t")[1]))
-                .findFirst().orElseThrow();
+                .findFirst().orElseThrow(() -> new IOException("the server does not serve"));
     }
 }

@@ -26,6 +26,7 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class FlushFailureTest {
     private static final int CLIENTS = 4;
+    private static final int REPLIES_BEFORE_FAULT = 200;
     private static final int NO_END = 1_000_000;
 
     @TempDir Path scratch;
@@ -96,7 +97,7 @@ class FlushFailureTest {
                 throw new IllegalStateException(e);
             }
         });
-        Thread.sleep(300);
+        workload.awaitReplies(REPLIES_BEFORE_FAULT);
         Files.createFile(arm);
         assertNotEquals(0, server.awaitExit(PATIENCE), server::logTail);
         assertEquals(CLIENTS, load.get());

@@ -1,8 +1,6 @@
 package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,7 +71,7 @@ class KillNineTest {
             for (int round = 0; round < ROUNDS; round++) {
                 long roundBegin = System.nanoTime();
                 CompletableFuture<Integer> load = CompletableFuture.supplyAsync(() -> runLoad(workload));
-                awaitReplies(workload, REPLIES_MIN);
+                workload.awaitReplies(REPLIES_MIN);
                 Thread.sleep(100 + random.nextInt(400));
                 server.kill();
                 assertEquals(CLIENTS, load.get(), "every client saw the server die");
@@ -88,15 +86,6 @@ class KillNineTest {
                 System.out.println(policy.key() + " round " + round + ": " + workload.writes().size() + " writes, restart "
                         + lastRestart.toMillis() + " ms");
             }
-        }
-    }
-
-    /** A machine may be so slow that a fixed time would see no reply at all. */
-    private static void awaitReplies(Workload workload, int more) throws InterruptedException {
-        int enough = workload.replies() + more;
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (workload.replies() < enough && System.nanoTime() < deadline) {
-            Thread.sleep(5);
         }
     }
 

@@ -7,6 +7,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.servers.ServerProcess;
 
 /** Several {@link WorkloadClient}s that write at the same time. */
 final class Workload {
@@ -79,6 +81,12 @@ final class Workload {
     /** How many replies have come to all clients; may be asked while they run. */
     int replies() {
         return clients.stream().mapToInt(WorkloadClient::replies).sum();
+    }
+
+    /** Waits for {@code more} replies to the running clients. On a slow machine, a fixed time may see none. */
+    void awaitReplies(int more) throws Exception {
+        int enough = replies() + more;
+        Await.until(more + " more replies", ServerProcess.PATIENCE, () -> replies() >= enough);
     }
 
     /** Every request of every client. */
