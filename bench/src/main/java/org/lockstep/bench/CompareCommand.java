@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.availability.Trial;
 import org.lockstep.bench.clickhouse.KeeperComparison;
 import org.lockstep.bench.greedy.Greed;
+import org.lockstep.bench.machine.Machine;
 import org.lockstep.bench.report.ColumnTopic;
 import org.lockstep.bench.report.Report;
 import org.lockstep.bench.report.ReportFiles;
@@ -251,9 +252,11 @@ final class CompareCommand implements BenchCommand {
     @Override
     public int run(PrintStream out, PrintStream err) throws UsageException, IOException {
         ComparisonOptions options = options();
-        boolean complete = report == null
-                ? new Comparison(options, out, err).run()
-                : new Report(options, ReportFiles.open(report), out, err).run();
+        ReportFiles files = report == null ? null : ReportFiles.open(report);
+        Machine machine = Machine.inspect(options.directory());
+        boolean complete = files == null
+                ? new Comparison(options, machine, out, err).run()
+                : new Report(options, machine, files, out, err).run();
         return complete ? ZkBench.EXIT_OK : ZkBench.EXIT_FAILED;
     }
 

@@ -2,33 +2,33 @@ package org.lockstep.bench;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.lockstep.bench.availability.AvailabilityRunner;
+import org.lockstep.bench.availability.Availability;
 import org.lockstep.bench.clickhouse.KeeperComparison;
 import org.lockstep.bench.greedy.Greedy;
+import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.machine.Machine;
-import org.lockstep.bench.report.ColumnRunner;
 import org.lockstep.bench.report.ColumnTopic;
+import org.lockstep.bench.report.Report;
 import org.lockstep.bench.report.ReportTopic;
 import org.lockstep.bench.results.Score;
+import org.lockstep.bench.results.Tables;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.scenarios.Rejoin;
-import org.lockstep.bench.scenarios.ScenarioRunner;
+import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.sizes.AtRest;
 import org.lockstep.bench.sizes.Growth;
 import org.lockstep.bench.sizes.IoThreadCost;
-import org.lockstep.bench.sizes.SizeRunner;
-import org.lockstep.bench.support.Directories;
+import org.lockstep.bench.sizes.Sizes;
 import org.lockstep.bench.throughput.BarrierCost;
 import org.lockstep.bench.throughput.Contest;
-import org.lockstep.bench.throughput.LoadRunner;
 import org.lockstep.bench.throughput.Storm;
+import org.lockstep.bench.throughput.Throughput;
 
 /**
  * Runs two servers, or two ensembles, through the same contests on the same machine and disk, in turn: A B A B ..., one loaded at
@@ -44,14 +44,15 @@ final class Comparison {
     private static final Target NO_HIGHER_COST = Target.ratioAtMost(1 / 0.9);
 
     private final ComparisonOptions options;
+    private final Machine machine;
     private final PrintStream out;
     private final PrintStream progress;
-    private final List<Score> rows = new ArrayList<>();
     /** The rows that are judged against another build even if they are no throughput. */
     private final List<Score> mustNotRegress = new ArrayList<>();
 
-    Comparison(ComparisonOptions options, PrintStream out, PrintStream progress) {
+    Comparison(ComparisonOptions options, Machine machine, PrintStream out, PrintStream progress) {
         this.options = options;
+        this.machine = machine;
         this.out = out;
         this.progress = progress;
     }
@@ -62,78 +63,71 @@ final class Comparison {
      * @throws IOException when a server does not start, fails, or answers a request with an error
      */
     boolean run() throws IOException {
-        Machine machine = Machine.inspect(options.directory());
-        if (options.only().contains(KeeperComparison.NAME)) {
-            new KeeperComparison(options, progress).run(machine, out);
-            return true;
+        try (Runner runner = Runner.open(options, progress)) {
+            if (runner.isSelected(KeeperComparison.NAME)) {
+                new KeeperComparison(runner).run(machine, out);
+            } else if (!ColumnTopic.words().containsAll(options.only())) {
+                try {
+                    runAll(runner);
+                } finally {
+                    print(runner.board().rows());
+                }
+            }
         }
-        if (!ColumnTopic.words().containsAll(options.only())) {
-            runPair(machine);
-        }
-        return new ColumnRunner(options, machine, null, out, progress).run().isEmpty();
+        return new Report(options, machine, null, out, progress).runColumnTopics().isEmpty();
     }
 
-    private void runPair(Machine machine) throws IOException {
-        Path directory = Files.createTempDirectory(options.directory(), "zkBench");
-        try {
-            runAll(directory);
-            print(machine);
-        } catch (IOException e) {
-            print(machine); // what was measured before is not lost
-            throw e;
-        } finally {
-            Directories.delete(directory);
-        }
-    }
-
-    private void runAll(Path directory) throws IOException {
-        if (options.only().contains(ReportTopic.ONE_SERVER.word())) {
-            new LoadRunner(options, directory, progress).runOneServer(rows);
-            Directories.clear(directory);
-            mustNotRegress.addAll(rows);
+    private void runAll(Runner runner) throws IOException {
+        if (runner.isSelected(ReportTopic.ONE_SERVER.word())) {
+            Throughput.runOneServer(runner);
+            mustNotRegress.addAll(runner.board().rows());
         }
         for (Contest contest : Contest.of(options.servers())) {
-            if (options.only().contains(contest.word()) && options.policies().contains(contest.policy())) {
-                new LoadRunner(options, directory, progress).runIsolated(contest, rows);
+            if (runner.isSelected(contest.word()) && options.policies().contains(contest.policy())) {
+                Throughput.runIsolated(runner, contest);
             }
         }
-        if (options.only().contains(BarrierCost.NAME)) {
-            rows.addAll(new BarrierCost(options, directory, progress).run());
+        if (runner.isSelected(BarrierCost.NAME)) {
+            BarrierCost.run(runner);
         }
-        if (options.policies().contains("durable")) {
-            new ScenarioRunner(options, directory, progress).run(rows);
-            new AvailabilityRunner(options, directory, progress).run(rows);
-            int firstSize = rows.size();
-            new SizeRunner(options, directory, progress).run(rows);
-            if (options.only().contains(Growth.NAME)) {
-                new Growth(options, directory, progress).run(rows);
+        boolean durable = options.policies().contains("durable");
+        if (durable) {
+            Scenarios.run(runner);
+            Availability.run(runner);
+            runSizes(runner);
+        }
+        if (runner.isSelected(Contest.SATURATED)) {
+            Throughput.runShared(runner, Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_SET_DURABLE);
+        }
+        if (durable) {
+            boolean heap = runner.isSelected(Contest.HEAP);
+            boolean restart = runner.isSelected(Contest.RESTART);
+            if (heap || restart) {
+                new AtRest(runner, heap, restart).run();
             }
-            mustNotRegress.addAll(rows.subList(firstSize, rows.size()));
-            if (options.only().contains(IoThreadCost.NAME)) {
-                rows.addAll(IoThreadCost.run(options, directory));
+            if (runner.isSelected(Contest.STORM)) {
+                new Storm(runner, Storm.CLIENTS).run();
             }
-        }
-        if (options.only().contains(Contest.SATURATED)) {
-            new LoadRunner(options, directory, progress).runShared(List.of(Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_SET_DURABLE), rows);
-        }
-        boolean heap = options.only().contains(Contest.HEAP);
-        boolean restart = options.only().contains(Contest.RESTART);
-        if ((heap || restart) && options.policies().contains("durable")) {
-            rows.addAll(new AtRest(options, directory, progress).run(heap, restart));
-        }
-        if (options.policies().contains("durable")) {
-            if (options.only().contains(Contest.STORM)) {
-                rows.addAll(new Storm(options, directory, progress, Storm.CLIENTS).run());
-                Directories.clear(directory);
-            }
-            new Greedy(options, directory, progress).run(rows);
-            if (options.only().contains(Contest.REJOIN)) {
-                rows.addAll(new Rejoin(options, directory, progress).run());
+            new Greedy(runner).run();
+            if (runner.isSelected(Contest.REJOIN)) {
+                new Rejoin(runner).run();
             }
         }
     }
 
-    private void print(Machine machine) {
+    private void runSizes(Runner runner) throws IOException {
+        int earlierRows = runner.board().rows().size();
+        Sizes.run(runner);
+        if (runner.isSelected(Growth.NAME)) {
+            new Growth(runner).run();
+        }
+        runner.board().rows().stream().skip(earlierRows).forEach(mustNotRegress::add);
+        if (runner.isSelected(IoThreadCost.NAME)) {
+            IoThreadCost.run(runner);
+        }
+    }
+
+    private void print(List<Score> rows) {
         if (options.baseline() != Side.APACHE && !options.only().contains(BarrierCost.NAME)) {
             rows.forEach(Score::forgetRatio);
         }
@@ -149,12 +143,11 @@ final class Comparison {
         out.printf(Locale.ROOT, "Servers per side: %d, each with %d MB of heap on JDK %s. Machine: %s.%n", options.servers(),
                 options.heapMegabytes(), Runtime.version(), machine.describe());
         out.printf(Locale.ROOT, "Values of %d bytes on %d znodes. Median (range) of %d rounds of %.1f s after %.1f s of warm-up.%n",
-                LoadRunner.VALUE_BYTES, LoadRunner.KEYS, options.rounds(), options.seconds(), options.warmupSeconds());
+                BenchOptions.VALUE_BYTES, BenchOptions.KEYS, options.rounds(), options.seconds(), options.warmupSeconds());
         machine.warnings().forEach(out::println);
         out.println();
-        out.printf("| | %s | %s | ratio | target | |%n|---|---|---|---|---|---|%n",
-                options.scenarios().candidateOnly() ? "-" : options.baseline().title(), options.candidate().title());
-        rows.forEach(row -> out.println(row.markdown()));
+        String baseline = options.scenarios().candidateOnly() ? "-" : options.baseline().title();
+        out.println(Tables.withTargets(baseline, options.candidate().title(), rows));
         long missed = rows.stream().filter(row -> !row.isMet()).count();
         out.printf("%n%s%n", missed == 0 ? "All targets met." : missed + " target(s) missed.");
     }

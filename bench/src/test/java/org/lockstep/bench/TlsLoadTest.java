@@ -1,7 +1,6 @@
 package org.lockstep.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
@@ -66,7 +65,7 @@ class TlsLoadTest {
     void aCrowdComesAndGoes() throws IOException {
         long before = sessions();
         try (Crowd crowd = new Crowd(ports.addresses(), CLIENTS)) {
-            assertTrue(crowd.arrive() > 0);
+            crowd.arrive();
             assertEquals(before + CLIENTS, sessions());
         }
         assertEquals(before, sessions());

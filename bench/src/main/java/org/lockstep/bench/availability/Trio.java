@@ -25,10 +25,6 @@ public record Trio(EnsembleProcesses ensemble, boolean isLockstep, int victim, i
     private static final int ASK_MILLIS = 5000;
     private static final int POLL_MILLIS = 50;
 
-    interface Condition {
-        boolean holds() throws IOException;
-    }
-
     public static Trio ofLockstep(EnsembleProcesses ensemble) {
         return new Trio(ensemble, true, 0, 1, 2);
     }
@@ -79,21 +75,14 @@ public record Trio(EnsembleProcesses ensemble, boolean isLockstep, int victim, i
     }
 
     /** Waits for a precondition of a trial. */
-    static void require(String what, Condition condition) throws IOException {
+    static void require(String what, Sleep.Condition condition) throws IOException {
         if (!await(PATIENCE, condition)) {
             throw new IOException("waited " + PATIENCE.toSeconds() + " s in vain until " + what);
         }
     }
 
-    static boolean await(Duration limit, Condition condition) throws IOException {
-        long start = System.nanoTime();
-        while (!condition.holds()) {
-            if (System.nanoTime() - start > limit.toNanos()) {
-                return false;
-            }
-            Sleep.millis(POLL_MILLIS);
-        }
-        return true;
+    static boolean await(Duration limit, Sleep.Condition condition) throws IOException {
+        return Sleep.until(limit, POLL_MILLIS, condition);
     }
 
     private boolean viewHas(int members) {

@@ -12,9 +12,9 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.client.BulkWriter;
+import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
-import org.lockstep.bench.throughput.LoadRunner;
 import org.lockstep.compat.wire.FrameSocket;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
@@ -69,7 +69,7 @@ final class SubtreeRemoval {
     private static void fill(BenchClient client, int znodes) throws IOException {
         client.createPath(UNRELATED);
         client.createPath(TOP);
-        byte[] value = new byte[LoadRunner.VALUE_BYTES];
+        byte[] value = new byte[BenchOptions.VALUE_BYTES];
         try (BulkWriter writer = client.bulk()) {
             for (int i = 0; i < znodes; i++) {
                 String directory = TOP + "/" + i / ZNODES_PER_DIRECTORY;

@@ -7,9 +7,9 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Churn;
 import org.lockstep.bench.load.ChurnTree;
 import org.lockstep.bench.machine.ProcessFigures;
-import org.lockstep.bench.servers.ColumnRun;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.Phase;
-import org.lockstep.bench.servers.Service;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.servers.SnapshotPurge;
 import org.lockstep.bench.support.Background;
@@ -27,17 +27,17 @@ final class ChurnPhases implements Closeable {
     private static final int QUIET_MILLIS = 1000;
     private static final int QUIET_BYTES = 1 << 20;
 
-    private final ColumnRun run;
+    private final Contender contender;
     private final Service service;
     private final ChurnTree tree;
     private final SnapshotPurge purge;
     private long rewrites;
 
-    ChurnPhases(ColumnRun run, Service service) throws IOException {
-        this.run = run;
+    ChurnPhases(Contender contender, Service service) throws IOException {
+        this.contender = contender;
         this.service = service;
         tree = new ChurnTree(service.addresses());
-        purge = new SnapshotPurge(run.column().side(), service);
+        purge = new SnapshotPurge(contender.side(), service.servers());
     }
 
     ChurnTree tree() {
@@ -45,7 +45,7 @@ final class ChurnPhases implements Closeable {
     }
 
     boolean includes(Phase phase) {
-        return run.plan().seconds(phase) > 0;
+        return contender.plan().seconds(phase) > 0;
     }
 
     void growTo(int znodes) throws IOException {
@@ -54,20 +54,20 @@ final class ChurnPhases implements Closeable {
         }
         long startNanos = System.nanoTime();
         tree.growTo(znodes);
-        run.log("loaded %,d znodes in %.1f s", znodes, (System.nanoTime() - startNanos) / 1e9);
+        contender.log("loaded %,d znodes in %.1f s", znodes, (System.nanoTime() - startNanos) / 1e9);
     }
 
     /** The tree is loaded with multis, and a fixed rate would take minutes to get the other requests compiled. */
     void warmUp() throws IOException {
         if (includes(Phase.WARM_UP)) {
-            new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED).run(0, run.plan().seconds(Phase.WARM_UP));
+            new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED).run(0, contender.plan().seconds(Phase.WARM_UP));
         }
     }
 
     /** Lets the servers finish the background work that a saturating load has left behind. */
     void settle() throws IOException {
         ServerProcess server = service.servers().get(0);
-        for (int left = (int) (run.plan().seconds(Phase.REST) * 1000); left > 0; left -= QUIET_MILLIS) {
+        for (int left = (int) (contender.plan().seconds(Phase.REST) * 1000); left > 0; left -= QUIET_MILLIS) {
             long before = ProcessFigures.writtenBytes(server.pid(), server.dataDir());
             Sleep.millis(Math.min(left, QUIET_MILLIS));
             if (ProcessFigures.writtenBytes(server.pid(), server.dataDir()) - before < QUIET_BYTES) {
@@ -75,7 +75,7 @@ final class ChurnPhases implements Closeable {
             }
         }
         if (includes(Phase.SETTLE)) {
-            new Churn(tree, Churn.Mix.CHURN, HIGH_RATE).run(0, run.plan().seconds(Phase.SETTLE));
+            new Churn(tree, Churn.Mix.CHURN, HIGH_RATE).run(0, contender.plan().seconds(Phase.SETTLE));
         }
     }
 
@@ -85,13 +85,13 @@ final class ChurnPhases implements Closeable {
             case RATE_5000 -> HIGH_RATE;
             default -> Churn.SATURATED;
         };
-        double runIn = phase == Phase.SATURATED ? run.plan().seconds(Phase.RUN_IN) : 0;
+        double runIn = phase == Phase.SATURATED ? contender.plan().seconds(Phase.RUN_IN) : 0;
         long before = rewritesSoFar();
         Churn churn = new Churn(tree, phase == Phase.SETS ? Churn.Mix.SETS : Churn.Mix.CHURN, rate)
-                .run(runIn, run.plan().seconds(phase));
+                .run(runIn, contender.plan().seconds(phase));
         long meanwhile = rewritesSoFar() - before;
         rewrites += meanwhile;
-        run.log(
+        contender.log(
                 "%s: %.0f requests/s; p50/p99/max of writes %.2f/%.2f/%.0f ms, of reads %.2f/%.2f/%.0f ms;"
                         + " %d snapshots or merges; generator %.1f us/request",
                 phase.word(),
@@ -109,7 +109,7 @@ final class ChurnPhases implements Closeable {
 
     /** Adds a row with the snapshots or merges of all servers in the phases measured since the last such row. */
     void addRewrites(String when) {
-        run.add("snapshots or merges " + when, "times", rewrites);
+        contender.add("snapshots or merges " + when, "times", rewrites);
         rewrites = 0;
     }
 
@@ -117,14 +117,14 @@ final class ChurnPhases implements Closeable {
     void killUnderLoad() throws IOException {
         AtomicBoolean killing = new AtomicBoolean();
         Background<Boolean> killer = new Background<>("killer", () -> {
-            Sleep.millis((int) (run.plan().seconds(Phase.KILL) * 1000));
+            Sleep.millis((int) (contender.plan().seconds(Phase.KILL) * 1000));
             killing.set(true);
             service.servers().get(0).kill();
             return true;
         });
         try {
             new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED)
-                    .run(run.plan().seconds(Phase.KILL), ServerProcess.PATIENCE.toSeconds());
+                    .run(contender.plan().seconds(Phase.KILL), ServerProcess.PATIENCE.toSeconds());
         } catch (IOException e) {
             if (!killing.get()) {
                 throw e;
@@ -139,7 +139,7 @@ final class ChurnPhases implements Closeable {
     }
 
     private long rewritesSoFar() throws IOException {
-        if (run.column().side() == Side.APACHE) {
+        if (contender.side() == Side.APACHE) {
             return purge.snapshots();
         }
         double merges = 0;

@@ -9,14 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
-import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.machine.Processors;
-import org.lockstep.bench.servers.ColumnRun;
-import org.lockstep.bench.servers.Jvm;
-import org.lockstep.bench.servers.Service;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.Side;
-import org.lockstep.bench.throughput.LoadRunner;
 import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
@@ -36,30 +34,28 @@ public final class JournalCost {
     private static final double SETTLE_SECONDS = 0.3;
     private static final double IDLE_WAIT_SECONDS = 1;
 
-    private final ColumnRun run;
+    private final Contender contender;
     private Service off;
     private Service on;
 
     private record Rates(double off, double on) {}
 
-    private JournalCost(ColumnRun run, Service off, Service on) {
-        this.run = run;
+    private JournalCost(Contender contender, Service off, Service on) {
+        this.contender = contender;
         this.off = off;
         this.on = on;
     }
 
-    public static void measure(ColumnRun run) throws IOException {
-        Side side = run.column().side();
+    public static void measure(Contender contender) throws IOException {
+        Side side = contender.side();
         if (side != Side.LOCKSTEP) {
             throw new IOException(side.title() + " cannot be measured here: this topic compares Lockstep with itself");
         }
-        int servers = run.options().servers();
-        Jvm jvm = run.options().jvm(side);
         try (Service off =
-                        run.start(servers, jvm, server -> server.heedingHangup().set(SETTING, "0"));
-                Service on = run.start(servers, jvm, ServerOptions::heedingHangup)) {
-            JournalCost cost = new JournalCost(run, off, on);
-            double warmupSeconds = run.options().warmupSeconds();
+                        contender.start(server -> server.heedingHangup().set(SETTING, "0"));
+                Service on = contender.start(ServerOptions::heedingHangup)) {
+            JournalCost cost = new JournalCost(contender, off, on);
+            double warmupSeconds = contender.options().warmupSeconds();
             cost.compare("set", Op.SET, warmupSeconds);
             // Creates come last, because they grow the tree.
             cost.compare("create", Op.CREATE, warmupSeconds * CREATE_WARMUP_SHARE);
@@ -69,15 +65,15 @@ public final class JournalCost {
     private void compare(String label, Op op, double warmupSeconds) throws IOException {
         List<Rates> before = measureRounds(op, warmupSeconds);
         swap();
-        List<Rates> after = measureRounds(op, run.options().warmupSeconds() * LoadRunner.WORKLOAD_WARMUP_SHARE);
+        List<Rates> after = measureRounds(op, contender.options().warmupSeconds() * Runner.WORKLOAD_WARMUP_SHARE);
         for (int round = 0; round < before.size(); round++) {
             // Each process contributes one factor to each mean, so its own speed cancels out of the ratio.
             double rateOff =
                     Math.sqrt(before.get(round).off() * after.get(round).off());
             double rateOn = Math.sqrt(before.get(round).on() * after.get(round).on());
-            run.add(label + ", journal off", "ops/s", rateOff);
-            run.add(label + ", journal on", "ops/s", rateOn);
-            run.add(label + ", on versus off in the same round", "%", 100 * rateOn / rateOff);
+            contender.add(label + ", journal off", "ops/s", rateOff);
+            contender.add(label + ", journal on", "ops/s", rateOn);
+            contender.add(label + ", on versus off in the same round", "%", 100 * rateOn / rateOff);
         }
     }
 
@@ -87,15 +83,15 @@ public final class JournalCost {
                 rate(service, op, warmupSeconds);
             }
         }
-        double seconds = run.options().seconds();
+        double seconds = contender.options().seconds();
         List<Rates> rounds = new ArrayList<>();
-        for (int round = 0; round < run.options().rounds(); round++) {
+        for (int round = 0; round < contender.options().rounds(); round++) {
             // Each goes first in every other round, so that a drift of the machine favors neither.
             boolean offFirst = round % 2 == 0;
             double first = rate(offFirst ? off : on, op, seconds);
             double second = rate(offFirst ? on : off, op, seconds);
             Rates rates = offFirst ? new Rates(first, second) : new Rates(second, first);
-            run.log("%s: %.0f ops/s without the journal, %.0f with it", op, rates.off(), rates.on());
+            contender.log("%s: %.0f ops/s without the journal, %.0f with it", op, rates.off(), rates.on());
             rounds.add(rates);
         }
         return rounds;
@@ -123,7 +119,7 @@ public final class JournalCost {
         long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
         while (hasJournal(service.servers().get(0)) != enabled) {
             if (System.nanoTime() > deadline) {
-                throw new IOException(service.name() + " has not reloaded " + SETTING);
+                throw new IOException(contender.name() + " has not reloaded " + SETTING);
             }
             rate(service, Op.SET, SETTLE_SECONDS); // an empty journal looks like none
         }
@@ -139,13 +135,7 @@ public final class JournalCost {
         Processors.awaitIdle(IDLE_WAIT_SECONDS);
         BenchOptions load = BenchOptions.of(service.addresses(), op)
                 .withShape(CONNECTIONS - CONNECTIONS % service.addresses().size(), DEPTH)
-                .withKeys(LoadRunner.KEYS, LoadRunner.VALUE_BYTES)
-                .withTimes(seconds, SETTLE_SECONDS)
-                .withQuiet(true);
-        BenchResult result = Bench.run(load, run.progress());
-        if (result.errors() > 0) {
-            throw new IOException(service.name() + " sent error replies " + result.errorsByCode());
-        }
-        return result.operationsPerSecond();
+                .withTimes(seconds, SETTLE_SECONDS);
+        return Bench.run(load).requireNoErrors(contender.name()).operationsPerSecond();
     }
 }

@@ -5,15 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.servers.ColumnRun;
-import org.lockstep.bench.servers.Jvm;
-import org.lockstep.bench.servers.Service;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.ServerProcess;
@@ -27,7 +25,6 @@ public final class MissedEvents {
     static final String ROOT = "/events";
     static final int SESSION_TIMEOUT_MILLIS = 30_000;
 
-    private static final int SERVERS = 3;
     private static final int LISTENERS = 20;
     private static final int WRITE_PAUSE_MILLIS = 5;
     private static final int CUT_PAUSE_MILLIS = 250;
@@ -40,15 +37,13 @@ public final class MissedEvents {
         this.writer = writer;
     }
 
-    public static void measure(ColumnRun run) throws IOException {
-        Jvm jvm = run.options().withServers(SERVERS).jvm(run.column().side());
-        try (Service service = run.start(SERVERS, jvm, server -> {})) {
-            String connectString =
-                    service.servers().stream().map(ServerProcess::connectString).collect(Collectors.joining(","));
+    public static void measure(Contender contender) throws IOException {
+        try (Service service = contender.start()) {
+            String connectString = service.ensemble().connectString();
             MissedEvents trial = new MissedEvents(new ZooKeeper(connectString, SESSION_TIMEOUT_MILLIS, event -> {}));
             try {
                 trial.watch(connectString);
-                trial.report(run, trial.disturb(service, (int) (run.options().seconds() * 1000)));
+                trial.report(contender, trial.disturb(service, (int) (contender.options().seconds() * 1000)));
             } finally {
                 trial.close();
             }
@@ -123,17 +118,17 @@ public final class MissedEvents {
         }
     }
 
-    private void report(ColumnRun run, int created) throws KeeperException {
+    private void report(Contender contender, int created) throws KeeperException {
         for (Listener listener : listeners) {
             listener.awaitEvents();
         }
-        run.add("reconnections", "times", sum(Listener::reconnections));
-        run.add("events due", "events", sum(listener -> created));
-        run.add("events missed", "events", sum(listener -> created - listener.distinctEvents()));
-        run.add("clients that missed any", "sessions", sum(listener -> listener.distinctEvents() < created ? 1 : 0));
-        run.add("events repeated after a planned stop", "events", sum(Listener::repeatsAfterStops));
-        run.add("events repeated after a cut, to clients that read", "events", sum(true, Listener::repeatsAfterCuts));
-        run.add("the same, to clients that only listen", "events", sum(false, Listener::repeatsAfterCuts));
+        contender.add("reconnections", "times", sum(Listener::reconnections));
+        contender.add("events due", "events", sum(listener -> created));
+        contender.add("events missed", "events", sum(listener -> created - listener.distinctEvents()));
+        contender.add("clients that missed any", "sessions", sum(listener -> listener.distinctEvents() < created ? 1 : 0));
+        contender.add("events repeated after a planned stop", "events", sum(Listener::repeatsAfterStops));
+        contender.add("events repeated after a cut, to clients that read", "events", sum(true, Listener::repeatsAfterCuts));
+        contender.add("the same, to clients that only listen", "events", sum(false, Listener::repeatsAfterCuts));
     }
 
     private long sum(ToIntFunction<Listener> count) {

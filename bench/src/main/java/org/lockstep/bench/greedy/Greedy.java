@@ -1,13 +1,10 @@
 package org.lockstep.bench.greedy;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.lockstep.bench.client.BenchClient;
@@ -15,11 +12,10 @@ import org.lockstep.bench.client.PacedClient;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.Op;
-import org.lockstep.bench.results.Score;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.servers.Service;
-import org.lockstep.bench.servers.Side;
-import org.lockstep.bench.support.Directories;
 import org.lockstep.bench.support.Sleep;
 
 /**
@@ -36,44 +32,38 @@ public final class Greedy {
     private static final double WARMUP_SHARE = 0.25;
 
     private final ComparisonOptions options;
-    private final Path directory;
-    private final PrintStream progress;
+    private final Runner runner;
     private final int millis;
     private final int warmupMillis;
     private final Map<Greed, GreedyScores> scores = new EnumMap<>(Greed.class);
 
-    public Greedy(ComparisonOptions options, Path directory, PrintStream progress) {
-        this.options = options;
-        this.directory = directory;
-        this.progress = progress;
+    public Greedy(Runner runner) {
+        this.runner = runner;
+        options = runner.options();
         millis = (int) (1000 * options.seconds());
         warmupMillis = (int) (1000 * WARMUP_SHARE * options.warmupSeconds());
         Stream.of(Greed.values()).filter(greed -> options.only().contains(greed.word()))
                 .forEach(greed -> scores.put(greed, new GreedyScores(greed)));
     }
 
-    /** Runs the kinds that the options name, if any. {@code rows} gets what was measured even when it fails. */
-    public void run(List<Score> rows) throws IOException {
+    /** Runs the kinds that the options name, if any. */
+    public void run() throws IOException {
         try {
-            for (int round = 0; round < options.rounds(); round++) {
-                for (boolean isBaseline : new boolean[] {true, false}) {
-                    List<Greed> rest = new ArrayList<>(scores.keySet());
-                    while (!rest.isEmpty()) {
-                        wearOut(isBaseline, round, rest);
-                        Directories.clear(directory);
-                    }
+            runner.rounds(round -> runner.inTurn(contender -> {
+                List<Greed> rest = new ArrayList<>(scores.keySet());
+                while (!rest.isEmpty()) {
+                    runner.alone(contender, fresh -> wearOut(fresh, round, rest));
                 }
-            }
+            }));
         } finally {
-            scores.values().forEach(kind -> rows.addAll(kind.rows()));
+            scores.values().forEach(kind -> kind.rows().forEach(runner.board()::add));
         }
     }
 
     /** Starts servers and takes kinds from {@code rest} for as long as they bear them. */
-    private void wearOut(boolean isBaseline, int round, List<Greed> rest) throws IOException {
-        Side side = isBaseline ? options.baseline() : options.candidate();
-        try (Service service = Service.start(options, side, "durable", directory, null)) {
-            InetSocketAddress server = service.addresses().get(round % options.servers());
+    private void wearOut(Contender contender, int round, List<Greed> rest) throws IOException {
+        try (Service service = contender.start()) {
+            InetSocketAddress server = service.address(round);
             prepare(service, server, rest.stream().anyMatch(Greed::needsChildren));
             try (PacedClient reader = PacedClient.reader(server); PacedClient writer = PacedClient.writer(server, WRITTEN)) {
                 Bystanders two = new Bystanders(reader, writer);
@@ -81,12 +71,12 @@ public final class Greedy {
                 GreedyScores.Felt before = two.feel(millis);
                 for (boolean well = true; well && !rest.isEmpty(); ) {
                     Greed greed = rest.remove(0);
-                    boolean measured = measure(isBaseline, greed, service, two, before);
+                    boolean measured = measure(greed, service, two, before);
                     boolean calm = two.awaitCalm() && service.isServing();
-                    scores.get(greed).addOutcome(isBaseline, measured, two.lost(), service.isAlive(), calm);
+                    scores.get(greed).addOutcome(service.isBaseline(), measured, two.lost(), service.isAlive(), calm);
                     well = calm && two.lost() == 0;
-                    progress.printf(Locale.ROOT, "%s, round %d of %d, %s: %s, %d connections lost%n", greed.word(), round + 1,
-                            options.rounds(), service.name(), calm ? "still serving" : service.isAlive() ? "HUNG" : "DIED", two.lost());
+                    service.log("%s, round %d: %s, %d connections lost", greed.word(), round + 1,
+                            calm ? "still serving" : service.isAlive() ? "HUNG" : "DIED", two.lost());
                 }
             }
         }
@@ -104,16 +94,16 @@ public final class Greedy {
                     loader.complete(GreedyFrames.children(GreedyFrames.PARENT, GreedyFrames.CHILDREN, GreedyFrames.PERSISTENT));
                 }
                 if (client.countChildren(GreedyFrames.PARENT) != GreedyFrames.CHILDREN) {
-                    throw new IOException(service.name() + " has not created " + GreedyFrames.CHILDREN + " children");
+                    throw new IOException(service.contender().name() + " has not created " + GreedyFrames.CHILDREN + " children");
                 }
             }
         }
         if (options.warmupSeconds() > 0) {
-            Bench.run(BenchOptions.of(service.addresses(), Op.MIX).withTimes(options.warmupSeconds(), 0).withQuiet(true), progress);
+            Bench.run(BenchOptions.of(service.addresses(), Op.MIX).withTimes(options.warmupSeconds(), 0));
         }
     }
 
-    private boolean measure(boolean isBaseline, Greed greed, Service service, Bystanders two, GreedyScores.Felt before)
+    private boolean measure(Greed greed, Service service, Bystanders two, GreedyScores.Felt before)
             throws IOException {
         try (GreedyProcess ten = new GreedyProcess(greed, service.addresses(), millis)) {
             if (!ten.awaitReady()) {
@@ -122,8 +112,8 @@ public final class Greedy {
             Sleep.millis(warmupMillis);
             ten.counts();
             long begin = System.nanoTime();
-            scores.get(greed).addLatencies(isBaseline, before, two.feel(millis));
-            scores.get(greed).addRates(isBaseline, ten.counts(), (System.nanoTime() - begin) / 1e9);
+            scores.get(greed).addLatencies(service.isBaseline(), before, two.feel(millis));
+            scores.get(greed).addRates(service.isBaseline(), ten.counts(), (System.nanoTime() - begin) / 1e9);
             return true;
         }
     }

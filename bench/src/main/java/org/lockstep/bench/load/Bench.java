@@ -1,13 +1,13 @@
 package org.lockstep.bench.load;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import org.lockstep.bench.client.BenchClient;
 
 /** One run of the generator, from laying out the nodes to the result. */
 public final class Bench {
     private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
+    private static final double CREATE_SECONDS_LIMIT = 3600;
 
     private Bench() {}
 
@@ -17,12 +17,29 @@ public final class Bench {
      * @throws IOException when a server cannot be reached, refuses, falls silent or breaks the protocol; the message says which
      */
     public static BenchResult run(BenchOptions options, PrintStream progress) throws IOException {
-        return run(options, Long.toString(System.currentTimeMillis(), Character.MAX_RADIX), progress);
+        return run(options, newRunId(), options.quiet() ? new Meter(options) : new Meter(options, progress));
     }
 
-    /** As {@link #run(BenchOptions, PrintStream)}; {@code runId} names the parents of what {@link Op#CREATE} makes. */
-    public static BenchResult run(BenchOptions options, String runId, PrintStream progress) throws IOException {
-        Meter meter = new Meter(options, options.quiet() ? new PrintStream(OutputStream.nullOutputStream()) : progress);
+    /** Runs without progress lines. */
+    public static BenchResult run(BenchOptions options) throws IOException {
+        return run(options, newRunId(), new Meter(options));
+    }
+
+    /** Creates exactly {@code count} znodes with a load of {@link Op#CREATE}. The names of their parents contain {@code runId}. */
+    public static BenchResult create(BenchOptions load, String runId, int count) throws IOException {
+        BenchOptions counted = load.withTimes(CREATE_SECONDS_LIMIT, 0).withCount(count);
+        BenchResult result = run(counted, runId, new Meter(counted));
+        if (result.errors() > 0 || result.requests() != count) {
+            throw new IOException("created " + result.requests() + " of " + count + " znodes, with errors " + result.errorsByCode());
+        }
+        return result;
+    }
+
+    public static String newRunId() {
+        return Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
+    }
+
+    private static BenchResult run(BenchOptions options, String runId, Meter meter) throws IOException {
         if (options.op() == Op.CONNECT) {
             return new ConnectLoop(options, meter).run();
         }

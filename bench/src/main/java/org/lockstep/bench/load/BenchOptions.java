@@ -29,11 +29,13 @@ public record BenchOptions(
         List<InetSocketAddress> servers, Op op, int connections, int depth, int sizeBytes, int keys, double seconds,
         double warmupSeconds, long count, int readPercent, int batch, String prefix, boolean json, boolean heap, int heapPid,
         boolean quiet, boolean tls, double rate) {
+    public static final int VALUE_BYTES = 100;
+    public static final int KEYS = 1000;
 
     /** The options that most runs start from: 16 connections, 16 deep, 100 bytes, 1000 keys, 10 s after 3 s of warm-up. */
     public static BenchOptions of(List<InetSocketAddress> servers, Op op) {
         return new BenchOptions(
-                List.copyOf(servers), op, 16, 16, 100, 1000, 10, 3, 0, 80, 10, "/zkbench", false, false, 0, false, false, 0);
+                List.copyOf(servers), op, 16, 16, VALUE_BYTES, KEYS, 10, 3, 0, 80, 10, "/zkbench", false, false, 0, false, false, 0);
     }
 
     public BenchOptions withShape(int newConnections, int newDepth) {

@@ -1,5 +1,6 @@
 package org.lockstep.bench.load;
 
+import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,6 +41,14 @@ public record BenchResult(
     /** Processor time of the generator for one request, in microseconds. */
     public double generatorMicrosPerRequest() {
         return requests == 0 ? 0 : generatorCpuNanos / MICROS / requests;
+    }
+
+    /** Returns this result, or fails if {@code sender} answered any request with an error. */
+    public BenchResult requireNoErrors(String sender) throws IOException {
+        if (errors > 0) {
+            throw new IOException(op.word() + ": " + sender + " sent error replies " + errorsByCode);
+        }
+        return this;
     }
 
     /** A table of two lines, and a line for what is out of the ordinary. */

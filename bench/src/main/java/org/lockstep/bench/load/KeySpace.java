@@ -1,8 +1,6 @@
 package org.lockstep.bench.load;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -63,8 +61,7 @@ public final class KeySpace {
     }
 
     private static BenchResult run(BenchOptions load, Workload workload) throws IOException {
-        Meter meter = new Meter(load, new PrintStream(OutputStream.nullOutputStream()));
-        return new LoadLoop(load, workload, meter).runWithoutErrors();
+        return new LoadLoop(load, workload, new Meter(load)).runWithoutErrors();
     }
 
     private final class Fill extends Workload {

@@ -269,10 +269,6 @@ public final class LoadLoop {
 
     /** As {@link #run}, but an error reply fails the run. */
     public BenchResult runWithoutErrors() throws IOException {
-        BenchResult result = run();
-        if (result.errors() > 0) {
-            throw new IOException(options.op().word() + " received error replies " + result.errorsByCode());
-        }
-        return result;
+        return run().requireNoErrors("the servers");
     }
 }

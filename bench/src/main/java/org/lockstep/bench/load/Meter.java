@@ -1,5 +1,6 @@
 package org.lockstep.bench.load;
 
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -36,6 +37,11 @@ public class Meter {
     private long longestNanos;
     private long errors;
     private long notifications;
+
+    /** A meter that prints no progress. */
+    public Meter(BenchOptions options) {
+        this(options, new PrintStream(OutputStream.nullOutputStream()));
+    }
 
     public Meter(BenchOptions options, PrintStream progress) {
         this.options = options;

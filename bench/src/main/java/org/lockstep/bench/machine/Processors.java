@@ -3,6 +3,7 @@ package org.lockstep.bench.machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.lockstep.bench.support.Sleep;
 
 /** How busy this machine's processors are (Linux), so that a comparison on a machine with other work says so. */
 public final class Processors {
@@ -16,12 +17,7 @@ public final class Processors {
     /** The share of processor time, 0 to 1, that is not idle during the next {@code millis} milliseconds. */
     static double busyShare(int millis) throws IOException {
         long[] before = read();
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
+        Sleep.millis(millis);
         long[] after = read();
         return 1 - (after[1] - before[1]) / (double) Math.max(1, after[0] - before[0]);
     }

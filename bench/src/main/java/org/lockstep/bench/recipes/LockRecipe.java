@@ -10,8 +10,8 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.machine.ProcessFigures;
-import org.lockstep.bench.servers.ColumnRun;
-import org.lockstep.bench.servers.Service;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.support.Background;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -44,13 +44,13 @@ public final class LockRecipe {
 
     private LockRecipe() {}
 
-    public static void measure(ColumnRun run) throws IOException {
-        try (Service service = run.start()) {
+    public static void measure(Contender contender) throws IOException {
+        try (Service service = contender.start()) {
             ServerProcess server = service.servers().get(0);
             LockRecipe recipe = new LockRecipe();
             try {
                 recipe.connect(server);
-                recipe.measure(run, server.pid());
+                recipe.measure(contender, server.pid());
             } finally {
                 recipe.clients.forEach(CuratorFramework::close);
             }
@@ -69,19 +69,19 @@ public final class LockRecipe {
         }
     }
 
-    private void measure(ColumnRun run, long pid) throws IOException {
+    private void measure(Contender contender, long pid) throws IOException {
         for (Shape shape : Shape.values()) {
-            operations(shape, run.options().warmupSeconds() / Shape.values().length);
+            operations(shape, contender.options().warmupSeconds() / Shape.values().length);
         }
-        for (int round = 0; round < run.options().rounds(); round++) {
+        for (int round = 0; round < contender.options().rounds(); round++) {
             for (Shape shape : Shape.values()) {
                 long cpuBefore = ProcessFigures.cpuNanosWithoutCompilers(pid);
                 long startNanos = System.nanoTime();
-                long operations = operations(shape, run.options().seconds());
+                long operations = operations(shape, contender.options().seconds());
                 long nanos = System.nanoTime() - startNanos;
                 long cpuNanos = ProcessFigures.cpuNanosWithoutCompilers(pid) - cpuBefore;
-                run.add(shape.title, "ops/s", operations * 1e9 / nanos);
-                run.add(shape.title + ": server CPU per operation", "us", cpuNanos / 1e3 / operations);
+                contender.add(shape.title, "ops/s", operations * 1e9 / nanos);
+                contender.add(shape.title + ": server CPU per operation", "us", cpuNanos / 1e3 / operations);
             }
         }
     }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.client.BulkWriter;
 import org.lockstep.bench.load.ChurnTree;
-import org.lockstep.bench.servers.ColumnRun;
-import org.lockstep.bench.servers.Service;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Service;
 
 /**
  * Measures whether a queue slows down once many items have passed through it, as it does in a store whose listings
@@ -22,41 +22,41 @@ public final class QueueRecipe {
     private static final int MEASURED_LENGTH = 100;
     private static final int TIMEOUT_MILLIS = 30_000;
 
-    private final ColumnRun run;
+    private final Contender contender;
     private final BenchClient client;
     private final SplittableRandom random = new SplittableRandom(1);
 
-    private QueueRecipe(ColumnRun run, BenchClient client) {
-        this.run = run;
+    private QueueRecipe(Contender contender, BenchClient client) {
+        this.contender = contender;
         this.client = client;
     }
 
-    public static void measure(ColumnRun run) throws IOException {
-        try (Service service = run.start()) {
-            new ChurnTree(service.addresses()).growTo(run.plan().znodes());
+    public static void measure(Contender contender) throws IOException {
+        try (Service service = contender.start()) {
+            new ChurnTree(service.addresses()).growTo(contender.plan().znodes());
             try (BenchClient client = new BenchClient(service.addresses().get(0), TIMEOUT_MILLIS)) {
                 client.createPath(QUEUE);
-                new QueueRecipe(run, client).measure();
+                new QueueRecipe(contender, client).measure();
             }
         }
     }
 
     private void measure() throws IOException {
-        itemsPerSecond(run.options().warmupSeconds());
+        itemsPerSecond(contender.options().warmupSeconds());
         rounds("consumer of a new queue");
         long startNanos = System.nanoTime();
-        int items = run.plan().queueItems();
-        for (int left = items; left > 0; left -= run.plan().queueBacklog()) {
-            produce(Math.min(left, run.plan().queueBacklog()));
+        int items = contender.plan().queueItems();
+        for (int left = items; left > 0; left -= contender.plan().queueBacklog()) {
+            produce(Math.min(left, contender.plan().queueBacklog()));
             consumeInBulk();
         }
-        run.log("%,d items passed in %.1f s", items, (System.nanoTime() - startNanos) / 1e9);
+        contender.log("%,d items passed in %.1f s", items, (System.nanoTime() - startNanos) / 1e9);
         rounds(String.format(Locale.ROOT, "consumer after %,d items", items));
     }
 
     private void rounds(String label) throws IOException {
-        for (int round = 0; round < run.options().rounds(); round++) {
-            run.add(label, "items/s", itemsPerSecond(run.options().seconds()));
+        for (int round = 0; round < contender.options().rounds(); round++) {
+            contender.add(label, "items/s", itemsPerSecond(contender.options().seconds()));
         }
     }
 

@@ -1,17 +1,18 @@
 package org.lockstep.bench.report;
 
+import static org.lockstep.bench.results.TableStyle.PAGE;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.results.ReportTables;
 import org.lockstep.bench.results.Scoreboard;
+import org.lockstep.bench.results.Table;
 import org.lockstep.bench.servers.Column;
 
 /**
@@ -34,14 +35,14 @@ final class ColumnTable {
         this.topic = topic;
         List<List<String>> rows = text.lines()
                 .filter(line -> line.startsWith("| "))
-                .map(ReportTables::cells)
+                .map(Table::cells)
                 .toList();
         for (Column column : Column.values()) {
             int index = rows.isEmpty() ? -1 : rows.get(0).indexOf(topic.title(column));
             if (index > 0) {
                 Map<String, String> cells = new LinkedHashMap<>();
                 rows.stream().skip(1).forEach(row -> cells.put(row.get(0), row.get(index)));
-                cells.values().removeIf(ReportTables.NONE::equals);
+                cells.values().removeIf(PAGE.none()::equals);
                 columns.put(column, new Results(cells, conditionsIn(text, topic.title(column))));
             }
         }
@@ -49,28 +50,21 @@ final class ColumnTable {
 
     void put(Column column, Scoreboard board, String conditions) {
         Map<String, String> cells = new LinkedHashMap<>();
-        board.rows().forEach(row -> cells.put(ReportTables.titleWithUnit(row), ReportTables.cell(row, false)));
+        board.rows().forEach(row -> cells.put(PAGE.title(row), PAGE.cell(row, false)));
         columns.put(column, new Results(cells, conditions.replace('\n', ' ')));
     }
 
     String markdown() {
-        Map<String, Map<String, String>> rows = new LinkedHashMap<>();
+        Table table = new Table(PAGE, "", columns.keySet().stream().map(topic::title).toList());
         // The fullest column gives the rows their order.
-        columns.values().stream()
-                .sorted(Comparator.comparingInt(results -> -results.cells().size()))
-                .flatMap(results -> results.cells().keySet().stream())
-                .forEach(title -> rows.putIfAbsent(title, new HashMap<>()));
+        columns.entrySet().stream()
+                .sorted(Comparator.comparingInt(column -> -column.getValue().cells().size()))
+                .forEach(column -> column.getValue().cells().forEach((title, cell) -> table.put(title, topic.title(column.getKey()), cell)));
         Map<String, List<String>> titlesByConditions = new LinkedHashMap<>();
-        columns.forEach((column, results) -> {
-            rows.forEach((title, row) ->
-                    row.put(topic.title(column), results.cells().getOrDefault(title, ReportTables.NONE)));
-            titlesByConditions
-                    .computeIfAbsent(results.conditions(), key -> new ArrayList<>())
-                    .add(topic.title(column));
-        });
-        List<String> lines = new ArrayList<>();
-        lines.add(ReportTables.grid(columns.keySet().stream().map(topic::title).toList(), rows));
-        lines.add("");
+        columns.forEach((column, results) -> titlesByConditions
+                .computeIfAbsent(results.conditions(), key -> new ArrayList<>())
+                .add(topic.title(column)));
+        List<String> lines = new ArrayList<>(List.of(table.markdown(), ""));
         titlesByConditions.forEach((conditions, titles) -> lines.add(
                 titlesByConditions.size() == 1
                         ? conditions

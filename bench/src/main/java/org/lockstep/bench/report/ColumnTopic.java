@@ -3,22 +3,28 @@ package org.lockstep.bench.report;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.cloud.ChurnTopics;
 import org.lockstep.bench.events.JournalCost;
 import org.lockstep.bench.events.MissedEvents;
+import org.lockstep.bench.machine.Machine;
 import org.lockstep.bench.recipes.LockRecipe;
 import org.lockstep.bench.recipes.QueueRecipe;
 import org.lockstep.bench.restart.RestartComparison;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.servers.Column;
-import org.lockstep.bench.servers.ColumnRun;
+import org.lockstep.bench.servers.ColumnOptions;
+import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Phase;
 import org.lockstep.bench.servers.Side;
+import org.lockstep.bench.support.Choice;
 
 /** The topics whose sides run one after the other, so that any of them can be measured alone. */
 @NullMarked
-public enum ColumnTopic {
+public enum ColumnTopic implements Choice {
     CLOUD("one server with a churning tree on a modelled cloud volume", ChurnTopics::oneServer),
     CLOUD_THREE("three such servers at 1,000 requests a second", ChurnTopics::threeServers),
     CLOUD_LARGE("one with a small heap, while its tree grows tenfold", ChurnTopics::largeTree),
@@ -29,14 +35,12 @@ public enum ColumnTopic {
     MISSED_EVENTS("persistent watches, through random cuts and a rolling restart", MissedEvents::measure),
     JOURNAL_COST("saturated writes with the event journal off and on, in turn", JournalCost::measure);
 
-    private interface Measurement {
-        void run(ColumnRun run) throws IOException;
-    }
+    private static final int ENSEMBLE_SIZE = 3;
 
     private final String description;
-    private final Measurement measurement;
+    private final Runner.Step<Contender> measurement;
 
-    ColumnTopic(String description, Measurement measurement) {
+    ColumnTopic(String description, Runner.Step<Contender> measurement) {
         this.description = description;
         this.measurement = measurement;
     }
@@ -45,17 +49,21 @@ public enum ColumnTopic {
         return Stream.of(values()).map(ColumnTopic::word).toList();
     }
 
-    /** The name on the command line and in the page's markers. */
-    public String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
     public String description() {
         return description;
     }
 
     boolean needsRoot() {
         return this == CLOUD || this == CLOUD_THREE || this == CLOUD_LARGE;
+    }
+
+    /** How many servers each side has. */
+    int servers(ComparisonOptions options) {
+        return switch (this) {
+            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS -> ENSEMBLE_SIZE;
+            case JOURNAL_COST -> options.servers();
+            default -> 1;
+        };
     }
 
     List<Column> defaultColumns() {
@@ -71,11 +79,10 @@ public enum ColumnTopic {
         return column == Column.LOCKSTEP && this != CLOUD ? Side.LOCKSTEP.title() : column.title();
     }
 
-    List<Phase> phases() {
+    private List<Phase> phases() {
         return switch (this) {
             case CLOUD ->
                 Stream.of(Phase.values()).filter(phase -> phase != Phase.COLD).toList();
-            case KEEP_CLIENTS -> List.of();
             case CLOUD_THREE -> List.of(Phase.WARM_UP, Phase.REST, Phase.SETTLE, Phase.RATE_1000);
             case CLOUD_LARGE -> List.of(Phase.WARM_UP, Phase.REST, Phase.SETTLE, Phase.RATE_5000, Phase.COLD);
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
@@ -83,7 +90,28 @@ public enum ColumnTopic {
         };
     }
 
-    void measure(ColumnRun run) throws IOException {
-        measurement.run(run);
+    void measure(Contender contender) throws IOException {
+        measurement.run(contender);
+    }
+
+    String conditions(ComparisonOptions options, Machine machine) {
+        ColumnOptions plan = options.scenarios().columns();
+        String phases = phases().stream()
+                .filter(phase -> plan.seconds(phase) > 0)
+                .map(phase -> phase.word() + " " + Conditions.seconds(plan.seconds(phase)))
+                .collect(Collectors.joining(", ", "Phases in seconds: ", "."));
+        String rounds = Conditions.rounds(options, options.warmupSeconds());
+        String znodes = String.format(Locale.ROOT, "Znodes: %,d. ", plan.znodes());
+        String timing = switch (this) {
+            case LOCKS -> rounds;
+            case MISSED_EVENTS -> "Pause between restarts: " + Conditions.seconds(options.seconds()) + " s.";
+            case JOURNAL_COST -> "Servers per side: " + options.servers() + ". " + rounds;
+            case QUEUE -> znodes + String.format(Locale.ROOT, "Backlog: %,d. ", plan.queueBacklog()) + rounds;
+            case CLOUD_LARGE -> phases;
+            case KEEP_CLIENTS -> RestartComparison.conditions(options);
+            default -> znodes + phases;
+        };
+        int heap = this == CLOUD_LARGE ? ChurnTopics.LARGE_HEAP_MEGABYTES : options.heapMegabytes();
+        return Conditions.describe(options, machine, heap, timing);
     }
 }

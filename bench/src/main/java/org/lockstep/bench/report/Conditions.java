@@ -40,6 +40,10 @@ final class Conditions {
         return String.join("\n", lines);
     }
 
+    static String rounds(ComparisonOptions options, double warmupSeconds) {
+        return "Rounds: %s of %s s. Warm-up: %s s.".formatted(options.rounds(), seconds(options.seconds()), seconds(warmupSeconds));
+    }
+
     static String seconds(double value) {
         return String.format(Locale.ROOT, "%.1f", value).replace(".0", "");
     }

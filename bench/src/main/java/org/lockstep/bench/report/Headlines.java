@@ -1,12 +1,12 @@
 package org.lockstep.bench.report;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.results.ReportTables;
-import org.lockstep.bench.scenarios.ScenarioRunner;
+import org.lockstep.bench.results.Table;
+import org.lockstep.bench.results.TableStyle;
+import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.Column;
 
 /** Picks the results that the README shows from the tables of the performance page. */
@@ -83,19 +83,14 @@ final class Headlines {
 
     /** The README's table. Its last column says which system wins. */
     static String table(List<Headline> headlines) {
-        List<String> lines = new ArrayList<>(List.of("| | ZooKeeper | Lockstep | |", "|---|--:|--:|---|"));
+        Table table = new Table(TableStyle.PAGE, "", List.of("ZooKeeper", "Lockstep", ""));
         for (Headline headline : headlines) {
             if (headline.inTable()) {
-                lines.add("| %s (%s) | %s | %s | %s |"
-                        .formatted(
-                                headline.label(),
-                                headline.unit(),
-                                headline.zooKeeper(),
-                                headline.lockstep(),
-                                headline.advantage() >= 1 ? "better" : "**worse**"));
+                String verdict = headline.advantage() >= 1 ? "better" : "**worse**";
+                table.add(headline.label() + " (" + headline.unit() + ")", List.of(headline.zooKeeper(), headline.lockstep(), verdict));
             }
         }
-        return String.join("\n", lines);
+        return table.markdown();
     }
 
     private static Source cloud(String label, String row) {
@@ -104,7 +99,7 @@ final class Headlines {
     }
 
     private static Source outage(String label, String cause, String role) {
-        return new Source(label, "One sick server", cause + ": " + ScenarioRunner.GAP)
+        return new Source(label, "One sick server", cause + ": " + Scenarios.GAP)
                 .columns("ZooKeeper, " + role, "Lockstep, " + role);
     }
 
@@ -116,9 +111,9 @@ final class Headlines {
                 heading = line.startsWith("## ") ? line.substring("## ".length()) : heading;
                 header = List.of();
             } else if (header.isEmpty()) {
-                header = ReportTables.cells(line);
+                header = Table.cells(line);
             } else if (heading.equals(source.heading()) && line.startsWith("| " + source.row())) {
-                return headline(source, header, ReportTables.cells(line));
+                return headline(source, header, Table.cells(line));
             }
         }
         return Optional.empty();

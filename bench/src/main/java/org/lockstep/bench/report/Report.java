@@ -1,194 +1,115 @@
 package org.lockstep.bench.report;
 
-import static org.lockstep.bench.report.Conditions.seconds;
-
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.greedy.Greed;
-import org.lockstep.bench.greedy.Greedy;
-import org.lockstep.bench.greedy.GreedyTable;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.machine.Machine;
-import org.lockstep.bench.results.ReportTables;
-import org.lockstep.bench.results.Score;
-import org.lockstep.bench.scenarios.Scenario;
-import org.lockstep.bench.scenarios.ScenarioRunner;
+import org.lockstep.bench.models.CloudVolumes;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.sizes.AtRest;
-import org.lockstep.bench.sizes.Growth;
-import org.lockstep.bench.sizes.IoThreadCost;
-import org.lockstep.bench.sizes.SizeLoad;
-import org.lockstep.bench.sizes.SizeRunner;
-import org.lockstep.bench.support.Directories;
-import org.lockstep.bench.throughput.Contest;
-import org.lockstep.bench.throughput.FsyncPolicies;
-import org.lockstep.bench.throughput.LoadRunner;
-import org.lockstep.bench.throughput.Storm;
 
 /**
- * Measures every topic of the performance page in one run. The page is saved after each topic, and a topic that fails
- * does not stop the later ones.
+ * Measures the topics of the performance page and prints their tables. The page is saved after each topic or column,
+ * and one that fails does not stop the later ones.
+ *
+ * @param files null if the tables are only printed
  */
 @NullMarked
-public final class Report {
+public record Report(ComparisonOptions options, Machine machine, @Nullable ReportFiles files, PrintStream out, PrintStream progress) {
     /** For {@code --only}: selects no topic, so that the run only copies the headline results. */
     public static final String HEADLINES = "headlines";
 
-    private static final int ENSEMBLE_SIZE = 3;
-    private static final int STORM_CLIENTS = 1000;
-    /** The TLS storm and greedy clients measure stalls, which depend little on the JIT compiler. */
-    private static final double SCENARIO_WARMUP_SHARE = 0.4;
-    /** Stalls under greedy clients are long, so they need a longer measurement. */
-    private static final double GREEDY_SECONDS_FACTOR = 1.5;
-    /** A turn as the sick server has to span several pauses. */
-    private static final double SICK_SECONDS_FACTOR = 2;
-
-    private static final List<Greed> GREEDY_KINDS =
-            List.of(Greed.LIST, Greed.CHANGING, Greed.WATCHES, Greed.UNREAD, Greed.MULTIS, Greed.EPHEMERALS);
-
-    private final ComparisonOptions options;
-    private final ReportFiles files;
-    private final PrintStream out;
-    private final PrintStream progress;
-
-    public Report(ComparisonOptions options, ReportFiles files, PrintStream out, PrintStream progress) {
-        this.options = options;
-        this.files = files;
-        this.out = out;
-        this.progress = progress;
-    }
-
     /** Returns whether every selected topic was measured completely. */
     public boolean run() throws IOException {
-        files.writeHeadlines();
-        long startNanos = System.nanoTime();
-        Machine machine = Machine.inspect(options.directory());
+        if (files != null) {
+            files.writeHeadlines();
+        }
         machine.warnings().forEach(progress::println);
+        long startNanos = System.nanoTime();
         List<String> failed = new ArrayList<>();
         for (ReportTopic topic : ReportTopic.values()) {
             if (options.only().contains(topic.word())) {
-                if (!measureAndSave(topic, machine)) {
+                if (!measure(topic)) {
                     failed.add(topic.word());
                 }
                 long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
                 progress.println("zkBench: saved " + topic.word() + " after " + seconds + " s");
             }
         }
-        failed.addAll(new ColumnRunner(options, machine, files, out, progress).run());
+        failed.addAll(runColumnTopics());
         if (!failed.isEmpty()) {
             progress.println("zkBench: the report is incomplete. Failed topics: " + String.join(", ", failed));
         }
         return failed.isEmpty();
     }
 
-    private boolean measureAndSave(ReportTopic topic, Machine machine) throws IOException {
-        List<Score> rows = new ArrayList<>();
-        boolean complete = true;
-        Path directory = Files.createTempDirectory(options.directory(), "zkBench");
-        Growth growth = new Growth(options, directory, progress);
-        FsyncPolicies policies = new FsyncPolicies(options.withServers(ENSEMBLE_SIZE), directory, progress);
-        try {
-            measure(topic, directory, growth, policies, rows);
-        } catch (IOException | RuntimeException e) {
-            progress.println("zkBench: topic " + topic.word() + " failed: " + e);
-            complete = false;
+    /** Measures the selected {@link ColumnTopic}s, and returns the names of those in which a side failed. */
+    public List<String> runColumnTopics() throws IOException {
+        List<String> failed = new ArrayList<>();
+        for (ColumnTopic topic : ColumnTopic.values()) {
+            if (!options.only().contains(topic.word())) {
+                continue;
+            }
+            if (topic.needsRoot() && !CloudVolumes.isRoot()) {
+                progress.println("zkBench: skipped " + topic.word() + ": mounting a volume needs root");
+            } else if (!measure(topic)) {
+                failed.add(topic.word());
+            }
         }
-        String table = switch (topic) {
-            case GREEDY -> GreedyTable.of(GREEDY_KINDS, rows);
-            case FSYNC_POLICIES -> policies.table();
-            case SICK_SERVER -> ReportTables.byRole(rows);
-            case GROWTH -> growth.table();
-            case IO_THREADS -> ReportTables.candidateOnly(rows);
-            default -> ReportTables.of(rows);
-        };
-        String section = complete ? table : table + "\n\nThis table is incomplete because the measurement failed.";
-        out.printf("%s%n%n%s%n%n", topic.word(), section);
-        files.writePage(Map.of(topic.word(), section + "\n\n" + conditions(topic, machine)));
-        files.writeHeadlines();
-        Directories.delete(directory);
+        return failed;
+    }
+
+    private boolean measure(ReportTopic topic) throws IOException {
+        try (Runner runner = Runner.open(options, progress)) {
+            boolean complete = runner.attempt("topic " + topic.word(), topic::measure);
+            String table = topic.table(runner);
+            String section = complete ? table : table + "\n\nThis table is incomplete because the measurement failed.";
+            print(topic.word(), section);
+            save(topic.word(), section + "\n\n" + topic.conditions(options, machine));
+            return complete;
+        }
+    }
+
+    private boolean measure(ColumnTopic topic) throws IOException {
+        ColumnTable table = new ColumnTable(topic, files == null ? "" : files.read(topic.word()));
+        List<Column> chosen = options.scenarios().columns().columns();
+        boolean complete = true;
+        for (Column column : chosen.isEmpty() ? topic.defaultColumns() : chosen) {
+            complete &= measure(topic, column, table);
+            save(topic.word(), table.markdown());
+        }
+        print(topic.word(), table.markdown());
         return complete;
     }
 
-    private void measure(ReportTopic topic, Path directory, Growth growth, FsyncPolicies policies, List<Score> rows)
-            throws IOException {
-        LoadRunner standalone = new LoadRunner(options, directory, progress);
-        switch (topic) {
-            case ONE_SERVER -> standalone.runOneServer(rows);
-            case MEMORY -> {
-                AtRest atRest = new AtRest(options, directory, progress).withoutArchivedStart();
-                rows.addAll(atRest.run(true, true));
-            }
-            case THREE_SERVERS -> {
-                List<Contest> contests = List.of(Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_CREATE_DURABLE);
-                new LoadRunner(options.withServers(ENSEMBLE_SIZE), directory, progress).runShared(contests, rows);
-            }
-            case FSYNC_POLICIES -> policies.run();
-            case SICK_SERVER -> {
-                ComparisonOptions scenarios = options.withServers(Scenario.SERVERS)
-                        .withOnly(Set.copyOf(Scenario.words()))
-                        .withTiming(options.rounds(), options.seconds() * SICK_SECONDS_FACTOR, options.warmupSeconds());
-                new ScenarioRunner(scenarios, directory, progress).run(rows);
-            }
-            case SIZES -> new SizeRunner(options.withOnly(Set.copyOf(SizeLoad.words())), directory, progress).run(rows);
-            case GROWTH -> growth.run(rows);
-            case IO_THREADS -> rows.addAll(IoThreadCost.run(options, directory));
-            case TLS -> {
-                standalone.runShared(List.of(Contest.SET_TLS), rows);
-                rows.addAll(new Storm(once(options), directory, progress, STORM_CLIENTS).run());
-            }
-            case GREEDY -> {
-                Set<String> kinds = GREEDY_KINDS.stream().map(Greed::word).collect(Collectors.toSet());
-                new Greedy(once(options).withOnly(kinds), directory, progress).run(rows);
-            }
-            default -> throw new AssertionError(topic);
+    private boolean measure(ColumnTopic topic, Column column, ColumnTable table) throws IOException {
+        long startNanos = System.nanoTime();
+        try (Runner runner = Runner.open(options.withServers(topic.servers(options)), progress)) {
+            Contender contender = runner.in(topic.word() + "-" + column.word())
+                    .column(topic.word() + ", " + column.word(), column.side(), column.policy());
+            boolean complete = runner.attempt(contender.name(), unused -> topic.measure(contender));
+            String warning = complete ? "" : " The measurement failed before its end.";
+            table.put(column, contender.board(), topic.conditions(options, machine) + warning);
+            contender.log("ended after %.0f s", (System.nanoTime() - startNanos) / 1e9);
+            return complete;
         }
     }
 
-    /** The timing of the scenarios that take too long to repeat. */
-    private ComparisonOptions once(ComparisonOptions base) {
-        return base.withTiming(1, options.seconds() * GREEDY_SECONDS_FACTOR, scenarioWarmup());
+    private void print(String topic, String section) {
+        out.printf("%s%n%n%s%n%n", topic, section);
     }
 
-    private double scenarioWarmup() {
-        return options.warmupSeconds() * SCENARIO_WARMUP_SHARE;
-    }
-
-    private String conditions(ReportTopic topic, Machine machine) {
-        int heap = topic == ReportTopic.GROWTH ? Growth.HEAP_MEGABYTES : options.heapMegabytes();
-        return Conditions.describe(options, machine, heap, timing(topic));
-    }
-
-    private String timing(ReportTopic topic) {
-        double warmup = options.warmupSeconds();
-        String rounds = "Rounds: %s of %s s. Warm-up: ".formatted(options.rounds(), seconds(options.seconds()));
-        return switch (topic) {
-            case GROWTH ->
-                "Gets: %s rounds of %s s. Sets: %s s. Warm-up at each size: %s s."
-                        .formatted(
-                                options.rounds(),
-                                seconds(options.seconds()),
-                                seconds(options.seconds() * Growth.SET_SECONDS_FACTOR),
-                                seconds(warmup));
-            case ONE_SERVER, SIZES, IO_THREADS, TLS -> rounds + seconds(warmup) + " s.";
-            case THREE_SERVERS, FSYNC_POLICIES -> rounds + seconds(warmup * LoadRunner.ENSEMBLE_WARMUP_FACTOR) + " s.";
-            case MEMORY -> "Rounds: " + options.rounds() + ".";
-            case SICK_SERVER ->
-                "Turns of %s s. Warm-up: %s s. \"After the start\" covers %s s."
-                        .formatted(
-                                seconds(options.seconds() * SICK_SECONDS_FACTOR),
-                                seconds(warmup),
-                                seconds(options.scenarios().coldSeconds()));
-            case GREEDY ->
-                "One round of %s s. Warm-up: %s s."
-                        .formatted(seconds(options.seconds() * GREEDY_SECONDS_FACTOR), seconds(scenarioWarmup()));
-        };
+    private void save(String topic, String section) throws IOException {
+        if (files != null) {
+            files.writePage(Map.of(topic, section));
+            files.writeHeadlines();
+        }
     }
 }

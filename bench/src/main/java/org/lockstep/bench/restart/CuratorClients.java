@@ -51,12 +51,8 @@ public final class CuratorClients implements Closeable {
             InterProcessMutex mutex = new InterProcessMutex(client, "/restart-lock");
             lockers.add(new Periodic("lock-client", PAUSE_MILLIS, () -> lockOnce(mutex)));
         }
-        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
-        while (elections.get() == 0) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException("the leader latch has elected nobody");
-            }
-            Sleep.millis(PAUSE_MILLIS);
+        if (!Sleep.until(ServerProcess.PATIENCE, PAUSE_MILLIS, () -> elections.get() > 0)) {
+            throw new IOException("the leader latch has elected nobody");
         }
     }
 

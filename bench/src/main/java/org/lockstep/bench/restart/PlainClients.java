@@ -49,18 +49,14 @@ public final class PlainClients implements Closeable {
         for (int i = 0; i < count; i++) {
             clients.add(new ZooKeeper(connectString, SESSION_MILLIS, this::onEvent));
         }
-        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
-        while (!clients.stream().allMatch(client -> client.getState().isConnected())) {
-            pauseUntil(deadline, "not all clients could connect");
-        }
+        await(() -> clients.stream().allMatch(client -> client.getState().isConnected()), "not all clients could connect");
         sender = new Periodic("plain-clients", PAUSE_MILLIS, this::sendSome);
     }
 
-    private static void pauseUntil(long deadline, String failure) throws IOException {
-        if (System.nanoTime() - deadline > 0) {
+    private static void await(Sleep.Condition condition, String failure) throws IOException {
+        if (!Sleep.until(ServerProcess.PATIENCE, PAUSE_MILLIS, condition)) {
             throw new IOException(failure);
         }
-        Sleep.millis(PAUSE_MILLIS);
     }
 
     private void onEvent(WatchedEvent event) {
@@ -100,10 +96,7 @@ public final class PlainClients implements Closeable {
     /** Stops sending, and waits until every request is answered or has failed. */
     public void finish() throws IOException {
         stopSending();
-        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
-        while (finished.get() < sent.get()) {
-            pauseUntil(deadline, "a request was never answered");
-        }
+        await(() -> finished.get() >= sent.get(), "a request was never answered");
     }
 
     private void stopSending() throws IOException {

@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.results.Target;
-import org.lockstep.bench.servers.ColumnRun;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.servers.Service;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.ServerProcess;
@@ -23,7 +23,6 @@ import org.lockstep.compat.servers.ServerProcess;
  */
 @NullMarked
 public final class RestartComparison {
-    private static final int SERVERS = 3;
     private static final int CLIENTS = 1_000;
     private static final int ZNODES = 100_000;
     private static final String PARENT = "/restart";
@@ -45,22 +44,22 @@ public final class RestartComparison {
                 options.rounds());
     }
 
-    public static void measure(ColumnRun run) throws IOException {
-        if (run.column().side() == Side.LOCKSTEP) {
-            try (ScriptedEnsemble ensemble = new ScriptedEnsemble(run, SERVERS)) {
+    public static void measure(Contender contender) throws IOException {
+        if (contender.side() == Side.LOCKSTEP) {
+            try (ScriptedEnsemble ensemble = new ScriptedEnsemble(contender)) {
                 ensemble.start();
-                measure(run, ensemble);
+                measure(contender, ensemble);
             }
         } else {
-            Service service = run.start(SERVERS, run.jvm(), server -> server.set("maxClientCnxns", "0"));
+            Service service = contender.start(server -> server.set("maxClientCnxns", "0"));
             try (Restartable ensemble = new RollingRestart(service)) {
-                measure(run, ensemble);
+                measure(contender, ensemble);
             }
         }
     }
 
-    private static void measure(ColumnRun run, Restartable ensemble) throws IOException {
-        ComparisonOptions options = run.options();
+    private static void measure(Contender contender, Restartable ensemble) throws IOException {
+        ComparisonOptions options = contender.options();
         try (BenchClient client = new BenchClient(ensemble.addresses().get(0), TIMEOUT_MILLIS)) {
             client.createPath(PARENT);
             client.putAll(STEM, options.scenarios().scaled(ZNODES), new byte[100]);
@@ -70,7 +69,7 @@ public final class RestartComparison {
                 CuratorClients curator = new CuratorClients();
                 ClickHouse clickHouse = new ClickHouse()) {
             if (program.isPresent()) {
-                clickHouse.start(program.get(), run.directory().resolve("clickhouse"), ensemble.addresses());
+                clickHouse.start(program.get(), contender.directory().resolve("clickhouse"), ensemble.addresses());
             }
             curator.start(ensemble.connectString());
             plain.start(ensemble.connectString(), options.scenarios().scaled(CLIENTS));
@@ -86,19 +85,19 @@ public final class RestartComparison {
             plain.finish();
             curator.finish();
             clickHouse.finish();
-            run.log("%d requests, %d locks, %d inserts", plain.requests(), curator.locks(), clickHouse.inserts());
-            run.add("connections lost", COUNT, plain.lostConnections() + curator.lostConnections());
-            run.add("failed requests", COUNT, plain.failedRequests());
-            run.add("Curator: failed lock operations", COUNT, curator.failedLocks());
-            run.add("Curator: leader changes", COUNT, curator.leaderChanges());
+            contender.log("%d requests, %d locks, %d inserts", plain.requests(), curator.locks(), clickHouse.inserts());
+            contender.add("connections lost", COUNT, plain.lostConnections() + curator.lostConnections());
+            contender.add("failed requests", COUNT, plain.failedRequests());
+            contender.add("Curator: failed lock operations", COUNT, curator.failedLocks());
+            contender.add("Curator: leader changes", COUNT, curator.leaderChanges());
             if (program.isPresent()) {
-                run.add("ClickHouse: failed inserts", COUNT, clickHouse.failedInserts());
-                run.add("ClickHouse: table turned read-only", COUNT, clickHouse.readOnlyPeriods());
+                contender.add("ClickHouse: failed inserts", COUNT, clickHouse.failedInserts());
+                contender.add("ClickHouse: table turned read-only", COUNT, clickHouse.readOnlyPeriods());
             } else {
-                run.board().row("ClickHouse: `" + ClickHouse.PROGRAM + "` is not installed", COUNT, Target.none());
+                contender.board().row("ClickHouse: `" + ClickHouse.PROGRAM + "` is not installed", COUNT, Target.none());
             }
-            run.add("longest wait of a request", "ms", plain.longestWaitNanos() / 1e6);
-            run.add("time to restart all three", "s", restartNanos / 1e9 / options.rounds());
+            contender.add("longest wait of a request", "ms", plain.longestWaitNanos() / 1e6);
+            contender.add("time to restart all three", "s", restartNanos / 1e9 / options.rounds());
         }
     }
 
@@ -118,7 +117,7 @@ public final class RestartComparison {
         }
 
         @Override
-        public void close() {
+        public void close() throws IOException {
             service.close();
         }
     }

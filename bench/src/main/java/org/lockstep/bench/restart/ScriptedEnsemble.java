@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.servers.ColumnRun;
+import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.FourLetterWord;
@@ -22,17 +22,19 @@ import org.lockstep.wire.door.FreePorts;
 @NullMarked
 final class ScriptedEnsemble implements Restartable {
     private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int POLL_MILLIS = 100;
 
-    private final ColumnRun run;
+    private final Contender contender;
     private final Jvm jvm;
     private final Path script;
     private final List<Path> homes = new ArrayList<>();
     private final List<InetSocketAddress> addresses = new ArrayList<>();
 
     /** Starts nothing yet. */
-    ScriptedEnsemble(ColumnRun run, int servers) throws IOException {
-        this.run = run;
-        jvm = run.jvm();
+    ScriptedEnsemble(Contender contender) throws IOException {
+        int servers = contender.options().servers();
+        this.contender = contender;
+        jvm = contender.jvm();
         String jar = System.getProperty("zkbench.serverJar");
         if (jar == null) {
             throw new IOException("this benchmark needs the scripts of a source checkout; run it with bin/zkBench.sh");
@@ -42,7 +44,7 @@ final class ScriptedEnsemble implements Restartable {
                 "maxClientCnxns=0",
                 "admin.enableServer=false",
                 "clientPortAddress=" + ServerProcess.HOST,
-                "fsyncPolicy=" + run.column().policy()));
+                "fsyncPolicy=" + contender.policy()));
         jvm.settings().forEach((key, value) -> common.add(key + "=" + value));
         for (int id = 1; id <= servers; id++) {
             common.add("server." + id + "=" + ServerProcess.HOST + ":" + FreePorts.next() + ":" + FreePorts.next());
@@ -53,7 +55,7 @@ final class ScriptedEnsemble implements Restartable {
     }
 
     private void configure(int id, List<String> common) throws IOException {
-        Path home = run.directory().resolve("server" + id).toAbsolutePath();
+        Path home = contender.directory().resolve("server" + id).toAbsolutePath();
         Path data = Files.createDirectories(home.resolve("data"));
         int port = FreePorts.next();
         List<String> lines = new ArrayList<>(common);
@@ -67,16 +69,15 @@ final class ScriptedEnsemble implements Restartable {
     void start() throws IOException {
         runAt(homes.subList(0, 1), "prepare");
         runAt(homes, "start");
-        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
         for (InetSocketAddress server : addresses) {
-            while (!FourLetterWord.ask(server.getHostString(), server.getPort(), "srvr", TIMEOUT_MILLIS)
-                    .contains("Mode: ")) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new IOException("the server at " + server + " does not serve");
-                }
-                Sleep.millis(100);
+            if (!Sleep.until(ServerProcess.PATIENCE, POLL_MILLIS, () -> isServing(server))) {
+                throw new IOException("the server at " + server + " does not serve");
             }
         }
+    }
+
+    private static boolean isServing(InetSocketAddress server) throws IOException {
+        return FourLetterWord.ask(server.getHostString(), server.getPort(), "srvr", TIMEOUT_MILLIS).contains("Mode: ");
     }
 
     @Override
@@ -89,7 +90,7 @@ final class ScriptedEnsemble implements Restartable {
         runAt(homes, "restart", "--when-safe", "--keep-clients");
         for (Path home : homes) {
             List<String> lines = Files.readAllLines(home.resolve("script.log"));
-            run.log("%s: %s", home.getFileName(), lines.get(lines.size() - 1));
+            contender.log("%s: %s", home.getFileName(), lines.get(lines.size() - 1));
         }
     }
 
@@ -126,14 +127,14 @@ final class ScriptedEnsemble implements Restartable {
     @Override
     public void close() throws IOException {
         runAt(homes, "stop");
-        Path kept = run.options().scenarios().logs();
+        Path kept = contender.options().scenarios().logs();
         if (kept == null) {
             return;
         }
         for (Path home : homes) {
             try (Stream<Path> logs = Files.list(home.resolve("logs"))) {
                 for (Path log : logs.toList()) {
-                    String name = run.topic() + "-" + home.getFileName() + "-" + log.getFileName();
+                    String name = "keep-clients-" + home.getFileName() + "-" + log.getFileName();
                     Files.copy(log, kept.resolve(name), StandardCopyOption.REPLACE_EXISTING);
                 }
             }

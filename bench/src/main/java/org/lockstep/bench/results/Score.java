@@ -6,6 +6,8 @@ import java.util.Locale;
 
 /** One line of the comparison: what both sides measured in each round. Filled round by round, by one thread. */
 public final class Score {
+    private static final List<String> COUNTED_UNITS = List.of("connections", "writes", "times", "sessions", "events");
+
     private final String label;
     private final String unit;
     private String title;
@@ -39,6 +41,11 @@ public final class Score {
 
     public String unit() {
         return unit;
+    }
+
+    /** Whether the values count incidents, so that a fraction or a ratio would mean nothing. */
+    public boolean isCount() {
+        return COUNTED_UNITS.contains(unit);
     }
 
     /** One side's result of each round. */
@@ -107,11 +114,6 @@ public final class Score {
         return !verdict().equals("MISSED");
     }
 
-    public String markdown() {
-        return String.format(Locale.ROOT, "| %s, %s | %s | %s | %s | %s | %s |", title, unit, side(baseline, baselineBefore),
-                side(candidate, candidateBefore), ratioText("%.2f", "-"), targetText(), verdict());
-    }
-
     public String json() {
         String before = baselineBefore.isEmpty() && candidateBefore.isEmpty() ? ""
                 : ",\"baseline_before\":" + baselineBefore + ",\"candidate_before\":" + candidateBefore;
@@ -120,7 +122,7 @@ public final class Score {
                 targetText(), verdict());
     }
 
-    private String verdict() {
+    String verdict() {
         if (timesBefore > 0 && candidateMedian() <= timesBefore * median(candidateBefore)) {
             return "met";
         }
@@ -128,28 +130,13 @@ public final class Score {
                 : target.verdict(baselineMedian(), candidateMedian());
     }
 
-    private String targetText() {
+    String targetText() {
         return timesBefore == 0 ? target.text(unit)
                 : "<= " + timesBefore + " x before" + (target.kind() == Target.Kind.NONE ? "" : ", or " + target.text(unit));
     }
 
-    private String ratioText(String format, String none) {
+    String ratioText(String format, String none) {
         return Double.isFinite(ratio()) ? String.format(Locale.ROOT, format, ratio()) : none;
-    }
-
-    private static String side(List<Double> values, List<Double> before) {
-        return values.isEmpty() ? "-" : side(values) + (before.isEmpty() ? "" : ", before: " + number(median(before)));
-    }
-
-    private static String side(List<Double> values) {
-        double[] sorted = values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-        String median = number(median(values));
-        return sorted.length == 1 ? median : median + " (" + number(sorted[0]) + " .. " + number(sorted[sorted.length - 1]) + ")";
-    }
-
-    private static String number(double value) {
-        double magnitude = Math.abs(value);
-        return String.format(Locale.ROOT, magnitude >= 100 ? "%.0f" : magnitude >= 10 ? "%.1f" : "%.2f", value);
     }
 
     private static double median(List<Double> values) {

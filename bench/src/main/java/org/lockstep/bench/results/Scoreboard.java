@@ -1,17 +1,26 @@
 package org.lockstep.bench.results;
 
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** Result rows by label, in the order in which they were first used. */
+/** Result rows, in the order in which they were added. */
 @NullMarked
 public final class Scoreboard {
-    private final Map<String, Score> rows = new LinkedHashMap<>();
+    private final List<Score> rows = new ArrayList<>();
 
+    /** Appends a row, even if there is one with that label: two benchmarks of one run may measure the same thing. */
+    public Score add(Score row) {
+        rows.add(row);
+        return row;
+    }
+
+    /** The row with this label and unit, which is added if there is none yet. */
     public Score row(String label, String unit, Target target) {
-        return rows.computeIfAbsent(label, key -> new Score(label, unit, target));
+        return rows.stream()
+                .filter(row -> row.label().equals(label) && row.unit().equals(unit))
+                .findFirst()
+                .orElseGet(() -> add(new Score(label, unit, target)));
     }
 
     /** A time in milliseconds, with no target so far. */
@@ -24,7 +33,12 @@ public final class Scoreboard {
         return row(label, unit, Target.valueAtMost(0));
     }
 
+    /** Removes the rows in which neither side has a value. */
+    public void removeUnmeasured() {
+        rows.removeIf(row -> row.values(true).isEmpty() && row.values(false).isEmpty());
+    }
+
     public List<Score> rows() {
-        return List.copyOf(rows.values());
+        return List.copyOf(rows);
     }
 }

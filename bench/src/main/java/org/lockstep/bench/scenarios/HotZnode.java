@@ -1,8 +1,6 @@
 package org.lockstep.bench.scenarios;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +14,6 @@ import org.lockstep.bench.load.Meter;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.load.Workload;
 import org.lockstep.bench.support.Background;
-import org.lockstep.bench.throughput.LoadRunner;
 
 /**
  * The latencies of one client that writes a znode and another that reads it, both by the clock.
@@ -47,9 +44,8 @@ record HotZnode(BenchResult writes, BenchResult reads, double longestMillis) {
             throws IOException {
         BenchOptions writer = load(writeAt, Op.SET).withRate(WRITE_RATE).withTimes(seconds, warmupSeconds);
         BenchOptions reader = load(readAt, Op.GET).withRate(readRate).withTimes(seconds, warmupSeconds);
-        PrintStream silent = new PrintStream(OutputStream.nullOutputStream());
-        Meter writeMeter = new Meter(writer, silent);
-        Meter readMeter = new Meter(reader, silent);
+        Meter writeMeter = new Meter(writer);
+        Meter readMeter = new Meter(reader);
         Background<BenchResult> reading = new Background<>("hot-reader", () -> run(reader, readMeter));
         BenchResult writes = run(writer, writeMeter);
         BenchResult reads = reading.join();
@@ -71,7 +67,7 @@ record HotZnode(BenchResult writes, BenchResult reads, double longestMillis) {
         return BenchOptions.of(List.of(server), op)
                 .withPrefix(PREFIX)
                 .withShape(1, DEPTH)
-                .withKeys(1, LoadRunner.VALUE_BYTES);
+                .withKeys(1, BenchOptions.VALUE_BYTES);
     }
 
     private static BenchResult run(BenchOptions load, Meter meter) throws IOException {

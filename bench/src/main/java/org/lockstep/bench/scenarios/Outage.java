@@ -2,6 +2,7 @@ package org.lockstep.bench.scenarios;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
@@ -23,7 +24,7 @@ import org.lockstep.compat.servers.ServerProcess;
 record Outage(
         int connectionsLost, double gapMillis, double calmGapMillis, int acknowledged, int missing, int unanswered) {
     private static final int POLL_MILLIS = 20;
-    private static final long MAX_OUTAGE_NANOS = 60_000_000_000L;
+    private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
 
     enum Kind {
         FREEZE,
@@ -107,12 +108,9 @@ record Outage(
     /** Waits until each writer has an answer to a write that it sent after this call began. */
     private static void awaitWrites(List<FailoverWriter> survivors, EnsembleProcesses ensemble) throws IOException {
         long failedNanos = System.nanoTime();
-        while (!survivors.stream().allMatch(writer -> writer.lastBegunNanos() > failedNanos)) {
-            if (System.nanoTime() - failedNanos > MAX_OUTAGE_NANOS) {
-                throw new IOException(
-                        "writes did not resume within a minute after a server failed:\n" + ensemble.logTails());
-            }
-            Sleep.millis(POLL_MILLIS);
+        Sleep.Condition resumed = () -> survivors.stream().allMatch(writer -> writer.lastBegunNanos() > failedNanos);
+        if (!Sleep.until(MAX_OUTAGE, POLL_MILLIS, resumed)) {
+            throw new IOException("writes did not resume within a minute after a server failed:\n" + ensemble.logTails());
         }
     }
 }

@@ -15,7 +15,7 @@ import org.lockstep.bench.load.Op;
 import org.lockstep.bench.machine.BusyLoops;
 import org.lockstep.bench.results.Scoreboard;
 import org.lockstep.bench.results.Target;
-import org.lockstep.bench.servers.Subject;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -34,28 +34,28 @@ final class Overload {
 
     private Overload() {}
 
-    static void measure(Subject subject, double seconds, Scoreboard board) throws IOException {
+    static void measure(Service service, double seconds, Scoreboard board) throws IOException {
         List<ZooKeeper> clients = new ArrayList<>();
         try {
             for (int i = 0; i < SESSIONS_PER_SERVER * Scenario.SERVERS; i++) {
-                InetSocketAddress server = subject.address(i);
+                InetSocketAddress server = service.address(i);
                 String connectString = server.getHostString() + ":" + server.getPort();
                 clients.add(new ZooKeeper(connectString, SESSION_TIMEOUT_MILLIS, event -> {}));
             }
             countExpired(clients); // waits until they are connected
-            long view = subject.view();
-            int interruptions = saturate(subject, seconds);
-            subject.ensemble().awaitServing(ServerProcess.PATIENCE);
-            double perMinute = (subject.view() - view) * 60 / seconds;
+            long view = service.view();
+            int interruptions = saturate(service, seconds);
+            service.ensemble().awaitServing(ServerProcess.PATIENCE);
+            double perMinute = (service.view() - view) * 60 / seconds;
             int expired = countExpired(clients);
             String name = "overload for " + Math.round(seconds) + " s: ";
             board.never(name + "sessions lost, of " + clients.size(), "sessions")
-                    .count(subject.isBaseline(), expired);
+                    .count(service.isBaseline(), expired);
             board.row(name + "view changes or elections", "per minute", Target.valueAtMost(1))
-                    .add(subject.isBaseline(), perMinute);
+                    .add(service.isBaseline(), perMinute);
             board.row(name + "load interrupted by a lost connection", "times", Target.none())
-                    .count(subject.isBaseline(), interruptions);
-            subject.log("overload", "%d sessions lost, %.1f view changes per minute", expired, perMinute);
+                    .count(service.isBaseline(), interruptions);
+            service.log("overload: %d sessions lost, %.1f view changes per minute", expired, perMinute);
             for (ZooKeeper client : clients) {
                 client.close();
             }
@@ -66,10 +66,9 @@ final class Overload {
     }
 
     /** Returns how often the load had to be started again. */
-    private static int saturate(Subject subject, double seconds) throws IOException {
-        BenchOptions load = BenchOptions.of(subject.ensemble().addresses(), Op.SET)
-                .withShape(CONNECTIONS, DEPTH)
-                .withQuiet(true);
+    private static int saturate(Service service, double seconds) throws IOException {
+        BenchOptions load = BenchOptions.of(service.addresses(), Op.SET)
+                .withShape(CONNECTIONS, DEPTH);
         long endNanos = System.nanoTime() + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
         BusyLoops others =
                 new BusyLoops(BUSY_LOOPS_PER_CORE * Runtime.getRuntime().availableProcessors());
@@ -77,11 +76,11 @@ final class Overload {
         try {
             for (double left = seconds; left > 0; left = (endNanos - System.nanoTime()) / 1e9) {
                 try {
-                    BenchResult result = Bench.run(load.withTimes(left, 0), subject.progress());
-                    subject.log("overload", "%.0f ops/s", result.operationsPerSecond());
+                    BenchResult result = Bench.run(load.withTimes(left, 0));
+                    service.log("overload: %.0f ops/s", result.operationsPerSecond());
                 } catch (IOException e) {
                     interruptions++;
-                    subject.log("overload", "%s", e.toString());
+                    service.log("overload: %s", e.toString());
                     Sleep.millis(RETRY_MILLIS);
                 }
             }
@@ -91,7 +90,7 @@ final class Overload {
         return interruptions;
     }
 
-    private static int countExpired(List<ZooKeeper> clients) throws IOException, InterruptedException {
+    static int countExpired(List<ZooKeeper> clients) throws IOException, InterruptedException {
         int expired = 0;
         for (ZooKeeper client : clients) {
             expired += hasSession(client) ? 0 : 1;

@@ -1,25 +1,21 @@
 package org.lockstep.bench.scenarios;
 
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.lockstep.bench.client.FailoverWriter;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
-import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
@@ -28,26 +24,21 @@ import org.lockstep.compat.servers.ServerProcess;
  * long it takes.
  */
 public final class Rejoin {
-    private static final int VALUE_BYTES = 100;
     private static final int SETTLE_MILLIS = 4000;
-    private static final int LOOK_MILLIS = 20;
-    private static final int TIMEOUT_MILLIS = 10_000;
     private static final int PERCENT = 99;
     private static final double MICROS = 1e3;
     private static final double NANOS_PER_SECOND = 1e9;
     private static final Duration LEADER_MAX = Duration.ofSeconds(30);
-    private static final long REJOIN_NANOS_MAX = 600_000_000_000L;
+    private static final Duration REJOIN_MAX = Duration.ofMinutes(10);
 
     private final ComparisonOptions options;
-    private final Path directory;
-    private final PrintStream progress;
+    private final Runner runner;
     private final Score factor;
     private final Score seconds;
 
-    public Rejoin(ComparisonOptions options, Path directory, PrintStream progress) {
-        this.options = options;
-        this.directory = directory;
-        this.progress = progress;
+    public Rejoin(Runner runner) {
+        this.runner = runner;
+        options = runner.options();
         String what = String.format(Locale.ROOT, "a wiped server gets %d znodes: ", options.znodes());
         String title = String.format(Locale.ROOT, "state transfer of %,d znodes: ", options.znodes());
         factor = new Score(what + "p99 of writers meanwhile", "x before", Target.valueAtMost(3)).titled(title + "p99 of writes");
@@ -55,28 +46,18 @@ public final class Rejoin {
     }
 
     /** Loads each side in turn and wipes a server as often as there are rounds. */
-    public List<Score> run() throws IOException {
-        for (boolean isBaseline : new boolean[] {true, false}) {
-            Side side = isBaseline ? options.baseline() : options.candidate();
-            try (EnsembleProcesses ensemble = side.startEnsemble(directory, options.servers(), "durable", options.jvm(side))) {
-                load(ensemble);
-                for (int round = 0; round < options.rounds(); round++) {
-                    measure(isBaseline, round, ensemble);
-                }
+    public void run() throws IOException {
+        List.of(factor, seconds).forEach(runner.board()::add);
+        runner.inTurn(contender -> {
+            try (Service service = contender.start()) {
+                Bench.create(BenchOptions.of(service.addresses(), Op.CREATE), Bench.newRunId(), options.znodes());
+                runner.rounds(round -> measure(service, round));
             }
-        }
-        return List.of(factor, seconds);
+        });
     }
 
-    private void load(EnsembleProcesses ensemble) throws IOException {
-        BenchResult result = Bench.run(BenchOptions.of(ensemble.addresses(), Op.CREATE).withKeys(1, VALUE_BYTES)
-                .withTimes(3600, 0).withCount(options.znodes()).withQuiet(true), progress);
-        if (result.errors() > 0 || result.requests() != options.znodes()) {
-            throw new IOException("created " + result.requests() + " of " + options.znodes() + " nodes");
-        }
-    }
-
-    private void measure(boolean isBaseline, int round, EnsembleProcesses ensemble) throws IOException {
+    private void measure(Service service, int round) throws IOException {
+        EnsembleProcesses ensemble = service.ensemble();
         int leader = ensemble.leader(LEADER_MAX);
         int victim = (Math.max(0, leader) + 1) % ensemble.size();
         ServerProcess server = ensemble.server(victim);
@@ -97,42 +78,23 @@ public final class Rejoin {
             take(writers);
             long begin = System.nanoTime();
             server.launch();
-            awaitServing(server, begin);
+            server.awaitServing(REJOIN_MAX);
             took = (System.nanoTime() - begin) / NANOS_PER_SECOND;
             meanwhile = take(writers);
         } finally {
             writers.forEach(FailoverWriter::stop);
         }
-        checkNodes(server);
+        service.requireZnodes(victim, options.znodes());
         long calm = before.getValueAtPercentile(PERCENT);
         long busy = meanwhile.getValueAtPercentile(PERCENT);
-        factor.add(isBaseline, (double) busy / calm);
-        seconds.add(isBaseline, took);
-        progress.printf(Locale.ROOT, "rejoin, round %d of %d, %s: p99 %.0f us before, %.0f us during, %.1f s%n", round + 1,
-                options.rounds(), server.name(), calm / MICROS, busy / MICROS, took);
+        factor.add(service.isBaseline(), (double) busy / calm);
+        seconds.add(service.isBaseline(), took);
+        service.log("rejoin, round %d: p99 %.0f us before, %.0f us during, %.1f s", round + 1, calm / MICROS, busy / MICROS, took);
     }
 
     private static Histogram take(List<FailoverWriter> writers) {
         Histogram all = FailoverWriter.histogram();
         writers.forEach(writer -> writer.takeLatencies(all));
         return all;
-    }
-
-    private static void awaitServing(ServerProcess server, long beginNanos) throws IOException {
-        while (!server.isServing()) {
-            if (!server.isAlive() || System.nanoTime() - beginNanos > REJOIN_NANOS_MAX) {
-                throw new IOException("the wiped server did not rejoin. End of its log:\n" + server.logTail());
-            }
-            Sleep.millis(LOOK_MILLIS);
-        }
-    }
-
-    /** A server that serves without what it should have got would be fast for nothing. */
-    private void checkNodes(ServerProcess server) throws IOException {
-        Map<String, String> values = FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS);
-        String count = values.get("zk_znode_count");
-        if (count == null || Long.parseLong(count) < options.znodes()) {
-            throw new IOException("the wiped server has only " + count + " of " + options.znodes() + " znodes");
-        }
     }
 }

@@ -11,10 +11,9 @@ import org.lockstep.bench.models.DelayedNetwork;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Scoreboard;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
-import org.lockstep.bench.servers.Subject;
-import org.lockstep.bench.servers.Subject.Turn;
 import org.lockstep.bench.support.Background;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -76,10 +75,10 @@ final class SickServer {
         this.board = board;
     }
 
-    void pauses(Subject subject) throws IOException {
+    void pauses(Service service) throws IOException {
         List<Figure> figures = List.of(Figure.WRITE_P99, Figure.READ_P99);
-        takeTurns(subject, PAUSES, figures, (server, end) -> {
-            ServerProcess process = subject.ensemble().server(server);
+        takeTurns(service, PAUSES, figures, (server, end) -> {
+            ServerProcess process = service.ensemble().server(server);
             long nextNanos = System.nanoTime();
             do {
                 process.freeze();
@@ -99,8 +98,8 @@ final class SickServer {
         }
     }
 
-    void distant(Subject subject, DelayedNetwork network) throws IOException {
-        takeTurns(subject, DISTANT, List.of(Figure.values()), (server, end) -> {
+    void distant(Service service, DelayedNetwork network) throws IOException {
+        takeTurns(service, DISTANT, List.of(Figure.values()), (server, end) -> {
             network.setDelay(server, DISTANCE);
             end.await();
             network.setDelay(server, Duration.ZERO);
@@ -113,36 +112,36 @@ final class SickServer {
         }
     }
 
-    private void takeTurns(Subject subject, String name, List<Figure> figures, Fault fault) throws IOException {
-        HotZnode.prepare(subject.address(0));
-        for (Turn turn : subject.turns(options.scenarios().turns())) {
-            subject.awaitHealthy();
-            String what = name + ", server " + (turn.server() + 1) + " (" + turn.role() + ")";
-            HotZnode calm = measureOthers(subject, turn, CALM_WARMUP_SECONDS);
-            subject.log(what, "calm: %s", calm.describe());
-            long view = subject.view();
+    private void takeTurns(Service service, String name, List<Figure> figures, Fault fault) throws IOException {
+        HotZnode.prepare(service.address(0));
+        for (Turn turn : Turn.of(service.ensemble(), options.scenarios().turns())) {
+            service.awaitHealthy();
+            String what = name + ", " + turn.describe();
+            HotZnode calm = measureOthers(service, turn, CALM_WARMUP_SECONDS);
+            service.log("%s, calm: %s", what, calm.describe());
+            long view = service.view();
             HotZnode sick;
             boolean lost;
-            try (PacedClient client = PacedClient.reader(subject.address(turn.server()))) {
-                sick = measureSick(subject, turn, fault);
-                subject.awaitHealthy();
+            try (PacedClient client = PacedClient.reader(service.address(turn.server()))) {
+                sick = measureSick(service, turn, fault);
+                service.awaitHealthy();
                 lost = client.isLost();
             }
-            subject.log(what, "sick: %s, %d view changes", sick.describe(), subject.view() - view);
+            service.log("%s, sick: %s, %d view changes", what, sick.describe(), service.view() - view);
             for (Figure figure : figures) {
-                row(name, figure, "calm").add(subject.isBaseline(), figure.millis(calm));
+                row(name, figure, "calm").add(service.isBaseline(), figure.millis(calm));
                 row(name, figure, "follower");
                 row(name, figure, "leader");
-                row(name, figure, turn.role()).addWorst(subject.isBaseline(), figure.millis(sick));
+                row(name, figure, turn.role()).addWorst(service.isBaseline(), figure.millis(sick));
             }
             board.millis(name + ": longest wait, including the onset")
-                    .addWorst(subject.isBaseline(), sick.longestMillis());
+                    .addWorst(service.isBaseline(), sick.longestMillis());
             board.never(name + ": connections lost at the sick server", "connections")
-                    .count(subject.isBaseline(), lost ? 1 : 0);
+                    .count(service.isBaseline(), lost ? 1 : 0);
         }
     }
 
-    private HotZnode measureSick(Subject subject, Turn turn, Fault fault) throws IOException {
+    private HotZnode measureSick(Service service, Turn turn, Fault fault) throws IOException {
         CountDownLatch end = new CountDownLatch(1);
         Background<Boolean> sickness = new Background<>("fault", () -> {
             Thread.sleep(FAULT_DELAY_MILLIS);
@@ -151,17 +150,17 @@ final class SickServer {
         });
         try {
             return measureOthers(
-                    subject, turn, Math.min(ONSET_SECONDS, Math.max(MIN_ONSET_SECONDS, options.warmupSeconds())));
+                    service, turn, Math.min(ONSET_SECONDS, Math.max(MIN_ONSET_SECONDS, options.warmupSeconds())));
         } finally {
             end.countDown();
             sickness.join();
         }
     }
 
-    private HotZnode measureOthers(Subject subject, Turn turn, double warmupSeconds) throws IOException {
+    private HotZnode measureOthers(Service service, Turn turn, double warmupSeconds) throws IOException {
         return HotZnode.measure(
-                subject.address(turn.server() + 1),
-                subject.address(turn.server() + 2),
+                service.address(turn.server() + 1),
+                service.address(turn.server() + 2),
                 HotZnode.WRITE_RATE,
                 options.seconds(),
                 warmupSeconds);

@@ -12,9 +12,8 @@ import org.lockstep.bench.machine.BusyLoops;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Scoreboard;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.servers.Subject;
-import org.lockstep.bench.throughput.LoadRunner;
 
 /** Measures one synchronous writer, alternately on a quiet machine and beside two busy loops. */
 @NullMarked
@@ -32,40 +31,35 @@ final class SingleWriter {
     }
 
     /** For servers that have just started. Each row shows the median and range of its windows. */
-    void cold(Subject subject) throws IOException {
+    void cold(Service service) throws IOException {
         double seconds = options.scenarios().coldSeconds();
         int pairs = (int) Math.ceil(seconds / (2 * WINDOW_SECONDS));
-        measure(subject, "after the start", pairs, seconds / (2 * pairs));
+        measure(service, "after the start", pairs, seconds / (2 * pairs));
     }
 
-    void warm(Subject subject) throws IOException {
-        measure(subject, "warm", options.rounds(), Math.min(WINDOW_SECONDS, options.seconds()));
+    void warm(Service service) throws IOException {
+        measure(service, "warm", options.rounds(), Math.min(WINDOW_SECONDS, options.seconds()));
     }
 
     /** The writer moves to the next server for each pair of windows. */
-    private void measure(Subject subject, String phase, int pairs, double windowSeconds) throws IOException {
+    private void measure(Service service, String phase, int pairs, double windowSeconds) throws IOException {
         for (int pair = 0; pair < pairs; pair++) {
-            BenchOptions load = BenchOptions.of(List.of(subject.address(pair)), Op.SET)
+            BenchOptions load = BenchOptions.of(List.of(service.address(pair)), Op.SET)
                     .withPrefix("/zkbench-single")
                     .withShape(1, 1)
-                    .withKeys(KEYS, LoadRunner.VALUE_BYTES)
-                    .withTimes(windowSeconds, 0)
-                    .withQuiet(true);
-            double quiet = medianMillis(subject, load, 0);
-            double busy = medianMillis(subject, load, BUSY_LOOPS);
-            row(phase + ", quiet").add(subject.isBaseline(), quiet);
-            row(phase + ", beside two busy loops").add(subject.isBaseline(), busy);
-            subject.log("single writer " + phase, "p50 %.2f ms quiet, %.2f ms beside busy loops", quiet, busy);
+                    .withKeys(KEYS, BenchOptions.VALUE_BYTES)
+                    .withTimes(windowSeconds, 0);
+            double quiet = medianMillis(service, load, 0);
+            double busy = medianMillis(service, load, BUSY_LOOPS);
+            service.contender().add(row(phase + ", quiet"), quiet);
+            service.contender().add(row(phase + ", beside two busy loops"), busy);
         }
     }
 
-    private static double medianMillis(Subject subject, BenchOptions load, int busyLoops) throws IOException {
+    private static double medianMillis(Service service, BenchOptions load, int busyLoops) throws IOException {
         BusyLoops others = new BusyLoops(busyLoops);
         try {
-            BenchResult result = Bench.run(load, subject.progress());
-            if (result.errors() > 0) {
-                throw new IOException("the single writer received error replies " + result.errorsByCode());
-            }
+            BenchResult result = Bench.run(load).requireNoErrors(service.contender().name());
             Histogram latencies = result.latencies();
             // A write that outlasts the window took at least that long.
             return latencies.getTotalCount() == 0 ? result.seconds() * 1000 : result.percentileMicros(50) / 1000;

@@ -1,12 +1,12 @@
 package org.lockstep.bench.servers;
 
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.support.Choice;
 
 /** A side with an fsync policy: a column of the tables whose sides run one after the other. */
 @NullMarked
-public enum Column {
+public enum Column implements Choice {
     APACHE("Apache ZooKeeper", Side.APACHE, "durable"),
     APACHE_NO_SYNC("ZooKeeper, `forceSync=no`", Side.APACHE, "no-sync"),
     BEFORE("Lockstep before", Side.BEFORE, "durable"),
@@ -25,11 +25,6 @@ public enum Column {
         this.title = title;
         this.side = side;
         this.policy = policy;
-    }
-
-    /** The name on the command line. */
-    public String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public String title() {

@@ -1,14 +1,10 @@
 package org.lockstep.bench.servers;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.bench.scenarios.Scenario;
 
 /**
  * How a comparison is run.
@@ -50,19 +46,6 @@ public record ComparisonOptions(
             return jarsBefore;
         }
         return servers == 1 ? System.getProperty("zkbench.serverJar") : null;
-    }
-
-    /** Copies a server's log to the directory of {@code --logs}, if there is one, under the names of its directories. */
-    void keepLog(ServerProcess server) {
-        if (scenarios.logs() != null) {
-            Path place = directory.relativize(server.logFile().getParent());
-            String name = place.subpath(1, place.getNameCount()).toString().replace('/', '-') + ".log";
-            try {
-                Files.copy(server.logFile(), scenarios.logs().resolve(name), StandardCopyOption.REPLACE_EXISTING);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
     }
 
     public ComparisonOptions withServers(int newServers) {

@@ -1,11 +1,11 @@
 package org.lockstep.bench.servers;
 
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.support.Choice;
 
 /** The parts of a run on a churning tree, in their order. */
 @NullMarked
-public enum Phase {
+public enum Phase implements Choice {
     WARM_UP(10, "unmeasured saturated load for the JIT compiler, after the tree is loaded"),
     REST(20, "longest wait for the disk to fall quiet"),
     SETTLE(10, "unmeasured load at 5,000 requests a second"),
@@ -24,11 +24,6 @@ public enum Phase {
     Phase(double defaultSeconds, String description) {
         this.defaultSeconds = defaultSeconds;
         this.description = description;
-    }
-
-    /** The name on the command line. */
-    public String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public double defaultSeconds() {

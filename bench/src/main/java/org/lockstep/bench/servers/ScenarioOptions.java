@@ -1,15 +1,10 @@
 package org.lockstep.bench.servers;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.compat.servers.EnsembleProcesses;
 
 /**
  * The options of the benchmarks that run only when named.
@@ -35,13 +30,5 @@ public record ScenarioOptions(
         ColumnOptions columns) {
     public int scaled(int count) {
         return (int) Math.max(1, Math.round(count * scale));
-    }
-
-    /** Copies the servers' logs to {@link #logs}, if that is set. */
-    public void copyLogs(Side side, String run, EnsembleProcesses ensemble) throws IOException {
-        for (int server = 0; logs != null && server < ensemble.size(); server++) {
-            String name = side.name().toLowerCase(Locale.ROOT) + "-" + run + "-" + (server + 1) + ".log";
-            Files.copy(ensemble.server(server).logFile(), logs.resolve(name), StandardCopyOption.REPLACE_EXISTING);
-        }
     }
 }

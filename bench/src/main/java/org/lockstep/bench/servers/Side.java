@@ -84,12 +84,7 @@ public enum Side {
         return process;
     }
 
-    /** Starts an ensemble with empty data directories below {@code parent}, with ZooKeeper's timings. */
-    public EnsembleProcesses startEnsemble(Path parent, int servers, String policy, Jvm jvm) throws IOException {
-        return startEnsemble(parent, servers, policy, jvm, options -> {});
-    }
-
-    /** As the other; {@code more} changes each server's options last. */
+    /** Starts an ensemble with empty data directories below {@code parent}, with ZooKeeper's timings. {@code more} is applied last. */
     public EnsembleProcesses startEnsemble(Path parent, int servers, String policy, Jvm jvm, Consumer<ServerOptions> more)
             throws IOException {
         Path directory = Files.createTempDirectory(parent, name().toLowerCase(Locale.ROOT));

@@ -27,8 +27,8 @@ public final class SnapshotPurge implements Closeable {
     private final Set<Path> seen = ConcurrentHashMap.newKeySet();
     private final Periodic purge;
 
-    public SnapshotPurge(Side side, Service service) {
-        List<ServerProcess> servers = side == Side.APACHE ? service.servers() : List.of();
+    public SnapshotPurge(Side side, List<ServerProcess> all) {
+        List<ServerProcess> servers = side == Side.APACHE ? all : List.of();
         purge = new Periodic("snapshot-purge", PAUSE_MILLIS, () -> {
             for (ServerProcess server : servers) {
                 seen.addAll(purge(server.dataDir().resolve("version-2")));

@@ -1,11 +1,9 @@
 package org.lockstep.bench.sizes;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.lockstep.bench.client.BenchClient;
@@ -17,20 +15,19 @@ import org.lockstep.bench.load.Workload;
 import org.lockstep.bench.machine.JvmHeap;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Jvm;
-import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.support.Sleep;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerProcess;
 
 /** What many znodes cost a server that does nothing: heap, memory, and the time to serve again after a restart. */
 public final class AtRest {
     private static final String PREFIX = "/atrest";
     private static final String RUN_ID = "r";
-    private static final int VALUE_BYTES = 100;
     private static final int WARMUP_NODES = 2000;
-    private static final int TIMEOUT_MILLIS = 10_000;
     private static final long RESTART_NANOS_MAX = 300_000_000_000L;
     private static final int RETRY_MILLIS = 2;
     /** Apache ZooKeeper may take a connection before it is ready and never answer on it. */
@@ -42,8 +39,9 @@ public final class AtRest {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final ComparisonOptions options;
-    private final Path directory;
-    private final PrintStream progress;
+    private final Runner runner;
+    private final boolean wantHeap;
+    private final boolean wantRestart;
     private final Score heap = new Score("live heap per znode", "bytes", Target.valueAtMost(60));
     private final Score memory = new Score("private memory of the process with them", "MiB", Target.none())
             .titled("private memory of the process");
@@ -53,10 +51,11 @@ public final class AtRest {
     private final Score restart;
     private boolean wantArchivedStart = true;
 
-    public AtRest(ComparisonOptions options, Path directory, PrintStream progress) {
-        this.options = options;
-        this.directory = directory;
-        this.progress = progress;
+    public AtRest(Runner runner, boolean wantHeap, boolean wantRestart) {
+        this.runner = runner;
+        this.wantHeap = wantHeap;
+        this.wantRestart = wantRestart;
+        options = runner.options();
         restart = new Score(String.format(Locale.ROOT, "restart to serving with %d znodes", options.znodes()), "s",
                 Target.valueAtMost(1)).titled(String.format(Locale.ROOT, "restart with %,d znodes", options.znodes()));
     }
@@ -68,72 +67,50 @@ public final class AtRest {
     }
 
     /** Loads each side in turn, looks, and restarts it as often as there are rounds. */
-    public List<Score> run(boolean wantHeap, boolean wantRestart) throws IOException {
-        for (boolean isBaseline : new boolean[] {true, false}) {
-            Side side = isBaseline ? options.baseline() : options.candidate();
-            Jvm jvm = options.jvm(side);
-            if (wantRestart) {
-                for (int round = 0; round < options.rounds(); round++) {
-                    firstStart.add(isBaseline, startSeconds(side, jvm));
-                }
-                jvm = side.startingFast(directory, jvm);
-                for (int round = 0; wantArchivedStart && round < options.rounds(); round++) {
-                    start.add(isBaseline, startSeconds(side, jvm));
-                }
-            }
-            try (ServerProcess server = side.start(directory, "durable", jvm)) {
-                load(server, isBaseline, wantHeap);
-                if (wantRestart) {
-                    for (int round = 0; round < options.rounds(); round++) {
-                        double seconds = restartSeconds(server);
-                        restart.add(isBaseline, seconds);
-                        progress.printf(Locale.ROOT, "restart %d of %d, %s: %.2f s%n", round + 1, options.rounds(), server.name(),
-                                seconds);
-                    }
-                    checkNodes(server);
-                }
-            }
-        }
-        List<Score> rows = new ArrayList<>();
+    public void run() throws IOException {
         if (wantHeap) {
-            rows.add(heap);
-            rows.add(memory);
+            List.of(heap, memory).forEach(runner.board()::add);
         }
         if (wantRestart) {
             if (wantArchivedStart) {
-                rows.add(start);
+                runner.board().add(start);
             }
-            rows.add(restart);
-            rows.add(firstStart);
+            List.of(restart, firstStart).forEach(runner.board()::add);
         }
-        return rows;
+        runner.inTurn(this::measure);
     }
 
-    private void load(ServerProcess server, boolean isBaseline, boolean wantHeap) throws IOException {
-        create(server, "warmup", WARMUP_NODES);
+    private void measure(Contender contender) throws IOException {
+        Jvm jvm = contender.jvm();
+        if (wantRestart) {
+            measureStarts(contender, jvm, firstStart);
+            jvm = contender.side().startingFast(runner.directory(), jvm);
+            if (wantArchivedStart) {
+                measureStarts(contender, jvm, start);
+            }
+        }
+        try (Service service = contender.start(jvm)) {
+            load(service);
+            if (wantRestart) {
+                runner.rounds(round -> contender.add(restart, restartSeconds(service.servers().get(0))));
+                service.requireZnodes(0, options.znodes());
+            }
+        }
+    }
+
+    private void load(Service service) throws IOException {
+        ServerProcess server = service.servers().get(0);
+        BenchOptions creates = BenchOptions.of(service.addresses(), Op.CREATE).withPrefix(PREFIX);
+        Bench.create(creates, "warmup", WARMUP_NODES);
         long before = wantHeap ? steadyLiveBytes(server) : 0;
-        BenchResult result = create(server, RUN_ID, options.znodes());
-        progress.printf(Locale.ROOT, "loaded %d znodes into %s: %.0f ops/s%n", result.requests(), server.name(),
-                result.operationsPerSecond());
+        BenchResult result = Bench.create(creates, RUN_ID, options.znodes());
+        service.log("loaded %d znodes: %.0f ops/s", result.requests(), result.operationsPerSecond());
         if (wantHeap) {
             long after = steadyLiveBytes(server);
-            heap.add(isBaseline, (double) (after - before) / options.znodes());
-            memory.add(isBaseline, privateKib(server.pid()) / KIB);
-            progress.printf(Locale.ROOT, "live heap of %s: %d bytes before, %d bytes after%n", server.name(), before, after);
+            heap.add(service.isBaseline(), (double) (after - before) / options.znodes());
+            memory.add(service.isBaseline(), privateKib(server.pid()) / KIB);
+            service.log("live heap: %d bytes before, %d bytes after", before, after);
         }
-    }
-
-    private BenchResult create(ServerProcess server, String runId, int nodes) throws IOException {
-        InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
-        BenchOptions base = BenchOptions.of(List.of(address), Op.CREATE);
-        BenchOptions load = new BenchOptions(base.servers(), Op.CREATE, 16, 16, VALUE_BYTES, 1, 3600, 0, nodes, 0, 1, PREFIX,
-                false, false, 0, true, false, 0);
-        BenchResult result = Bench.run(load, runId, progress);
-        if (result.errors() > 0 || result.requests() != nodes) {
-            throw new IOException(server.name() + " created " + result.requests() + " of " + nodes + " nodes, with errors "
-                    + result.errorsByCode());
-        }
-        return result;
     }
 
     /** The live heap once work in the background has stopped changing it; the smallest seen when it never does. */
@@ -152,18 +129,18 @@ public final class AtRest {
     }
 
     /** From the start of a server that has to make its data directory to the first answer to a read. */
-    private double startSeconds(Side side, Jvm jvm) throws IOException {
-        try (ServerProcess server = side.stopped(directory, "durable", jvm)) {
-            double seconds = secondsToServe(server, "/", 0);
-            progress.printf(Locale.ROOT, "start, %s: %.2f s%n", server.name(), seconds);
-            return seconds;
-        }
+    private void measureStarts(Contender contender, Jvm jvm, Score row) throws IOException {
+        runner.rounds(round -> {
+            try (ServerProcess server = contender.side().stopped(runner.directory(), contender.policy(), jvm)) {
+                contender.add(row, secondsToServe(server, "/", 0));
+            }
+        });
     }
 
     /** SIGTERM, wait for the end, start: seconds from the start to the first answer to a read of one of the nodes. */
     private static double restartSeconds(ServerProcess server) throws IOException {
         server.stop();
-        return secondsToServe(server, Workload.createdPath(PREFIX, RUN_ID, 0, 0), VALUE_BYTES);
+        return secondsToServe(server, Workload.createdPath(PREFIX, RUN_ID, 0, 0), BenchOptions.VALUE_BYTES);
     }
 
     public static double secondsToServe(ServerProcess server, String path, int bytes) throws IOException {
@@ -185,14 +162,6 @@ public final class AtRest {
                 }
                 Sleep.millis(RETRY_MILLIS);
             }
-        }
-    }
-
-    /** A fast restart that has lost nodes would be no achievement. */
-    private void checkNodes(ServerProcess server) throws IOException {
-        String count = FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_znode_count");
-        if (count == null || Long.parseLong(count) < options.znodes()) {
-            throw new IOException(server.name() + " has " + count + " of " + options.znodes() + " znodes after its restarts");
         }
     }
 

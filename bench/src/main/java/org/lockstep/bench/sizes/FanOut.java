@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.Connection;
 import org.lockstep.bench.client.Template;
-import org.lockstep.bench.throughput.LoadRunner;
+import org.lockstep.bench.load.BenchOptions;
+import org.lockstep.bench.load.KeySpace;
 import org.lockstep.wire.ErrorCode;
 
 /** Measures how long one change takes to reach many watchers, each with a connection of its own. */
@@ -34,7 +35,7 @@ final class FanOut implements AutoCloseable {
             throws IOException {
         String stem = path.substring(0, path.length() - Template.DIGITS);
         Template watch = Template.getData(stem, true);
-        Template set = Template.setData(stem, new byte[LoadRunner.VALUE_BYTES]);
+        Template set = Template.setData(stem, new byte[BenchOptions.VALUE_BYTES]);
         List<Double> millis = new ArrayList<>();
         try (FanOut fanOut = new FanOut()) {
             // The last connection sends the sets, and is notified like the others.

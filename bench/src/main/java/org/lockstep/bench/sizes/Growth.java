@@ -1,10 +1,8 @@
 package org.lockstep.bench.sizes;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -16,16 +14,16 @@ import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.KeySpace;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.machine.ProcessFigures;
-import org.lockstep.bench.results.ReportTables;
 import org.lockstep.bench.results.Score;
-import org.lockstep.bench.results.Scoreboard;
+import org.lockstep.bench.results.Table;
+import org.lockstep.bench.results.TableStyle;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Jvm;
-import org.lockstep.bench.servers.Service;
 import org.lockstep.bench.servers.Side;
-import org.lockstep.bench.support.Directories;
-import org.lockstep.bench.throughput.LoadRunner;
 import org.lockstep.compat.servers.ServerProcess;
 
 /** Grows the tree of one server with a small heap, and measures at three sizes what that costs. */
@@ -45,9 +43,7 @@ public final class Growth {
     private static final int MAX_DIRECTORY_MEGABYTES = 400;
 
     private final ComparisonOptions options;
-    private final Path directory;
-    private final PrintStream progress;
-    private final Scoreboard board = new Scoreboard();
+    private final Runner runner;
 
     private enum Figure {
         GETS("get", "ops/s"),
@@ -66,58 +62,48 @@ public final class Growth {
         }
     }
 
-    public Growth(ComparisonOptions options, Path directory, PrintStream progress) {
-        this.options = options;
-        this.directory = directory;
-        this.progress = progress;
+    public Growth(Runner runner) {
+        this.runner = runner;
+        options = runner.options();
     }
 
-    /** @param rows receives the results, even if a later size fails */
-    public void run(List<Score> rows) throws IOException {
-        try {
+    public void run() throws IOException {
+        runner.inTurn(contender -> {
             // Apache ZooKeeper cannot hold these trees in such a heap.
-            if (options.baseline() != Side.APACHE && !options.scenarios().candidateOnly()) {
-                grow(options.baseline(), true);
+            if (!contender.isBaseline() || contender.side() != Side.APACHE) {
+                grow(contender);
             }
-            grow(options.candidate(), false);
-            setTargets();
-        } finally {
-            rows.addAll(board.rows());
-        }
+        });
+        setTargets();
     }
 
-    private void grow(Side side, boolean isBaseline) throws IOException {
-        Jvm jvm = side.startingFast(directory, options.jvm(side).withHeap(HEAP_MEGABYTES));
-        try (Service service = Service.start(options, side, "durable", directory, jvm, server -> {})) {
-            KeySpace space = new KeySpace(service.addresses().get(0), LoadRunner.VALUE_BYTES);
+    private void grow(Contender contender) throws IOException {
+        Jvm jvm = contender.side().startingFast(runner.directory(), contender.jvm().withHeap(HEAP_MEGABYTES));
+        try (Service service = contender.start(jvm)) {
+            KeySpace space = new KeySpace(service.address(0), BenchOptions.VALUE_BYTES);
             for (int size : SIZES) {
-                measure(service.servers().get(0), space, options.scenarios().scaled(size), isBaseline);
+                measure(contender, service.servers().get(0), space, options.scenarios().scaled(size));
             }
         }
-        Directories.clear(directory);
     }
 
-    private void measure(ServerProcess server, KeySpace space, int size, boolean isBaseline) throws IOException {
+    private void measure(Contender contender, ServerProcess server, KeySpace space, int size) throws IOException {
         BenchOptions gets = space.load(Op.GET, size);
         BenchOptions sets = space.load(Op.SET, size);
         KeySpace.run(space.load(Op.MIX, size).withReadPercent(50).withTimes(options.warmupSeconds(), 0));
         for (int round = 0; round < options.rounds(); round++) {
             BenchOptions timed = gets.withTimes(options.seconds(), options.seconds() / 2);
-            note(Figure.GETS, size, isBaseline, KeySpace.run(timed).operationsPerSecond());
+            contender.add(row(Figure.GETS, size), KeySpace.run(timed).operationsPerSecond());
         }
-        long writtenBefore = ProcessFigures.writtenBytes(server.pid(), directory);
+        long writtenBefore = ProcessFigures.writtenBytes(server.pid(), runner.directory());
         BenchResult result = KeySpace.run(sets.withTimes(options.seconds() * SET_SECONDS_FACTOR, 0));
-        double written = ProcessFigures.writtenBytes(server.pid(), directory) - writtenBefore;
-        note(Figure.SETS, size, isBaseline, result.operationsPerSecond());
-        note(Figure.LONGEST_SET, size, isBaseline, result.percentileMicros(100) / 1000);
-        note(Figure.WRITTEN, size, isBaseline, written / result.requests() / LoadRunner.VALUE_BYTES);
-        note(Figure.DIRECTORY, size, isBaseline, bytesBelow(server.dataDir()) / 1e6);
+        double written = ProcessFigures.writtenBytes(server.pid(), runner.directory()) - writtenBefore;
+        contender.add(row(Figure.SETS, size), result.operationsPerSecond());
+        contender.add(row(Figure.LONGEST_SET, size), result.percentileMicros(100) / 1000);
+        contender.add(row(Figure.WRITTEN, size), written / result.requests() / BenchOptions.VALUE_BYTES);
+        contender.add(row(Figure.DIRECTORY, size), bytesBelow(server.dataDir()) / 1e6);
         killUnderLoad(server, sets);
-        note(
-                Figure.RESTART,
-                size,
-                isBaseline,
-                AtRest.secondsToServe(server, space.firstPath(), LoadRunner.VALUE_BYTES));
+        contender.add(row(Figure.RESTART, size), AtRest.secondsToServe(server, space.firstPath(), BenchOptions.VALUE_BYTES));
     }
 
     private void killUnderLoad(ServerProcess server, BenchOptions sets) throws IOException {
@@ -127,7 +113,7 @@ public final class Growth {
         try {
             KeySpace.run(sets.withTimes(ServerProcess.PATIENCE.toSeconds(), 0));
         } catch (IOException expected) {
-            progress.println("growth: killed the server under load");
+            runner.progress().println("growth: killed the server under load");
         }
         killed.join();
     }
@@ -160,32 +146,17 @@ public final class Growth {
     /** The results as a Markdown table with a column for each size. */
     public String table() {
         List<Integer> sizes = SIZES.stream().map(options.scenarios()::scaled).toList();
-        List<String> lines = new ArrayList<>();
-        lines.add(line("Znodes", sizes.stream().map(size -> String.format(Locale.ROOT, "%,d", size))));
-        lines.add("|---|" + "--:|".repeat(sizes.size()));
+        List<String> columns = sizes.stream().map(size -> String.format(Locale.ROOT, "%,d", size)).toList();
+        Table table = new Table(TableStyle.PAGE, "Znodes", columns);
         for (Figure figure : Figure.values()) {
             String title = figure == Figure.WRITTEN ? figure.title : figure.title + " (" + figure.unit + ")";
-            lines.add(line(
-                    title,
-                    sizes.stream()
-                            .map(size -> ReportTables.number(row(figure, size).candidateMedian()))));
+            List<String> cells = sizes.stream().map(size -> TableStyle.PAGE.number(row(figure, size).candidateMedian())).toList();
+            table.add(title, cells);
         }
-        return String.join("\n", lines);
-    }
-
-    private static String line(String title, Stream<String> cells) {
-        return "| " + title + " | " + String.join(" | ", cells.toList()) + " |";
-    }
-
-    private void note(Figure figure, int size, boolean isBaseline, double value) {
-        Score row = row(figure, size);
-        row.add(isBaseline, value);
-        Side side = isBaseline ? options.baseline() : options.candidate();
-        progress.println(
-                "growth, " + side.title() + ": " + row.title() + ": " + ReportTables.number(value) + " " + figure.unit);
+        return table.markdown();
     }
 
     private Score row(Figure figure, int size) {
-        return board.row(String.format(Locale.ROOT, "%s, %,d znodes", figure.title, size), figure.unit, Target.none());
+        return runner.board().row(String.format(Locale.ROOT, "%s, %,d znodes", figure.title, size), figure.unit, Target.none());
     }
 }

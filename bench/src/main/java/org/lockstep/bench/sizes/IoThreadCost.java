@@ -1,12 +1,7 @@
 package org.lockstep.bench.sizes;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
@@ -17,9 +12,10 @@ import org.lockstep.bench.load.Workload;
 import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.servers.Side;
-import org.lockstep.compat.servers.ServerProcess;
 
 /** Measures what an unpipelined get costs Lockstep's main thread, without and with I/O threads. */
 @NullMarked
@@ -32,29 +28,23 @@ public final class IoThreadCost {
 
     private IoThreadCost() {}
 
-    public static List<Score> run(ComparisonOptions options, Path directory) throws IOException {
-        Score without = measure(options, directory, 1);
-        Score with = measure(options, directory, 2);
-        with.setTarget(Target.valueAtMost(without.candidateMedian() / MIN_SAVING_FACTOR));
-        return List.of(without, with);
+    public static void run(Runner runner) throws IOException {
+        Score without = measure(runner, 1);
+        measure(runner, 2).setTarget(Target.valueAtMost(without.candidateMedian() / MIN_SAVING_FACTOR));
     }
 
-    private static Score measure(ComparisonOptions options, Path directory, int threads) throws IOException {
-        Score row = new Score(LABEL + threads, "us", Target.none());
-        Side side = options.candidate();
-        try (ServerProcess server = side.start(
-                directory,
-                "durable",
-                options.jvm(side),
-                config -> config.set("ioThreads", Integer.toString(threads)))) {
+    private static Score measure(Runner runner, int threads) throws IOException {
+        ComparisonOptions options = runner.options();
+        Score row = runner.board().row(LABEL + threads, "us", Target.none());
+        Contender contender = runner.candidate();
+        try (Service service = contender.start(server -> server.set("ioThreads", Integer.toString(threads)))) {
             SizeLoad gets = SizeLoad.GET_2000_CLIENTS;
-            BenchOptions load = new KeySpace(new InetSocketAddress(server.host(), server.port()), gets.valueBytes)
+            BenchOptions load = new KeySpace(service.address(0), gets.valueBytes)
                     .load(gets.op, gets.keys)
                     .withShape(options.scenarios().scaled(gets.connections), gets.depth);
             KeySpace.run(load.withTimes(options.warmupSeconds(), 0));
-            for (int round = 0; round < options.rounds(); round++) {
-                row.add(false, microsPerGet(server.pid(), load.withTimes(options.seconds(), 0)));
-            }
+            long pid = service.servers().get(0).pid();
+            runner.rounds(round -> contender.add(row, microsPerGet(pid, load.withTimes(options.seconds(), 0))));
         }
         return row;
     }
@@ -71,7 +61,7 @@ public final class IoThreadCost {
         private long nanos;
 
         CpuMeter(BenchOptions load, long pid) {
-            super(load, new PrintStream(OutputStream.nullOutputStream()));
+            super(load);
             this.pid = pid;
         }
 

@@ -1,15 +1,15 @@
 package org.lockstep.bench.sizes;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.support.Choice;
 
 /** The loads of large installations, on one server under {@code durable}, in the order in which they run. */
 @NullMarked
-public enum SizeLoad {
+public enum SizeLoad implements Choice {
     WATCH_100K(Group.TREE, "get with a watch, 100,000 znodes", Op.GET_WATCH, 100_000, 100, 16, 16, 6),
     GET_500K(Group.TREE, "get, 500,000 znodes", Op.GET, 500_000, 100, 16, 16, 8),
     SET_500K(Group.TREE, "set, 500,000 znodes", Op.SET, 500_000, 100, 16, 16, 5),
@@ -59,11 +59,6 @@ public enum SizeLoad {
 
     public static List<String> words() {
         return Stream.of(values()).map(SizeLoad::word).toList();
-    }
-
-    /** The name on the command line. */
-    public String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     Target target() {

@@ -1,12 +1,29 @@
 package org.lockstep.bench.support;
 
 import java.io.IOException;
+import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
 /** Sleeps, and reports an interrupt like any other failure of a measurement. */
 @NullMarked
 public final class Sleep {
+    public interface Condition {
+        boolean holds() throws IOException;
+    }
+
     private Sleep() {}
+
+    /** Polls the condition until it holds. Returns false if it does not within the limit. */
+    public static boolean until(Duration limit, int pollMillis, Condition condition) throws IOException {
+        long startNanos = System.nanoTime();
+        while (!condition.holds()) {
+            if (System.nanoTime() - startNanos > limit.toNanos()) {
+                return false;
+            }
+            millis(pollMillis);
+        }
+        return true;
+    }
 
     public static void millis(int millis) throws IOException {
         try {

@@ -1,11 +1,6 @@
 package org.lockstep.bench.throughput;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.load.BenchOptions;
@@ -17,8 +12,9 @@ import org.lockstep.bench.load.Op;
 import org.lockstep.bench.load.Workload;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
-import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.servers.Service;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.Side;
 
 /**
@@ -36,72 +32,41 @@ public final class BarrierCost {
     private static final int DEPTH = 16;
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    private final ComparisonOptions options;
-    private final Path directory;
-    private final PrintStream progress;
-    private final Score outside = new Score("set outside barrierPaths", "ops/s", Target.ratioAtLeast(0.8));
-    private final Score share = new Score("share of writes inside", "%", Target.none());
-    private final Score latency = new Score("set inside barrierPaths, p50", "us", Target.none());
-
     /** The results of the writes outside and inside {@link #Side.BARRIER_PATH}. */
     record Result(BenchResult outside, BenchResult inside) {}
 
-    public BarrierCost(ComparisonOptions options, Path directory, PrintStream progress) {
-        this.options = options;
-        this.directory = directory;
-        this.progress = progress;
-    }
+    private BarrierCost() {}
 
-    public List<Score> run() throws IOException {
-        try (Service baseline = Service.start(options, options.baseline(), POLICY, directory, null);
-                Service candidate = Service.start(options, options.candidate(), POLICY, directory, null)) {
-            for (int round = 0; round < options.rounds(); round++) {
-                measure(true, round, baseline);
-                measure(false, round, candidate);
-            }
-        }
-        return List.of(outside, share, latency);
+    public static void run(Runner runner) throws IOException {
+        runner.together(contender -> contender.withPolicy(POLICY).start(), services -> runner.alternate(services, BarrierCost::measure));
     }
 
     /** The saturating set load, without times. */
     static BenchOptions sets(Service service) {
         return BenchOptions.of(service.addresses(), Op.SET)
-                .withShape(service.addresses().size() == 1 ? 16 : 15, DEPTH)
-                .withKeys(LoadRunner.KEYS, LoadRunner.VALUE_BYTES)
-                .withQuiet(true);
+                .withShape(service.addresses().size() == 1 ? 16 : 15, DEPTH);
     }
 
     /** Runs this load together with the clients that write to {@link #Side.BARRIER_PATH}. */
     static Result runLoad(BenchOptions load) throws IOException {
         MinorityLoad inside = new MinorityLoad(
-                prepare(load.withPrefix(Side.BARRIER_PATH)), meter(load), INSIDE_CONNECTIONS, INSIDE_PERCENT);
-        BenchResult others = new LoadLoop(load, prepare(load), meter(load), inside).run();
+                prepare(load.withPrefix(Side.BARRIER_PATH)), new Meter(load), INSIDE_CONNECTIONS, INSIDE_PERCENT);
+        BenchResult others = new LoadLoop(load, prepare(load), new Meter(load), inside).run();
         BenchResult barriers = inside.meter().result(System.nanoTime(), 1);
-        if (others.errors() + barriers.errors() > 0) {
-            throw new IOException(NAME + ": the servers sent error replies " + others.errorsByCode() + " and "
-                    + barriers.errorsByCode());
-        }
-        return new Result(others, barriers);
+        return new Result(others.requireNoErrors("the servers"), barriers.requireNoErrors("the servers"));
     }
 
-    private void measure(boolean isBaseline, int round, Service service) throws IOException {
-        double warmup = round == 0 ? options.warmupSeconds() : LoadRunner.SETTLE_SECONDS;
-        Result result = runLoad(sets(service).withTimes(options.seconds(), warmup));
+    private static void measure(Service service, int round) throws IOException {
+        Contender contender = service.contender();
+        double warmup = round == 0 ? contender.options().warmupSeconds() : Runner.SETTLE_SECONDS;
+        Result result = runLoad(sets(service).withTimes(contender.options().seconds(), warmup));
         BenchResult others = result.outside();
         BenchResult barriers = result.inside();
-        outside.add(isBaseline, others.operationsPerSecond());
-        share.add(isBaseline, 100.0 * barriers.requests() / Math.max(1, barriers.requests() + others.requests()));
-        latency.add(isBaseline, barriers.percentileMicros(50));
-        progress.printf(
-                Locale.ROOT,
-                "%s, round %d of %d, %s: %.0f ops/s outside, %d writes inside, their p50 %.0f us%n",
-                NAME,
-                round + 1,
-                options.rounds(),
-                (isBaseline ? options.baseline() : options.candidate()).title(),
-                others.operationsPerSecond(),
-                barriers.requests(),
-                barriers.percentileMicros(50));
+        Score outside = contender.board().row("set outside barrierPaths", "ops/s", Target.ratioAtLeast(0.8));
+        contender.add(outside, others.operationsPerSecond());
+        long requests = Math.max(1, barriers.requests() + others.requests());
+        contender.add("share of writes inside", "%", 100.0 * barriers.requests() / requests);
+        contender.add("set inside barrierPaths, p50", "us", barriers.percentileMicros(50));
     }
 
     private static Workload prepare(BenchOptions load) throws IOException {
@@ -111,9 +76,5 @@ public final class BarrierCost {
             workload.prepare(client);
         }
         return workload;
-    }
-
-    private static Meter meter(BenchOptions load) {
-        return new Meter(load, new PrintStream(OutputStream.nullOutputStream()));
     }
 }

@@ -1,27 +1,18 @@
 package org.lockstep.bench.throughput;
 
 import java.io.IOException;
-import java.io.PrintStream;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.KeySpace;
-import org.lockstep.bench.results.ReportTables;
-import org.lockstep.bench.results.Scoreboard;
-import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.servers.Service;
 import org.lockstep.bench.servers.Side;
-import org.lockstep.bench.support.Directories;
 
 /**
  * Measures Lockstep's three fsync policies, and Apache ZooKeeper with and without fsync. Only one ensemble
@@ -34,33 +25,19 @@ public final class FsyncPolicies {
     /** A single client moves to another server in each round, where its code path has not run yet. */
     private static final double SINGLE_CLIENT_WARMUP_SHARE = 0.07;
 
-    private final ComparisonOptions options;
-    private final Path directory;
-    private final PrintStream progress;
-    private final Map<String, Scoreboard> results = new LinkedHashMap<>();
+    private FsyncPolicies() {}
 
-    public FsyncPolicies(ComparisonOptions options, Path directory, PrintStream progress) {
-        this.options = options;
-        this.directory = directory;
-        this.progress = progress;
-    }
-
-    public void run() throws IOException {
+    /** Leaves the results in {@link Runner#columns}. */
+    public static void run(Runner runner) throws IOException {
         for (Column column : Column.POLICIES) {
             Side side = hasBarrierPath(column) ? Side.BARRIERS : column.side();
-            try (Service service = Service.start(options, side, column.policy(), directory, null)) {
-                warmUp(service);
-                for (int round = 0; round < options.rounds(); round++) {
-                    measure(column, service, round);
+            runner.alone(runner.column(column.title(), side, column.policy()), contender -> {
+                try (Service service = contender.start()) {
+                    warmUp(service, runner.options());
+                    runner.rounds(round -> measure(service, round));
                 }
-            }
-            Directories.clear(directory);
+            });
         }
-    }
-
-    /** What has been measured so far. */
-    public String table() {
-        return ReportTables.columns(results);
     }
 
     private static boolean hasBarrierPath(Column column) {
@@ -68,33 +45,34 @@ public final class FsyncPolicies {
     }
 
     /** Also creates the znodes. It writes to the barrier path too, so that the JIT compiler sees that code. */
-    private void warmUp(Service service) throws IOException {
-        double seconds = options.warmupSeconds() * LoadRunner.ENSEMBLE_WARMUP_FACTOR;
+    private static void warmUp(Service service, ComparisonOptions options) throws IOException {
+        double seconds = options.warmupSeconds() * Runner.ENSEMBLE_WARMUP_FACTOR;
         BarrierCost.runLoad(BarrierCost.sets(service).withTimes(seconds, 0));
     }
 
-    private void measure(Column column, Service service, int round) throws IOException {
-        double settle = Math.min(LoadRunner.SETTLE_SECONDS, options.warmupSeconds());
+    private static void measure(Service service, int round) throws IOException {
+        Contender contender = service.contender();
+        ComparisonOptions options = contender.options();
+        double settle = Math.min(Runner.SETTLE_SECONDS, options.warmupSeconds());
         BenchOptions sets = BarrierCost.sets(service).withTimes(options.seconds(), settle);
         BenchResult saturated = KeySpace.run(sets);
-        add(column, "set", "ops/s", saturated.operationsPerSecond());
-        add(column, "set, p99", "us", saturated.percentileMicros(99));
+        contender.add("set", "ops/s", saturated.operationsPerSecond());
+        contender.add("set, p99", "us", saturated.percentileMicros(99));
 
-        List<InetSocketAddress> addresses = service.addresses();
-        try (BenchClient client = new BenchClient(addresses.get(round % addresses.size()), TIMEOUT_MILLIS)) {
+        try (BenchClient client = new BenchClient(service.address(round), TIMEOUT_MILLIS)) {
             client.createPath(SINGLE_CLIENT_PATH);
-            add(column, "set, single client, p50", "us", medianMicros(client, false));
-            add(column, "set and `sync`, single client, p50", "us", medianMicros(client, true));
+            contender.add("set, single client, p50", "us", medianMicros(options, client, false));
+            contender.add("set and `sync`, single client, p50", "us", medianMicros(options, client, true));
         }
 
-        if (hasBarrierPath(column)) {
+        if (contender.side() == Side.BARRIERS) {
             BarrierCost.Result result = BarrierCost.runLoad(sets);
-            add(column, "set outside a barrier path", "ops/s", result.outside().operationsPerSecond());
-            add(column, "set inside it, p50", "us", result.inside().percentileMicros(50));
+            contender.add("set outside a barrier path", "ops/s", result.outside().operationsPerSecond());
+            contender.add("set inside it, p50", "us", result.inside().percentileMicros(50));
         }
     }
 
-    private double medianMicros(BenchClient client, boolean sync) throws IOException {
+    private static double medianMicros(ComparisonOptions options, BenchClient client, boolean sync) throws IOException {
         timeWrites(client, sync, options.warmupSeconds() * SINGLE_CLIENT_WARMUP_SHARE);
         return timeWrites(client, sync, options.seconds()).getValueAtPercentile(50) / 1e3;
     }
@@ -102,7 +80,7 @@ public final class FsyncPolicies {
     /** Returns the latencies in nanoseconds, of at least one write. */
     private static Histogram timeWrites(BenchClient client, boolean sync, double seconds) throws IOException {
         Histogram latencies = new Histogram(3);
-        byte[] data = new byte[LoadRunner.VALUE_BYTES];
+        byte[] data = new byte[BenchOptions.VALUE_BYTES];
         long endNanos = System.nanoTime() + (long) (seconds * 1e9);
         do {
             long startNanos = System.nanoTime();
@@ -113,12 +91,5 @@ public final class FsyncPolicies {
             latencies.recordValue(System.nanoTime() - startNanos);
         } while (System.nanoTime() - endNanos < 0);
         return latencies;
-    }
-
-    private void add(Column column, String label, String unit, double value) {
-        results.computeIfAbsent(column.title(), title -> new Scoreboard())
-                .row(label, unit, Target.none())
-                .add(false, value);
-        progress.printf(Locale.ROOT, "fsync policies, %s: %s: %.0f %s%n", column.title(), label, value, unit);
     }
 }

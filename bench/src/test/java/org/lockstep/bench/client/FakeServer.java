@@ -46,6 +46,7 @@ public final class FakeServer implements AutoCloseable {
 
     private void serve(Socket socket) throws IOException {
         try (socket) {
+            socket.setTcpNoDelay(true);
             DataInputStream in = new DataInputStream(socket.getInputStream());
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             in.readNBytes(in.readInt());

@@ -7,19 +7,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.CommandLines;
+import org.lockstep.bench.EmbeddedServer;
 import org.lockstep.bench.servers.ComparisonOptions;
-import org.lockstep.bench.servers.Service;
-import org.lockstep.bench.servers.Side;
+import org.lockstep.server.LockstepServer;
 
 /** What a greedy client counts must be what the server did. */
 class GreedyTest {
     @Test
     void answersAreCountedAndEventsAreNot(@TempDir Path directory) throws Exception {
-        ComparisonOptions options = CommandLines.comparison(List.of("--only", "greedy", "--server-heap", "256"));
+        ComparisonOptions options = CommandLines.comparison(List.of("--only", "greedy"));
         assertEquals(Greed.words(), List.copyOf(options.only()));
         Tally tally = new Tally();
-        try (Service service = Service.start(options, Side.LOCKSTEP, "no-sync", directory, null);
-                GreedyConnection connection = new GreedyConnection(service.addresses().get(0), 2, tally).reading()) {
+        try (LockstepServer server = EmbeddedServer.start(directory);
+                GreedyConnection connection = new GreedyConnection(server.clientAddress(), 2, tally).reading()) {
             connection.complete(List.of(GreedyFrames.watchBelow("/a"), GreedyFrames.create("/a", 900_000),
                     GreedyFrames.sets("/a", 5000), GreedyFrames.delete("/a")));
             assertEquals("4 4 0", tally.take());

@@ -28,11 +28,12 @@ import org.lockstep.bench.greedy.Greed;
 import org.lockstep.bench.greedy.GreedyScores;
 import org.lockstep.bench.greedy.GreedyTable;
 import org.lockstep.bench.report.Headlines.Headline;
-import org.lockstep.bench.results.ReportTables;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Scoreboard;
+import org.lockstep.bench.results.Tables;
 import org.lockstep.bench.results.Target;
-import org.lockstep.bench.scenarios.ScenarioRunner;
+import org.lockstep.bench.runner.Runner;
+import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.support.UsageException;
 import org.lockstep.bench.throughput.FsyncPolicies;
@@ -88,7 +89,7 @@ class ReportTest {
                         "| get (ops/s) | 1,000 (900–1,500) | 4,000 | 4.00 |",
                         "| lost | 8 | 0 | – |",
                         "| p50 (µs) | – | – | – |"),
-                ReportTables.of(List.of(throughput(), lost, unmeasured))
+                Tables.withRatios(List.of(throughput(), lost, unmeasured))
                         .lines()
                         .skip(2)
                         .toList());
@@ -116,11 +117,11 @@ class ReportTest {
     @Test
     void theRolesOfTheSickServerBecomeColumns() {
         Scoreboard board = new Scoreboard();
-        Score leader = board.millis("kill -9: " + ScenarioRunner.GAP + ", leader");
+        Score leader = board.millis("kill -9: " + Scenarios.GAP + ", leader");
         List.of(20, 5).forEach(millis -> leader.addWorst(true, millis));
         leader.addWorst(false, 10);
         board.never("kill -9: acknowledged writes lost", "writes").count(false, 0);
-        String tables = ReportTables.byRole(board.rows());
+        String tables = Tables.byRole(board.rows());
         assertEquals(
                 List.of(
                         "| kill -9: longest gap between writes (ms) | – | – | – | – | 20.0 | 10.0 |",
@@ -171,8 +172,11 @@ class ReportTest {
     void everyFsyncPolicyIsMeasured() throws Exception {
         ComparisonOptions options = CommandLines.comparison(
                 List.of("--rounds", "1", "--seconds", "0.1", "--warmup", "0", "--server-heap", "128"));
-        FsyncPolicies policies = new FsyncPolicies(options, directory, System.err);
-        policies.run();
+        String table;
+        try (Runner runner = Runner.open(options, System.err)) {
+            FsyncPolicies.run(runner);
+            table = ReportTopic.FSYNC_POLICIES.table(runner);
+        }
         assertEquals("""
                 | | Apache ZooKeeper | ZooKeeper, `forceSync=no` | `durable` | `no-sync` | `write-barrier` |
                 |---|--:|--:|--:|--:|--:|
@@ -181,7 +185,7 @@ class ReportTest {
                 | set, single client, p50 (µs) | N | N | N | N | N |
                 | set and `sync`, single client, p50 (µs) | N | N | N | N | N |
                 | set outside a barrier path (ops/s) | – | – | – | N | N |
-                | set inside it, p50 (µs) | – | – | – | N | N |""", policies.table().replaceAll("\\| [\\d,.]+", "| N"));
+                | set inside it, p50 (µs) | – | – | – | N | N |""", table.replaceAll("\\| [\\d,.]+", "| N"));
     }
 
     /** jcmd cannot attach to Apache ZooKeeper, so the memory topic fails between two that succeed. */

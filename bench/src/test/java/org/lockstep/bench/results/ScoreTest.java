@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Medians, ratios and verdicts of the comparison. */
@@ -42,17 +43,21 @@ class ScoreTest {
     @Test
     void markdownShowsBothSidesTheRatioAndTheVerdict() {
         assertEquals("| get, ops/s | 100 (90.0 .. 110) | 399 (398 .. 400) | 3.99 | >= 4.00 x | MISSED |",
-                row(Target.ratioAtLeast(4), new double[] {100, 90, 110}, new double[] {400, 398, 399}).markdown());
+                line(row(Target.ratioAtLeast(4), new double[] {100, 90, 110}, new double[] {400, 398, 399})));
         assertEquals("| get, ops/s | 1.50 | 60.0 | 40.00 | <= 60 ops/s | met |",
-                row(Target.valueAtMost(60), new double[] {1.5}, new double[] {60}).markdown());
+                line(row(Target.valueAtMost(60), new double[] {1.5}, new double[] {60})));
     }
 
     @Test
     void jsonKeepsTheLabelWhenTheTableHasAnotherTitle() {
         Score row = row(Target.none(), new double[] {1}, new double[] {2}).titled("reads");
-        assertTrue(row.markdown().startsWith("| reads, ops/s |"), row.markdown());
+        assertTrue(line(row).startsWith("| reads, ops/s |"), line(row));
         assertEquals("{\"label\":\"get\",\"unit\":\"ops/s\",\"baseline\":[1.0],\"candidate\":[2.0],\"ratio\":2.0000,"
                 + "\"target\":\"-\",\"verdict\":\"-\"}", row.json());
+    }
+
+    private static String line(Score row) {
+        return Tables.withTargets("A", "B", List.of(row)).lines().toList().get(2);
     }
 
     private static Score row(Target target, double[] baseline, double[] candidate) {

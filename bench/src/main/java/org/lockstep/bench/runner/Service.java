@@ -1,0 +1,170 @@
+package org.lockstep.bench.runner;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.bench.client.BenchClient;
+import org.lockstep.bench.servers.Jvm;
+import org.lockstep.bench.servers.Side;
+import org.lockstep.bench.support.Sleep;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.FourLetterWord;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+
+/** The running servers of a {@link Contender}: a standalone server or an ensemble. */
+@NullMarked
+public final class Service implements Closeable {
+    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int HEALTH_TIMEOUT_MILLIS = 30_000;
+    private static final int HEALTH_POLL_MILLIS = 100;
+    private static final Pattern ZXID = Pattern.compile("Zxid: 0x(\\p{XDigit}+)");
+
+    private final Contender contender;
+    private final Jvm jvm;
+    private final List<ServerProcess> servers;
+    private final @Nullable EnsembleProcesses ensemble;
+    private @Nullable String logName;
+
+    Service(Contender contender, Jvm jvm, Consumer<ServerOptions> settings) throws IOException {
+        this.contender = contender;
+        this.jvm = jvm;
+        Side side = contender.side();
+        int size = contender.options().servers();
+        if (size == 1) {
+            ensemble = null;
+            servers = List.of(side.start(contender.directory(), contender.policy(), jvm, settings));
+        } else {
+            ensemble = side.startEnsemble(contender.directory(), size, contender.policy(), jvm, settings);
+            servers = IntStream.range(0, size).mapToObj(ensemble::server).toList();
+        }
+    }
+
+    /** Has {@code --logs} call the logs SIDE-NAME-N.log, instead of naming them after their directories. */
+    public Service withLogName(String name) {
+        logName = name;
+        return this;
+    }
+
+    public Contender contender() {
+        return contender;
+    }
+
+    public boolean isBaseline() {
+        return contender.isBaseline();
+    }
+
+    public List<ServerProcess> servers() {
+        return servers;
+    }
+
+    public EnsembleProcesses ensemble() {
+        return requireNonNull(ensemble, "this benchmark needs an ensemble");
+    }
+
+    public List<InetSocketAddress> addresses() {
+        return servers.stream().map(server -> new InetSocketAddress(server.host(), server.port())).toList();
+    }
+
+    /** The client address of a server. The numbers wrap around. */
+    public InetSocketAddress address(int server) {
+        return addresses().get(server % servers.size());
+    }
+
+    public List<InetSocketAddress> tlsAddresses() {
+        return jvm.tls().addresses();
+    }
+
+    public boolean isAlive() {
+        return servers.stream().allMatch(ServerProcess::isAlive);
+    }
+
+    public boolean isServing() {
+        return servers.stream().allMatch(ServerProcess::isServing);
+    }
+
+    /** The high half of the latest zxid: Lockstep's view, or Apache ZooKeeper's epoch. */
+    public long view() throws IOException {
+        ServerProcess server = servers.get(0);
+        new BenchClient(address(0), TIMEOUT_MILLIS).close(); // a write in this view
+        Matcher zxid = ZXID.matcher(FourLetterWord.ask(server.host(), server.port(), "srvr", TIMEOUT_MILLIS));
+        if (!zxid.find()) {
+            throw new IOException(server.name() + " is not serving");
+        }
+        return Long.parseUnsignedLong(zxid.group(1), 16) >>> Integer.SIZE;
+    }
+
+    /** Waits until all servers serve and, for Lockstep, are in the view, so that one fault does not affect the next. */
+    public void awaitHealthy() throws IOException {
+        long startNanos = System.nanoTime();
+        ensemble().awaitServing(ServerProcess.PATIENCE);
+        if (!Sleep.until(ServerProcess.PATIENCE, HEALTH_POLL_MILLIS, this::isViewComplete)) {
+            throw new IOException("a healthy server did not return to the view:\n" + ensemble().logTails());
+        }
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        if (seconds > 1) {
+            log("all servers were back after %.1f s", seconds);
+        }
+    }
+
+    /** Checks a server that has restarted, because a fast start is worthless if znodes are missing. */
+    public void requireZnodes(int index, int expected) throws IOException {
+        ServerProcess server = servers.get(index);
+        String count = FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_znode_count");
+        if (count == null || Long.parseLong(count) < expected) {
+            throw new IOException(server.name() + " has only " + count + " of " + expected + " znodes after its start");
+        }
+    }
+
+    public void log(String format, Object... values) {
+        contender.log(format, values);
+    }
+
+    /** Kills the servers, and copies their logs if {@code --logs} is set. */
+    @Override
+    public void close() throws IOException {
+        if (ensemble == null) {
+            servers.get(0).close();
+        } else {
+            ensemble.close();
+        }
+        Path logs = contender.options().scenarios().logs();
+        for (int index = 0; logs != null && index < servers.size(); index++) {
+            Path copy = logs.resolve(logName(index) + ".log");
+            Files.copy(servers.get(index).logFile(), copy, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private String logName(int index) {
+        if (logName != null) {
+            return contender.side().name().toLowerCase(Locale.ROOT) + "-" + logName + "-" + (index + 1);
+        }
+        Path log = contender.options().directory().relativize(servers.get(index).logFile());
+        return log.subpath(1, log.getNameCount() - 1).toString().replace('/', '-');
+    }
+
+    private boolean isViewComplete() throws IOException {
+        String all = Integer.toString(servers.size());
+        for (ServerProcess server : servers) {
+            String members = FourLetterWord.monitor(server.host(), server.port(), HEALTH_TIMEOUT_MILLIS)
+                    .getOrDefault("zk_lockstep_view_members", all);
+            if (!members.equals(all)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}
