@@ -73,7 +73,7 @@ class StandaloneMonitoringTest {
     private static void awaitConnections(int count) throws Exception {
         ensemble.await(
                 count + " connections",
-                () -> Integer.valueOf(count).equals(server.ask(facts -> facts.connectionCount())));
+                () -> Integer.valueOf(count).equals(ensemble.server(1).ask(facts -> facts.connectionCount())));
     }
 
     private void assertGrown(long expected, String... names) {
@@ -201,7 +201,7 @@ class StandaloneMonitoringTest {
         try (TestClient resumed = new TestClient(ensemble.clientPort(1), client.sessionId, client.password, 0);
                 TestClient expiring = ensemble.client(1)) {
             resumed.call(OpCode.CLOSE_SESSION, new JuteWriter());
-            server.ask(facts -> facts.endSession(expiring.sessionId));
+            ensemble.server(1).ask(facts -> facts.endSession(expiring.sessionId));
             assertTrue(expiring.isClosed());
         }
         assertGrown(2, "connection_request_count", "cnt_connection_token_deficit");
