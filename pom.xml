@@ -11,32 +11,32 @@
   <description>A coordination service that existing ZooKeeper clients use unchanged.</description>
 
   <modules>
-    <module>metrics</module>
+    <module>server/metrics</module>
     <module>wire-compat</module>
-    <module>auth-provider</module>
+    <module>server/auth-provider</module>
     <module>fsync-policy</module>
-    <module>state</module>
+    <module>state/machine</module>
     <module>ensemble</module>
     <module>rdma</module>
-    <module>data-files</module>
-    <module>store</module>
+    <module>state/data-files</module>
+    <module>state/store</module>
     <module>log</module>
-    <module>replica</module>
-    <module>frontend</module>
-    <module>zookeeper-files</module>
-    <module>migration</module>
-    <module>backup</module>
-    <module>config</module>
-    <module>tls</module>
-    <module>node</module>
-    <module>admin</module>
-    <module>server</module>
+    <module>server/replica</module>
+    <module>server/frontend</module>
+    <module>server/import-export/zookeeper-files</module>
+    <module>server/import-export/migration</module>
+    <module>server/import-export/backup</module>
+    <module>server/config</module>
+    <module>server/tls</module>
+    <module>server/node</module>
+    <module>server/admin</module>
+    <module>server/main</module>
     <module>simulation</module>
     <module>testing</module>
-    <module>cli</module>
-    <module>dist</module>
-    <module>harness</module>
-    <module>bench</module>
+    <module>tools/cli</module>
+    <module>tools/dist</module>
+    <module>compat-tests/harness</module>
+    <module>tools/bench</module>
     <module>compat-tests</module>
   </modules>
 
@@ -207,7 +207,7 @@
                 <exportAntProperties>true</exportAntProperties>
                 <target>
                   <exec executable="sh" outputproperty="lockstep.commit" failonerror="true">
-                    <arg file="${project.basedir}/../.mvn/commit.sh" />
+                    <arg file="${maven.multiModuleProjectDirectory}/.mvn/commit.sh" />
                   </exec>
                   <echo file="${project.build.outputDirectory}/org/lockstep/commit.properties" message="lockstep.commit=${lockstep.commit}" />
                 </target>

@@ -4,7 +4,7 @@
 set -euo pipefail
 
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)"
-jar_of() { find "$root/bench/target" -maxdepth 1 -name 'bench-*.jar' 2>/dev/null | head -n 1; }
+jar_of() { find "$root/tools/bench/target" -maxdepth 1 -name 'bench-*.jar' 2>/dev/null | head -n 1; }
 
 if [[ -n "${JAVA_HOME:-}" ]]; then
     java="$JAVA_HOME/bin/java"
@@ -16,15 +16,15 @@ if [[ ! -x "$java" ]]; then
     exit 1
 fi
 
-if [[ -z "$(jar_of)" || ! -d "$root/bench/target/lib" ]]; then
+if [[ -z "$(jar_of)" || ! -d "$root/tools/bench/target/lib" ]]; then
     echo "zkBench: not built yet, running mvn package ..." >&2
-    (cd "$root" && mvn -q -B -DskipTests -pl bench -am package) >&2
+    (cd "$root" && mvn -q -B -DskipTests -pl tools/bench -am package) >&2
 else
-    for module in "$root"/*/src/main; do
+    for module in "$root"/{*,*/*,server/*/*}/src/main; do
         built="$({ find "${module%/src/main}/target" -maxdepth 1 -name '*.jar' ! -name '*-tests.jar' 2>/dev/null || true; } | head -n 1)"
         if [[ -n "$built" && -n "$(find "$module" -type f -newer "$built" -print -quit)" ]]; then
             echo "zkBench: WARNING: files in ${module#"$root"/} are newer than the jar being measured." \
-                "Rebuild with: mvn -q -DskipTests -pl bench -am package" >&2
+                "Rebuild with: mvn -q -DskipTests -pl tools/bench -am package" >&2
         fi
     done
 fi
@@ -32,5 +32,5 @@ fi
 # One thread works and its garbage is little: the plainest collector takes the least from the server under test.
 # shellcheck disable=SC2086  # JVMFLAGS holds several words
 exec "$java" -XX:+UseSerialGC -Xms128m -Xmx512m -XX:MaxDirectMemorySize=1g -Dlogback.configurationFile=logback-bench.xml \
-    -Dzkbench.serverJar="$root/server/target/lockstep-server.jar" ${JVMFLAGS:-} \
-    -cp "$(jar_of):$root/bench/target/lib/*" org.lockstep.bench.ZkBench "$@"
+    -Dzkbench.serverJar="$root/server/main/target/lockstep-server.jar" ${JVMFLAGS:-} \
+    -cp "$(jar_of):$root/tools/bench/target/lib/*" org.lockstep.bench.ZkBench "$@"

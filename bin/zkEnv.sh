@@ -64,9 +64,9 @@ if [[ -f $LOCKSTEP_HOME/lib/lockstep-server.jar ]]; then
     CLI_JAR=$SERVER_LIB/cli/lockstep-cli.jar
     CLI_CLASSPATH="$SERVER_LIB/cli/*:$SERVER_LIB/*"
 else
-    SERVER_LIB=$LOCKSTEP_HOME/server/target
-    CLI_JAR=$LOCKSTEP_HOME/cli/target/lockstep-cli.jar
-    CLI_CLASSPATH="$LOCKSTEP_HOME/cli/target/lib/*"
+    SERVER_LIB=$LOCKSTEP_HOME/server/main/target
+    CLI_JAR=$LOCKSTEP_HOME/tools/cli/target/lockstep-cli.jar
+    CLI_CLASSPATH="$LOCKSTEP_HOME/tools/cli/target/lib/*"
 fi
 SERVER_JAR=${LOCKSTEP_SERVER_JAR:-$SERVER_LIB/lockstep-server.jar}
 SERVER_CLASSPATH=$SERVER_JAR
@@ -189,14 +189,14 @@ find_user_of() {
 # Builds the server if it is missing, and sets JAVA and OPENS. The command line is built with it: building that later would
 # replace the jars under a running server.
 require_server() {
-    [[ -f $SERVER_JAR ]] || build "the server" -pl server,cli -am
+    [[ -f $SERVER_JAR ]] || build "the server" -pl tools/cli -am
     find_java
     find_opens
 }
 
 # Builds the command line if it is missing, and sets JAVA and TOOLS_CLASSPATH. LOCKSTEP_CLI_CLASSPATH names other classes for it.
 require_cli() {
-    [[ -n ${LOCKSTEP_CLI_CLASSPATH:-} || -f $CLI_JAR || $SERVER_LIB == */lib ]] || build "the command line" -pl server,cli -am
+    [[ -n ${LOCKSTEP_CLI_CLASSPATH:-} || -f $CLI_JAR || $SERVER_LIB == */lib ]] || build "the command line" -pl tools/cli -am
     TOOLS_CLASSPATH=${LOCKSTEP_CLI_CLASSPATH:-$CLI_JAR:$SERVER_LIB/lockstep-server.jar:$CLI_CLASSPATH}
     find_java
 }

@@ -98,10 +98,10 @@
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument><argument>-XX:+UseSerialGC</argument>
                 <argument>-classpath</argument><classpath />
-                <argument>${basedir}/../dist/src/main/java/org/lockstep/dist/ThirdPartyNotices.java</argument>
+                <argument>${basedir}/../tools/dist/src/main/java/org/lockstep/dist/ThirdPartyNotices.java</argument>
                 <argument>${project.build.directory}/bundled-jars.txt</argument>
                 <argument>${settings.localRepository}</argument>
-                <argument>${basedir}/../dist/src/licenses</argument>
+                <argument>${basedir}/../tools/dist/src/licenses</argument>
                 <argument>${project.build.outputDirectory}/META-INF/THIRD-PARTY-NOTICES.txt</argument>
               </arguments>
             </configuration>

@@ -66,7 +66,7 @@ list_classes() (
         sed -e '/ source: /d' -e 's/ id: [0-9]*$//' "$lists"/*
         {
             "${JAVA_HOME:+$JAVA_HOME/bin/}jar" --list --file "$disni"
-            find {rdma,ensemble}/target/{classes,test-classes} server/target/classes -type f -printf '%P\n'
+            find {rdma,ensemble}/target/{classes,test-classes} server/main/target/classes -type f -printf '%P\n'
         } | sed -nE 's,^((com/ibm/disni/(verbs|util)|org/lockstep/(rdma|ensemble/(core|tcp)|server/doctor))/.*)\.class$,\1,p'
     } | awk '!seen[$0]++' >"$CLASS_LIST"
 )

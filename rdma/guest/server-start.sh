@@ -15,7 +15,7 @@ readonly WORK=/tmp/servers
 
 # Unpacks the Debian package, builds the old release, and archives the classes of both.
 prepare_servers() {
-    local -a debs=(dist/target/lockstep_*.deb)
+    local -a debs=(tools/dist/target/lockstep_*.deb)
     [[ -f ${debs[0]} ]] || { echo "There is no package to test. Run: mvn -B -DskipTests package" >&2; exit 2; }
     rdma/guest/prepare.sh
     make -s -C rdma/native all

@@ -6,18 +6,18 @@
   <baseDirectory>lockstep-${project.version}</baseDirectory>
   <fileSets>
     <fileSet>
-      <directory>${basedir}/../bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode>
+      <directory>${basedir}/../../bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode>
       <!-- These two need the source tree. -->
       <excludes><exclude>simulate.sh</exclude><exclude>zkBench.sh</exclude></excludes>
     </fileSet>
-    <fileSet><directory>${basedir}/../conf</directory><outputDirectory>conf</outputDirectory><excludes><exclude>zoo.cfg</exclude></excludes></fileSet>
+    <fileSet><directory>${basedir}/../../conf</directory><outputDirectory>conf</outputDirectory><excludes><exclude>zoo.cfg</exclude></excludes></fileSet>
     <fileSet><directory>${basedir}/src/helm</directory><outputDirectory>helm</outputDirectory><excludes><exclude>*/Chart.yaml</exclude></excludes></fileSet>
     <fileSet><directory>${project.build.directory}</directory><outputDirectory>helm/lockstep</outputDirectory><includes><include>Chart.yaml</include></includes></fileSet>
-    <fileSet><directory>${basedir}/../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
-    <fileSet><directory>${basedir}/..</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>CHANGELOG.md</include></includes></fileSet>
+    <fileSet><directory>${basedir}/../../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
+    <fileSet><directory>${basedir}/../..</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>CHANGELOG.md</include></includes></fileSet>
     <fileSet><directory>${basedir}/src/deb</directory><outputDirectory>systemd</outputDirectory><includes><include>rdma.conf</include></includes></fileSet>
     <fileSet>
-      <directory>${basedir}/../server/target</directory><outputDirectory>lib</outputDirectory>
+      <directory>${basedir}/../../server/main/target</directory><outputDirectory>lib</outputDirectory>
       <includes><include>lockstep-server.jar</include></includes>
     </fileSet>
     <fileSet>

@@ -1,5 +1,5 @@
 # After mvn package, from the root of the source tree:
-#   docker build -t lockstep -t lockstep:0.4.0 --build-arg COMMIT=$(.mvn/commit.sh) -f dist/src/docker/Dockerfile dist
+#   docker build -t lockstep -t lockstep:0.4.0 --build-arg COMMIT=$(.mvn/commit.sh) -f tools/dist/src/docker/Dockerfile tools/dist
 FROM eclipse-temurin:17-jre
 
 ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \

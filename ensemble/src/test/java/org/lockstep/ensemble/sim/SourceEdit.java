@@ -22,6 +22,20 @@ import javax.tools.ToolProvider;
  * @param original text that occurs once in the file
  */
 public record SourceEdit(Path file, String original, String replacement) {
+    /** The sources of a package such as {@code replica}, as seen from a module at the top of the repository. */
+    public static Path sourcesOf(String topPackage) {
+        String module =
+                switch (topPackage) {
+                    case "state" -> "state/machine";
+                    case "store" -> "state/store";
+                    case "files" -> "state/data-files";
+                    case "frontend", "replica", "node" -> "server/" + topPackage;
+                    case "server" -> "server/main";
+                    default -> topPackage;
+                };
+        return Path.of("..", module, "src/main/java/org/lockstep", topPackage);
+    }
+
     /** Compiles the edited files, and returns their classes by name. */
     public static Map<String, byte[]> compile(List<SourceEdit> edits) throws IOException {
         Map<Path, String> sources = new HashMap<>();

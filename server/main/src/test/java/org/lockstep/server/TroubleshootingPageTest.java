@@ -19,21 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps docs/troubleshooting.md in step with the server's messages and exit codes. */
 class TroubleshootingPageTest {
-    private static final Path ROOT = Path.of("..");
-    private static final List<String> MODULES = List.of(
-            "server",
-            "node",
-            "config",
-            "tls",
-            "admin",
-            "frontend",
-            "replica",
-            "log",
-            "store",
-            "data-files",
-            "ensemble",
-            "rdma",
-            "wire-compat");
+    private static final Path ROOT = Path.of("../..");
+    private static final List<String> MODULES = List.of("server", "state/store", "state/data-files", "log", "ensemble", "rdma", "wire-compat");
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
@@ -47,8 +34,8 @@ class TroubleshootingPageTest {
     static void readPageAndSources() throws IOException {
         page = Files.readAllLines(ROOT.resolve("docs/troubleshooting.md"));
         for (String module : MODULES) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
+                for (Path file : files.filter(each -> each.toString().matches(".*/src/main/java/.*\\.java")).toList()) {
                     LITERALS.add(literalsOf(Files.readString(file)));
                 }
             }

@@ -119,8 +119,7 @@ enum PlantedStorageFault {
     }
 
     static SourceEdit edit(String className, String original, String replacement) {
-        String module = className.substring(0, className.indexOf('/')).replace("files", "data-files");
-        return new SourceEdit(
-                Path.of("..", module, "src/main/java/org/lockstep", className + ".java"), original, replacement);
+        Path sources = SourceEdit.sourcesOf(className.substring(0, className.indexOf('/')));
+        return new SourceEdit(sources.resolveSibling(className + ".java"), original, replacement);
     }
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /** A cache that is fed only by events equals the tree. {@code -Dreplay.seeds=N} runs more seeds. */
 @Tag("slow")
@@ -56,7 +57,7 @@ class EventReplaySimulationTest {
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {
-        Path directory = Path.of("..", fault.module, "src/main/java/org/lockstep", fault.module);
+        Path directory = SourceEdit.sourcesOf(fault.module);
         Method run = new BrokenReplica(directory, fault.source, fault.original, fault.faulty)
                 .loadClass(EventCaches.class.getName())
                 .getDeclaredMethod("violationOf", long.class);

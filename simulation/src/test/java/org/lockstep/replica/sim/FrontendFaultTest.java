@@ -5,10 +5,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /** As {@link PlantedFaultTest}, with errors in the front end's own code. */
 class FrontendFaultTest {
-    private static final Path ROOM = Path.of("../frontend/src/main/java/org/lockstep/frontend");
+    private static final Path ROOM = SourceEdit.sourcesOf("frontend");
 
     /** A place in a source file, what stands there instead, the violation that must expose it, and a seed that does. */
     enum Fault {

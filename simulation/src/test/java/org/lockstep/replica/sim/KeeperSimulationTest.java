@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
@@ -67,7 +68,7 @@ class KeeperSimulationTest {
                 String faulty,
                 String violation,
                 long firstSeed) {
-            Path directory = Path.of("..", module, "src/main/java/org/lockstep", module);
+            Path directory = SourceEdit.sourcesOf(module);
             this.search = new FaultSearch(mode, directory, source, original, faulty);
             this.violation = violation;
             this.firstSeed = firstSeed;

@@ -1,6 +1,7 @@
 package org.lockstep.replica.sim;
 
 import java.nio.file.Path;
+import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /**
@@ -35,8 +36,8 @@ enum PlantedFault {
             "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }", "keeps an I/O error to itself", 3),
     PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 19);
 
-    static final Path REPLICA = Path.of("../replica/src/main/java/org/lockstep/replica");
-    static final Path LOG = Path.of("../log/src/main/java/org/lockstep/log");
+    static final Path REPLICA = SourceEdit.sourcesOf("replica");
+    static final Path LOG = SourceEdit.sourcesOf("log");
 
     /** Of the real log, which runs in the slower mode only. */
     private final boolean ofLog;

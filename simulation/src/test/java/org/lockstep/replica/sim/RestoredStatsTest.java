@@ -5,11 +5,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /** See {@link RestoredStats}. */
 class RestoredStatsTest {
-    private static final Path STATE = Path.of("../state/src/main/java/org/lockstep/state");
+    private static final Path STATE = SourceEdit.sourcesOf("state");
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})

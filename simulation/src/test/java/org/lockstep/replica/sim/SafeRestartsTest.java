@@ -3,9 +3,9 @@ package org.lockstep.replica.sim;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /** {@code -Dreplica.restartSeeds=N} sets the number of {@link SafeRestarts} runs. */
 @Tag("slow")
@@ -49,7 +49,7 @@ class SafeRestartsTest {
     void findsAnApprovalThatOutlastsAFailure() throws Exception {
         new FaultSearch(
                         FaultSearch.Mode.DEATH_DURING_WARM_UP,
-                        Path.of("../server/src/main/java/org/lockstep/server/restart"),
+                        SourceEdit.sourcesOf("server").resolve("restart"),
                         "RestartTurns",
                         "current.answer() == RestartAdvice.Answer.NO",
                         "false")
@@ -60,7 +60,7 @@ class SafeRestartsTest {
     void findsAServerThatUsesTheGrantOfAnother() throws Exception {
         new FaultSearch(
                         FaultSearch.Mode.SAFE_RESTARTS,
-                        Path.of("../server/src/main/java/org/lockstep/server/restart"),
+                        SourceEdit.sourcesOf("server").resolve("restart"),
                         "RestartTurns",
                         "grant.serverId() == ensemble.myId()",
                         "true")

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.sim.SourceEdit;
 
 /**
  * Listeners get only recent events again, and dead sessions expire on time. {@code -Dsession.seeds=N} runs more seeds.
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class SessionSimulationTest {
     private static final int SEEDS = 12;
-    private static final Path FRONTEND = Path.of("../frontend/src/main/java/org/lockstep/frontend");
+    private static final Path FRONTEND = SourceEdit.sourcesOf("frontend");
     private static final String REPEATED = "an event is repeated";
     private static final String MISSED = "an event is missed";
     private static final String LATE = "dead sessions live too long";

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /** See {@link SmallDiskReturn}. The numbers cover each fsync policy. */
@@ -35,7 +36,7 @@ class SmallDiskReturnTest {
     @Tag("slow")
     @Test
     void theSimulatorFindsAStateThatIsDeletedWithoutAMajority() throws Exception {
-        Path directory = Path.of("../replica/src/main/java/org/lockstep/replica");
+        Path directory = SourceEdit.sourcesOf("replica");
         new FaultSearch(Mode.SMALL_DISK, directory, "catchup/SupersededState", "heard.containsAll(members)", "true")
                 .assertDetected("it deletes its state", 1);
     }

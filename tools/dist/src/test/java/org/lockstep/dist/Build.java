@@ -8,7 +8,7 @@ final class Build {
     static final String COMMIT = System.getProperty("lockstep.commit");
     static final Path LOCAL_REPOSITORY = Path.of(System.getProperty("lockstep.localRepository"));
     static final Path DIST = Path.of(System.getProperty("basedir"));
-    static final Path ROOT = DIST.getParent();
+    static final Path ROOT = DIST.getParent().getParent();
     static final Path TARBALL = DIST.resolve("target/lockstep-" + VERSION + ".tar.gz");
     static final Path DEB =
             DIST.resolve("target/lockstep_" + VERSION + "_" + System.getProperty("deb.architecture") + ".deb");

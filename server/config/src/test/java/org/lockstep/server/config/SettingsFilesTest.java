@@ -20,7 +20,7 @@ import org.lockstep.fsync.FsyncPolicy;
 
 /** docs/settings.md and conf/zoo_sample.cfg say what the table of settings says. {@code -Dsettings.write=true} writes them. */
 class SettingsFilesTest {
-    private static final Path TOP = Path.of(System.getProperty("basedir", ".")).toAbsolutePath().getParent();
+    private static final Path TOP = Path.of(System.getProperty("basedir", ".")).toAbsolutePath().getParent().getParent();
     private static final int SAMPLE_COLUMNS = 118;
 
     /** What the sample sets, so that a server starts with it as it is. */

@@ -39,7 +39,7 @@ final class ScriptedEnsemble implements Restartable {
         if (jar == null) {
             throw new IOException("this benchmark needs the scripts of a source checkout; run it with bin/zkBench.sh");
         }
-        script = Path.of(jar).resolveSibling("../../bin/zkServer.sh").normalize();
+        script = Path.of(jar).resolveSibling("../../../bin/zkServer.sh").normalize();
         List<String> common = new ArrayList<>(List.of(
                 "maxClientCnxns=0",
                 "admin.enableServer=false",

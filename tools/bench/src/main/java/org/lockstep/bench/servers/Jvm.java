@@ -45,9 +45,10 @@ public record Jvm(int heapMegabytes, List<String> flags, String jars, TlsPorts t
 
     /** The server's jar, which names the others: in an installed or unpacked Lockstep, or in a source tree that is built. */
     public static String jarsIn(Path build) throws UsageException {
-        return Stream.of("", "lib", "server/target").map(place -> build.resolve(place).resolve(SERVER_JAR)).filter(Files::exists)
+        return Stream.of("", "lib", "server/main/target", "server/target") // the last up to 0.4.0
+                .map(place -> build.resolve(place).resolve(SERVER_JAR)).filter(Files::exists)
                 .findFirst().orElseThrow(() -> new UsageException("--before " + build + ": no " + SERVER_JAR
-                        + " in that directory, its lib/ or its server/target/. Build it with: mvn -DskipTests package"))
+                        + " in that directory, its lib/ or its server/main/target/. Build it with: mvn -DskipTests package"))
                 .toAbsolutePath().toString();
     }
 }

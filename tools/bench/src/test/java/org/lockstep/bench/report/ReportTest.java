@@ -42,7 +42,7 @@ import org.w3c.dom.NodeList;
 
 /** {@code --report}, on a copy of the real performance page. */
 class ReportTest {
-    private static final Path README = Path.of("../README.md");
+    private static final Path README = Path.of("../../README.md");
 
     @TempDir
     Path directory;
@@ -54,7 +54,7 @@ class ReportTest {
     @BeforeEach
     void copyPage() throws IOException {
         docs = Files.createDirectory(directory.resolve("docs"));
-        page = Files.copy(Path.of("../docs/performance.md"), docs.resolve("performance.md"));
+        page = Files.copy(Path.of("../../docs/performance.md"), docs.resolve("performance.md"));
     }
 
     @Test
@@ -146,7 +146,7 @@ class ReportTest {
         assertEquals(Files.readString(readme), Files.readString(README), remedy);
         assertEquals(
                 Files.readString(docs.resolve("performance.svg")),
-                Files.readString(Path.of("../docs/performance.svg")),
+                Files.readString(Path.of("../../docs/performance.svg")),
                 remedy);
     }
 
