@@ -9,6 +9,7 @@ import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.lockstep.compat.servers.FourLetterWord;
@@ -59,20 +60,29 @@ final class SmallDisk implements AutoCloseable {
             throws Exception {
         await(servers.get(0), () -> {
             boolean isFull = fill.call() == 0;
+            long lowServers = 0;
             for (ServerProcess server : servers) {
                 // Refusals and the measurement both lag behind a merge that has just ended.
                 isFull = isFull
                         && metric(server, "zk_state_merge_backlog_bytes") <= reserveBytes / 6
                         && metric(server, "zk_disk_free_bytes")
-                                == mount.toFile().getUsableSpace()
-                        && metric(server, "zk_disk_low") == 1;
+                                == mount.toFile().getUsableSpace();
+                lowServers += metric(server, "zk_disk_low");
             }
-            return isFull;
+            if (lowServers > 0 && lowServers < servers.size()) {
+                // Their claims differ, and the first one to be low stops the creates on all.
+                addBallast(mount, 1 << 20);
+            }
+            return isFull && lowServers == servers.size();
         });
-        Files.write(mount.resolve("ballast"), new byte[(int) (servers.size() * reserveBytes / 4)]);
+        addBallast(mount, (int) (servers.size() * reserveBytes / 4));
         for (ServerProcess server : servers) {
             await(server, () -> metric(server, "zk_disk_low") == 1);
         }
+    }
+
+    private static void addBallast(Path mount, int bytes) throws IOException {
+        Files.write(mount.resolve("ballast"), new byte[bytes], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     static long metric(ServerProcess server, String name) throws IOException {
