@@ -106,6 +106,7 @@ class DamageTest {
         flipBits("log.mdb", 800);
     }
 
+    @Tag("slow")
     @Test
     void aFlippedBitInASmallStateIsDetectedOrHarmless() throws Exception {
         fillState();

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +15,7 @@ import org.lockstep.files.LmdbLibrary;
 import org.lockstep.store.lmdb.LmdbState;
 
 /** A server that is killed, again and again, must not fill the temporary directory with libraries. */
+@Tag("slow")
 class NativeLibraryTest {
     @TempDir
     Path directory;

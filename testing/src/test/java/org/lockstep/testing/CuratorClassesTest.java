@@ -11,6 +11,7 @@ import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingCluster;
 import org.apache.curator.test.TestingServer;
 import org.apache.curator.test.TestingZooKeeperServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Written as for Curator's own library. */
@@ -50,6 +51,7 @@ class CuratorClassesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aClusterComesBackOneServerAfterTheOther() throws Exception {
         TestingCluster cluster = new TestingCluster(3);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.apache.zookeeper.ZooKeeper.States;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -24,6 +25,7 @@ class LockstepEnsembleTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void whoIsIsolatedCannotWriteUntilTheLinksAreMended(LockstepEnsemble ensemble) throws Exception {
         try (Client alone = new Client(ensemble.connectString(3)); Client others = new Client(ensemble.connectString(1))) {

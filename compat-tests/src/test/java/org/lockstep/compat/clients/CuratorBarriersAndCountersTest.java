@@ -39,7 +39,7 @@ class CuratorBarriersAndCountersTest {
     private static final int CLIENTS = 3;
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private String path;
     private List<CuratorFramework> clients;

@@ -40,7 +40,7 @@ class CuratorQueuesTest {
     private static final int ITEMS = 60;
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private String root;
     private String path;

@@ -26,7 +26,7 @@ class JavaClientNoDigestTest {
     private static final byte[] DATA = {1};
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension(options -> options
+    static final ServerExtension SERVER = ServerExtension.embedded(options -> options
             .set("DigestAuthenticationProvider.enabled", "false"));
 
     private String root;

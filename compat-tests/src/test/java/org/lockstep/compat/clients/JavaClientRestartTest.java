@@ -21,11 +21,13 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.lockstep.compat.servers.ServerProcess;
 
 /** Clients whose server dies and comes back on the same port: to them it is one long disconnection. */
+@Tag("slow")
 class JavaClientRestartTest {
     /** A client gives its session up by itself when a start takes much longer than this. */
     private static final int SESSION_MILLIS = (int) ServerProcess.PATIENCE.toMillis();

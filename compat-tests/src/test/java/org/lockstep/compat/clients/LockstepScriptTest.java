@@ -22,7 +22,7 @@ import org.lockstep.compat.admin.ScriptRunner.Running;
 @Tag("slow")
 class LockstepScriptTest {
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension();
+    static final ServerExtension SERVER = ServerExtension.embedded();
 
     private static final String ARROW_UP = "\033OA";
 

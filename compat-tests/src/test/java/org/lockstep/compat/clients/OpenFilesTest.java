@@ -36,6 +36,7 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
 /** Servers that may open 1,024 files get more connections than that on every port, while one client writes. */
+@Tag("slow")
 class OpenFilesTest {
     private static final int LIMIT = 1024;
     private static final int CONNECTIONS = Integer.getInteger("files.connections", 1100);
@@ -120,7 +121,6 @@ class OpenFilesTest {
     }
 
     @Test
-    @Tag("slow")
     void aServerRejoinsPeersThatAreAtTheirLimit() throws Exception {
         EnsembleProcesses ensemble = new EnsembleProcesses(
                 3, directory, each -> limited(each).patient().set("logKeptBytes", "64k"));

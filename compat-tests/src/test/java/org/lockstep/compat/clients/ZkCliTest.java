@@ -11,6 +11,7 @@ import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,6 +29,7 @@ class ZkCliTest {
         connectString = SERVER.connectString() + root;
     }
 
+    @Tag("slow")
     @Test
     void oneCommandAtATime() throws Exception {
         once("create", "/a", "hello").assertOk("Created /a");

@@ -23,9 +23,10 @@ import org.lockstep.compat.servers.ServerOptions;
  * and the ensemble takes writes again soon. The time counts from the start of the processes. {@code -Dconsistency.kills=N}
  * makes it longer; {@code -Dcompat.server=apache} runs it on Apache ZooKeeper, whose time is only shown.
  */
+@Tag("slow")
 class TotalKillTest {
     private static final Kind KIND = Kind.fromSystemProperty();
-    private static final int KILLS = Integer.getInteger("consistency.kills", 1);
+    private static final int KILLS = Integer.getInteger("consistency.kills", 2);
     private static final long SEED = Long.getLong("consistency.seed", 1);
     private static final int LOAD_MILLIS = 2000;
     private static final int SESSION_TIMEOUT_MILLIS = 8000;
@@ -39,13 +40,11 @@ class TotalKillTest {
     }
 
     @Test
-    @Tag("slow")
     void noSyncLosesNothing() throws Exception {
         killAll("no-sync");
     }
 
     @Test
-    @Tag("slow")
     void writeBarrierLosesNothing() throws Exception {
         assumeTrue(KIND == Kind.LOCKSTEP, "Apache ZooKeeper has no such policy");
         killAll("write-barrier");

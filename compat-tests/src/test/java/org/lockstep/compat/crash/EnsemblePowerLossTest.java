@@ -25,7 +25,7 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class EnsemblePowerLossTest {
     private static final int RECORDINGS = Integer.getInteger("power.recordings", 2);
-    private static final int CUTS = Integer.getInteger("power.cuts", 5);
+    private static final int CUTS = Integer.getInteger("power.cuts", 8);
     private static final long SEED = Long.getLong("power.seed", 1);
     private static final int SIZE = RecordedEnsemble.SIZE;
     private static final Path MEMORY = Path.of("/dev/shm");

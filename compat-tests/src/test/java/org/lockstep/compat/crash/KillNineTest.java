@@ -22,9 +22,9 @@ import org.lockstep.fsync.FsyncPolicy;
  */
 @Tag("slow")
 class KillNineTest {
-    private static final int ROUNDS = Integer.getInteger("lockstep.crash.rounds", 2);
+    private static final int ROUNDS = Integer.getInteger("lockstep.crash.rounds", 4);
     private static final long SEED = Long.getLong("lockstep.crash.seed", 1);
-    private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 320) / 10;
+    private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 640) / 10;
     private static final int CLIENTS = 6;
     private static final int REPLIES_MIN = 20;
     private static final int NO_END = 1_000_000;

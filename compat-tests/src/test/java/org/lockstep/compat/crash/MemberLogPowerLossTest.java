@@ -35,7 +35,7 @@ import org.lockstep.log.order.LmdbLog;
  */
 @Tag("slow")
 class MemberLogPowerLossTest {
-    private static final int IMAGES = Integer.getInteger("lockstep.crash.memberImages", 120);
+    private static final int IMAGES = Integer.getInteger("lockstep.crash.memberImages", 240);
     private static final long SEED = Long.getLong("lockstep.crash.seed", 1);
     private static final int LYING_IMAGES = 60;
     private static final int STEPS = 250;

@@ -24,7 +24,7 @@ import org.lockstep.fsync.FsyncPolicy;
  */
 @Tag("slow")
 class PowerLossTest {
-    private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 60);
+    private static final int IMAGES = Integer.getInteger("lockstep.crash.images", 120);
     private static final long SEED = Long.getLong("lockstep.crash.seed", 1);
     private static final int REQUESTS = 400;
     private static final int LYING_IMAGES = 60;

@@ -26,6 +26,7 @@ import org.lockstep.compat.servers.EnsembleProcesses.Kind;
  * {@code diff.failures} how many differing programs to report before giving up (3), {@code diff.candidate} {@code lockstep} or
  * {@code apache}, {@code diff.servers} of the candidate in the first test (1): with 3 it is an ensemble, too.
  */
+@Tag("slow")
 class DifferentialTest {
     private static final long FIRST_SEED = Long.getLong("diff.seed", 1);
     private static final int PROGRAMS = Integer.getInteger("diff.programs", 160);
@@ -49,14 +50,12 @@ class DifferentialTest {
     }
 
     @Test
-    @Tag("slow")
     void soDoTheRemainingPrograms() throws IOException {
         runAll(QUICK_PROGRAMS, PROGRAMS - QUICK_PROGRAMS);
     }
 
     /** The program's sessions are at different servers; what one has answered is synced to the others before they are asked. */
     @Test
-    @Tag("slow")
     void everyProgramShowsTheSameOnAnEnsemble() throws IOException {
         servers = ENSEMBLE_SERVERS;
         runAll(0, Math.min(PROGRAMS, ENSEMBLE_PROGRAMS));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -96,6 +97,7 @@ class MessageCodecTest {
         return false;
     }
 
+    @Tag("slow")
     @Test
     void whatIsCutShortIsRefused() {
         Samples samples = new Samples(3);

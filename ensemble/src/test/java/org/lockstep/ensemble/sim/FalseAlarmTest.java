@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** The simulator must not blame the protocol for a long queue, or for a log that it deleted too early. */
+@Tag("slow")
 class FalseAlarmTest {
     private static final SimConfig SOUND = SimConfig.sound(1, 3, 0, FsyncPolicy.DURABLE);
 

@@ -9,26 +9,16 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.member.PlantedBug;
 
 /** Servers come, go and take each other's place while they fail and links break: {@code -Dvoters.seeds=N} seeds. */
+@Tag("slow")
 class OtherVotersTest {
     private static final long SEEDS = Long.getLong("voters.seeds", 300);
-    private static final long QUICK_SEEDS = 10;
     private static final int SERVERS = 5;
     private static final long RUN_NANOS = 30 * SimConfig.SECOND;
 
     @Test
     void everySeedKeepsThePromisesAndEndsWithTheVotersAskedForLast() {
-        runSeeds(1, QUICK_SEEDS);
-    }
-
-    @Test
-    @Tag("slow")
-    void soDoTheRemainingSeeds() {
-        runSeeds(QUICK_SEEDS + 1, SEEDS);
-    }
-
-    private static void runSeeds(long first, long last) {
-        long views = LongStream.rangeClosed(first, last).parallel().map(OtherVotersTest::run).sum();
-        assertTrue(views > 5 * (last - first + 1), "views " + views);
+        long views = LongStream.rangeClosed(1, SEEDS).parallel().map(OtherVotersTest::run).sum();
+        assertTrue(views > 5 * SEEDS, "views " + views);
     }
 
     private static long run(long seed) {
@@ -39,7 +29,7 @@ class OtherVotersTest {
         };
         try {
             Simulation.Result result = new Simulation(config, null).run();
-            if (seed <= QUICK_SEEDS || seed % 10 == 0) {
+            if (seed <= 10 || seed % 10 == 0) {
                 assertEquals(result, new Simulation(config, null).run(), "it does not run the same twice");
             }
             return result.views();

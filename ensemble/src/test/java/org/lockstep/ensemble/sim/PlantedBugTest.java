@@ -89,9 +89,11 @@ class PlantedBugTest {
         };
     }
 
-    /** Each bug in the core needs the compiler and a cold JVM, so the quick tier searches only for these. */
+    @Tag("slow")
     @ParameterizedTest
-    @EnumSource(names = {"PROMISE_NOT_STORED", "TRIM_AT_FIRST_HOLE"})
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "CUT_IGNORES_STANDBY", "SOURCE_PASSES_CUT", "CUT_IGNORES_RETURN",
+        "DEMOTIONS_ALWAYS_GAIN", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES", "SLOW_SPARE_REFUSED", "LAGGING_SPARE_COUNTED",
+        "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
     void theSimulatorFinds(PlantedBug bug) {
         Expected expected = expected(bug);
         Pattern violation = Pattern.compile(expected.violation());
@@ -104,15 +106,6 @@ class PlantedBugTest {
             }
         }
         fail("with " + bug + ", none of " + SEEDS + " seeds ends in this violation: " + violation);
-    }
-
-    @Tag("slow")
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "PROMISE_NOT_STORED", "TRIM_AT_FIRST_HOLE", "CUT_IGNORES_STANDBY",
-        "SOURCE_PASSES_CUT", "CUT_IGNORES_RETURN", "DEMOTIONS_ALWAYS_GAIN", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES",
-        "SLOW_SPARE_REFUSED", "LAGGING_SPARE_COUNTED", "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
-    void theSimulatorFindsTheRemainingBugs(PlantedBug bug) {
-        theSimulatorFinds(bug);
     }
 
     @Test

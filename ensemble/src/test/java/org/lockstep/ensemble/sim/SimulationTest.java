@@ -12,7 +12,7 @@ import org.lockstep.ensemble.core.member.PlantedBug;
 /** The normal budget: {@code -Dsim.seeds=N} seeds of 30 simulated seconds. The quick seeds and every tenth one run twice. */
 class SimulationTest {
     private static final long SEEDS = Long.getLong("sim.seeds", 1000);
-    private static final long QUICK_SEEDS = 100;
+    private static final long QUICK_SEEDS = 10;
     private static final long RUN_NANOS = 30 * SimConfig.SECOND;
 
     @Test
@@ -38,6 +38,7 @@ class SimulationTest {
     }
 
     /** The others wait for its flushes only at barriers, and must not do so for long. */
+    @Tag("slow")
     @Test
     void barriersGoOnWithoutADiskWhoseFlushesHang() {
         LongStream.rangeClosed(1, 50).parallel().forEach(seed -> {

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.lockstep.ensemble.core.Ballot;
@@ -358,6 +359,7 @@ class TcpTransportTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aSilentPeerIsLetGo() throws IOException {
         List<PeerAddress> all = List.of(new PeerAddress(1, "127.0.0.1", Ports.free()), new PeerAddress(2, "127.0.0.1",

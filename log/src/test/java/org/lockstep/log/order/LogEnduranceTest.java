@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
 
 /** Many slots: files that stay small while slots come and go, and two threads at once under a lazy policy. */
+@Tag("slow")
 class LogEnduranceTest {
     private static final int SLOTS = 200_000;
     private static final int KEPT = 4_000;

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.Effect;
@@ -46,6 +47,7 @@ import org.lockstep.log.Views;
  *
  * <p>{@code -Dlog.threads.millis} makes it longer.
  */
+@Tag("slow")
 class LogThreadsTest {
     private static final long MILLIS = Long.getLong("log.threads.millis", 1500);
     private static final long SEED = Long.getLong("log.threads.seed", System.nanoTime());

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.lockstep.log.Views;
  * Random effects of the core on a log and on a simple model of it, with kills, and with power cuts that take what a lazy
  * policy has written: what is found at the next start must be the same.
  */
+@Tag("slow")
 class MemberLogPropertyTest {
     private static final int SEEDS = Integer.getInteger("log.seeds", 12);
     private static final int STEPS = 150;

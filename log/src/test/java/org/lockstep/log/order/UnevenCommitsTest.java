@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
 
+@Tag("slow")
 class UnevenCommitsTest {
     private static final int SLOT_BYTES = 50_000;
 

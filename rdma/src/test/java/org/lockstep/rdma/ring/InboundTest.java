@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -169,6 +170,7 @@ class InboundTest {
     }
 
     /** Slots of all sizes and rows, shown torn and in any order: all come, in order, whole, and none is claimed too early. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 5, 16, 300})
     void tornAndReorderedWritesOnlyDelay(int pieceBytesMax) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.StateOptions;
 import org.lockstep.wire.ErrorCode;
@@ -146,6 +147,7 @@ class LargeMultiReadTest {
         assertAllAre("later", MANY, second.answer());
     }
 
+    @Tag("slow")
     @Test
     void aRequestThatFillsHalfOfTheInputBudgetHoldsUpNoLargeWrite() throws Exception {
         String path = "/" + "p".repeat(10_000);
@@ -208,6 +210,7 @@ class LargeMultiReadTest {
         FrontendRig.await(() -> rig.on(server.state::watchCount) == 0);
     }
 
+    @Tag("slow")
     @Test
     void aFilteredListNeedNotFitTheCache() throws Exception {
         for (int batch = 0; batch < 10; batch++) { // sequential znodes, whose names total more than the cache holds

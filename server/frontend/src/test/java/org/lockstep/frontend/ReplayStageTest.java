@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.RawClient.Frame;
 import org.lockstep.frontend.config.AuthRules;
@@ -122,6 +123,7 @@ class ReplayStageTest {
         assertEquals(0, gauge("journal.replays.running"));
     }
 
+    @Tag("slow")
     @Test
     void aShortReplayDoesNotWaitForALongOneThatCameFirst() throws Exception {
         long zxid = writeBacklog();

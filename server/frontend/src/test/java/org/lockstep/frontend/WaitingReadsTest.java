@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.wire.ErrorCode;
@@ -19,6 +20,7 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
 /** Clients that send many long reads behind a write, while the order stands still. */
+@Tag("slow")
 class WaitingReadsTest {
     private static final int READ_BYTES = 100_000;
     /** More than a server takes in and the sockets on the way hold. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,6 +201,7 @@ class ReplicaTest {
         settle(all, write(all, "c", 100));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void whoSleptTooLongLosesItsClientsAndComesBack(FsyncPolicy policy) throws Exception {

@@ -16,9 +16,8 @@ import org.lockstep.ensemble.sim.SourceEdit;
  * Runs the real store on a simulated small disk: whatever is admitted fits, deletes free space, and an absent server
  * can rejoin. See {@link SpaceRun}. {@code -Dspace.firstSeed=N} and {@code -Dspace.seeds=N} choose the slow seeds.
  */
+@Tag("slow")
 class DiskSpaceTest {
-    /** One with large values, and one with small ones. */
-    private static final long QUICK_SEEDS = 2;
 
     private static final long MAX_SEEDS_PER_FAULT = 8;
 
@@ -73,16 +72,9 @@ class DiskSpaceTest {
 
     @Test
     void whatIsAdmittedFitsAndDeletesFreeSpace() throws Exception {
-        check(1, QUICK_SEEDS);
+        check(Long.getLong("space.firstSeed", 1), Long.getLong("space.seeds", 8));
     }
 
-    @Tag("slow")
-    @Test
-    void theRemainingSeedsPass() throws Exception {
-        check(Long.getLong("space.firstSeed", QUICK_SEEDS + 1), Long.getLong("space.seeds", 6));
-    }
-
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void aPlantedFaultIsFound(Fault fault) throws Exception {

@@ -19,7 +19,7 @@ import org.lockstep.ensemble.sim.SourceEdit;
  * See {@link CrashRun}. {@code -Dcrash.firstSeed=N} and {@code -Dcrash.seeds=N} choose the seeds of the slow tier.
  */
 class StorageCrashTest {
-    private static final long QUICK_SEEDS = 30;
+    private static final long QUICK_SEEDS = 3;
     private static final long MAX_SEEDS_PER_FAULT = 1000;
     private static final long MIN_RECOVERIES_PER_SEED = 8;
     /** Where the search for a rare fault starts. It wraps around, so an outdated value only costs time. */
@@ -44,7 +44,7 @@ class StorageCrashTest {
     @Tag("slow")
     @Test
     void theRemainingSeedsPass() throws Exception {
-        check(Long.getLong("crash.firstSeed", QUICK_SEEDS + 1), Long.getLong("crash.seeds", 60));
+        check(Long.getLong("crash.firstSeed", QUICK_SEEDS + 1), Long.getLong("crash.seeds", 227));
     }
 
     @Tag("slow")

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -11,6 +12,7 @@ import org.lockstep.fsync.FsyncPolicy;
  * A restart finds that a power loss has taken a tail, a checkpoint is due in that very moment, and the process is killed as soon
  * as its state on the medium stands behind the loss. From that state nobody can find it out again: the log must have the note.
  */
+@Tag("slow")
 class ForgottenTailTest {
     /** Which of note and checkpoint the disk would finish first is the seed's choice. */
     private static final int SEEDS = 40;

@@ -2,12 +2,12 @@ package org.lockstep.replica.sim;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.sim.SourceEdit;
 
 /** As {@link PlantedFaultTest}, with errors in the front end's own code. */
+@Tag("slow")
 class FrontendFaultTest {
     private static final Path ROOM = SourceEdit.sourcesOf("frontend");
 
@@ -45,19 +45,9 @@ class FrontendFaultTest {
         }
     }
 
-    @Test
-    void theSimulatorFindsAnEarlySync() throws Exception {
-        assertDetected(Fault.SYNC_LEAVES_BEFORE_THE_FLUSH);
-    }
-
-    @Tag("slow")
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SYNC_LEAVES_BEFORE_THE_FLUSH")
+    @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {
-        assertDetected(fault);
-    }
-
-    private static void assertDetected(Fault fault) throws Exception {
         new FaultSearch(FaultSearch.Mode.FRONTEND, ROOM, fault.source, fault.sound, fault.broken)
                 .assertDetected(fault.violation, fault.foundWith);
     }

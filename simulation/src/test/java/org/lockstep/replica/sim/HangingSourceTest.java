@@ -13,6 +13,7 @@ import org.lockstep.fsync.FsyncPolicy;
  * After a power loss of all, server 1 needs the base of the last view, in which it was not. Server 3 begins to send it, and its disk
  * hangs on the way, whenever that is: its process lives, and its streams stay open. With server 2 back there is another source.
  */
+@Tag("slow")
 class HangingSourceTest {
     private static final SimConfig CONFIG = new SimConfig(1, 3, 0, FsyncPolicy.DURABLE, List.of(), World.SECOND, 0, 0,
             5 * World.MILLI, World.MILLI, World.SECOND, 0, 1, 1 << 20, 1 << 20, 1, 4, 3, SimConfig.Lasting.STUCK_DISK,
@@ -24,7 +25,6 @@ class HangingSourceTest {
         check(2);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3, 4, 5})
     void theOthersDoWithoutItAtTheRemainingTimes(int part) {

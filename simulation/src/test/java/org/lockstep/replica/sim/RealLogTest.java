@@ -3,37 +3,23 @@ package org.lockstep.replica.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * The slower mode: beside its model the real log runs, on files that fail now and then, and lose at a power loss what was not flushed,
  * sector by sector; both must say the same. {@code -Dreplica.log.seeds=N} for more, each run twice.
  */
+@Tag("slow")
 class RealLogTest {
-    private static final String SEEDS_PROPERTY = "replica.log.seeds";
-    private static final long QUICK_SEEDS = 2;
-    static final List<Seeds> REMAINING = Seeds.remaining(SEEDS_PROPERTY, QUICK_SEEDS, 20);
+    private static final long SEEDS = Long.getLong("replica.log.seeds", 20);
     private static final long RUN_NANOS = 30 * World.SECOND;
 
     @Test
     void theRealLogIsAsItsModel() {
-        check(Seeds.quick(SEEDS_PROPERTY, QUICK_SEEDS));
-    }
-
-    @Tag("slow")
-    @ParameterizedTest(allowZeroInvocations = true)
-    @FieldSource("REMAINING")
-    void theRemainingSeedsPass(Seeds seeds) {
-        check(seeds);
-    }
-
-    private static void check(Seeds seeds) {
-        long answered = seeds.stream().parallel().map(RealLogTest::runTwice).sum();
-        assertTrue(answered > 100 * seeds.count(), "a simulator in which nothing happens finds nothing: " + answered);
+        long answered = LongStream.rangeClosed(1, SEEDS).parallel().map(RealLogTest::runTwice).sum();
+        assertTrue(answered > 100 * SEEDS, "a simulator in which nothing happens finds nothing: " + answered);
     }
 
     private static long runTwice(long seed) {

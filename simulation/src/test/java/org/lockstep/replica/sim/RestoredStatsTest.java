@@ -9,6 +9,7 @@ import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /** See {@link RestoredStats}. */
+@Tag("slow")
 class RestoredStatsTest {
     private static final Path STATE = SourceEdit.sourcesOf("state");
 
@@ -18,7 +19,6 @@ class RestoredStatsTest {
         RestoredStats.run(number);
     }
 
-    @Tag("slow")
     @Test
     void theSimulatorFindsACheckpointWithoutTheSkippedEpochs() throws Exception {
         new FaultSearch(Mode.RESTORED_STATS, STATE, "tables/Meta", " && migration.viewOffset() == 0", "")

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** The normal budget: {@code -Dreplica.seeds=N} seeds of 30 simulated seconds and more. The quick seeds and every tenth one run twice. */
 class SimulationTest {
     private static final String SEEDS_PROPERTY = "replica.seeds";
-    private static final long QUICK_SEEDS = 20;
+    private static final long QUICK_SEEDS = 4;
     static final List<Seeds> REMAINING = Seeds.remaining(SEEDS_PROPERTY, QUICK_SEEDS, 500);
     private static final long RUN_NANOS = 30 * World.SECOND;
 

@@ -9,6 +9,7 @@ import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /** See {@link SmallDiskReturn}. The numbers cover each fsync policy. */
+@Tag("slow")
 class SmallDiskReturnTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
@@ -33,7 +34,6 @@ class SmallDiskReturnTest {
         SmallDiskReturn.besideAnOlderRelease(1);
     }
 
-    @Tag("slow")
     @Test
     void theSimulatorFindsAStateThatIsDeletedWithoutAMajority() throws Exception {
         Path directory = SourceEdit.sourcesOf("replica");

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -57,6 +58,7 @@ class MigrationTest {
         assertArrayEquals(model.mark(), tiny.store.mark());
     }
 
+    @Tag("slow")
     @Test
     void keepsTheCheckpointsThatAreWrittenMeanwhile() throws IOException {
         int steps = 0;

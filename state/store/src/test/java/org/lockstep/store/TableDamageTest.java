@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -62,6 +63,7 @@ class TableDamageTest {
         assertTrue(e.isDamage() && e.getMessage().startsWith(file.toString()), e.getMessage());
     }
 
+    @Tag("slow")
     @Test
     void aStartFindsAFlippedBitAnywhere() throws IOException {
         tiny.close();

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class TablesTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void matchesAModelAtEveryStageOfItsMerges(int seed) throws IOException {
@@ -312,6 +314,7 @@ class TablesTest {
         assertEquals(20, tiny.store.maxChanges());
     }
 
+    @Tag("slow")
     @Test
     void everyServerMayAdmitABatchOfDeletesAtOnce() {
         MapCheckpoint parents = new MapCheckpoint("parents");

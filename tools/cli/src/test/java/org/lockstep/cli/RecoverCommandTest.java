@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.log.DataDirectory;
@@ -25,6 +26,7 @@ import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ConfigQuery;
 import org.lockstep.server.config.ServerConfig;
 
+@Tag("slow")
 class RecoverCommandTest {
     @TempDir
     private Path temp;

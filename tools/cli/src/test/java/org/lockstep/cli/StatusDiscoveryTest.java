@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.LockstepServer;
@@ -26,6 +27,7 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.FreePorts;
 
 /** How status finds three real servers. Unless a test says otherwise, they allow no four-letter word but srvr. */
+@Tag("slow")
 class StatusDiscoveryTest {
     private static final String HEALTHY = "3 of 3 voters are serving: one server may be restarted.\n";
     private static final String TRUST_STORE = "zookeeper.ssl.trustStore.location";

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -230,6 +231,7 @@ class RoundTripTest {
         assertEquals(3, ZooKeeperData.read(directory, directory, SILENT).nodeCount());
     }
 
+    @Tag("slow")
     @Test
     void aclsThatDoNotFitInMemoryGetSeveralNumbers() throws Exception {
         Sample tree = new Sample(100);

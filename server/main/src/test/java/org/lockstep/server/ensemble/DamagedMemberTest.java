@@ -25,6 +25,7 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
 /** Files of one member's data directory that are damaged: it sets them aside and rejoins, without help. */
+@Tag("slow")
 class DamagedMemberTest {
     private static final int NODES = 300;
     private static final int PAGE_BYTES = 4096;
@@ -129,7 +130,6 @@ class DamagedMemberTest {
 
     /** Too large to be checked at the start, and nobody asks for the node whose data has a flipped bit. */
     @Test
-    @Tag("slow")
     void aLargeStateIsCheckedAndMendedWhileTheOthersServe() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
             ensemble.form();
@@ -152,7 +152,6 @@ class DamagedMemberTest {
 
     /** No checksum in state.mdb is wrong, but the start stumbles: an ephemeral's session is missing. */
     @Test
-    @Tag("slow")
     void aLargeStateThatHasLostASessionIsMended() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).with("minSessionTimeout", "600000")
                 .with("maxSessionTimeout", "600000").with("featureLevel", "2")) {

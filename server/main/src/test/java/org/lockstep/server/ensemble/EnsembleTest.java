@@ -99,6 +99,7 @@ class EnsembleTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void eachServerMayLeaveAndReturn(String policy) throws Exception {
@@ -146,6 +147,7 @@ class EnsembleTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void aServerThatWasPausedKeepsItsClientsAndJoinsAgain(String policy) throws Exception {
@@ -192,6 +194,7 @@ class EnsembleTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync"})
     void theLogIsNotKeptForEverForWhoIsAway(String policy) throws Exception {
@@ -233,6 +236,7 @@ class EnsembleTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync"})
     void aServerWithAnEmptyDiskGetsACopyOfTheState(String policy) throws Exception {

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class FreshReadsTest {
         return body.writeInt(-1).writeBoolean(true).writeInt(-1);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync"})
     void everyKindOfWriteIsSeenEverywhereOnceItIsAnswered(String policy) throws Exception {

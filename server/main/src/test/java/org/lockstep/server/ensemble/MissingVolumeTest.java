@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.ExitCode;
@@ -21,6 +22,7 @@ import org.lockstep.server.serving.TestClient;
 import org.lockstep.zkfiles.recovery.Recovery;
 
 /** Servers that start without one or both of their volumes, and each way out that their messages name. */
+@Tag("slow")
 class MissingVolumeTest {
     private static final String DATA = "lockstep-3";
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
 /** Three voters and an observer, server 4, on loopback and real disks. */
+@Tag("slow")
 class ObserverTest {
     private static final int OBSERVER = 4;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);

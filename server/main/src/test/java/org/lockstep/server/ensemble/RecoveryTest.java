@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -27,6 +28,7 @@ import org.lockstep.zkfiles.recovery.Recovery;
 import org.lockstep.zkfiles.recovery.RecoveryException;
 
 /** Servers start from a recovered directory. */
+@Tag("slow")
 class RecoveryTest {
     @TempDir
     private Path temp;

@@ -18,6 +18,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 
 /** Servers with different settings must behave as one service. */
+@Tag("slow")
 class ReplicatedSettingsTest {
     private static final int[] ALL = {1, 2, 3};
 
@@ -110,7 +111,6 @@ class ReplicatedSettingsTest {
     }
 
     @Test
-    @Tag("slow")
     void aFeatureLevelIsActivatedOnlyWhenAllServersAllowIt() throws Exception {
         try (LogLines log = new LogLines();
                 EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
@@ -168,7 +168,6 @@ class ReplicatedSettingsTest {
 
     /** The observer forwards the request, and a restarted voter receives it from the log. */
     @Test
-    @Tag("slow")
     void aRequestThatOneServerAcceptsReachesServersWithASmallerMaxBuffer() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
             ensemble.with(4, "jute.maxbuffer", "20000000")

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.MapBase;
@@ -31,6 +32,7 @@ class CheckpointTest {
     private static final StateOptions LARGE_CACHE = new StateOptions(false, true, true, 64L << 20);
 
     /** Checkpoints at random points, written late; the undisturbed twin must not be tellable apart, step by step. */
+    @Tag("slow")
     @Test
     void lateCheckpointsDoNotShow() {
         List<StateOptions> options = List.of(SMALL_CACHE, NO_CACHE, LARGE_CACHE);
@@ -64,6 +66,7 @@ class CheckpointTest {
     }
 
     /** Freeze, go on, write late, reopen from the base as it then is: that is the state at the freeze; replay gives the rest. */
+    @Tag("slow")
     @Test
     void reopenAndReplay() {
         RandomCommands.forSeeds(150, seed -> {
@@ -102,6 +105,7 @@ class CheckpointTest {
         });
     }
 
+    @Tag("slow")
     @Test
     void writesWhileApplyingOnAnotherThread() throws Exception {
         ExecutorService writer = Executors.newSingleThreadExecutor();
@@ -263,6 +267,7 @@ class CheckpointTest {
     }
 
     /** One command may make tens of thousands of nodes: they leave the heap soon after the base has them. */
+    @Tag("slow")
     @Test
     void whatLargeCommandsMakeDoesNotPileUp() {
         Rig rig = new Rig();

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.HeapShare;
 import org.lockstep.state.Turn;
@@ -186,6 +187,7 @@ class KeeperExtensionsTest {
         assertEquals(0, rig.base.scans);
     }
 
+    @Tag("slow")
     @Test
     void theRemovalsOfAMultiShareOneBudget() {
         String name = "/" + "n".repeat(RemovalBudget.MAX_PATH_BYTES / 2);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.StateOptions;
@@ -98,6 +99,7 @@ class PreparationTest {
         assertEquals(nodes.stream().filter(path -> !path.endsWith("x")).map(Paths::nameOf).toList(), List.copyOf(rig.children("/p")));
     }
 
+    @Tag("slow")
     @Test
     void aListing() {
         RandomCommands.forSeeds(10, seed -> {
@@ -107,6 +109,7 @@ class PreparationTest {
         });
     }
 
+    @Tag("slow")
     @Test
     void aCount() {
         RandomCommands.forSeeds(10, seed -> {

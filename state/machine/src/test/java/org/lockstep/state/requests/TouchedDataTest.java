@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -134,6 +135,7 @@ class TouchedDataTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void theHeapStaysWithinTheCacheAndResultsAreTheSame(Scenario scenario) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.MapBase;
 import org.lockstep.state.StateOptions;
@@ -77,6 +78,7 @@ class TouchedPathsTest {
         return found;
     }
 
+    @Tag("slow")
     @Test
     void whateverACommandChangesMeetsTheReadsThatShowIt() {
         int[] changes = new int[2];

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.MapBase;
 import org.lockstep.state.StateOptions;
@@ -181,6 +182,7 @@ class QuotaTest {
     }
 
     /** What waits to be counted is in the heap: on each server the same is refused, whatever heap it has. */
+    @Tag("slow")
     @Test
     void moreThanCanBeCounted() {
         rig.create("/a", "");

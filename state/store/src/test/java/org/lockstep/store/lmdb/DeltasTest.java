@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Dbi;
@@ -35,6 +36,7 @@ import org.lockstep.store.StoreFixtures;
 import org.lockstep.store.TestDirectory;
 
 /** With limits so low that a tree of 2,000 znodes goes through many merges. */
+@Tag("slow")
 class DeltasTest {
     private static final DeltaLimits LIMITS = new DeltaLimits(1, 8, 100, 400, 8);
     private static final String PATH = SampleState.childPath(7, 50);

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.files.DataDirectoryException;
@@ -33,6 +34,7 @@ import org.lockstep.store.TestDirectory;
 import org.lockstep.store.common.NodeKeys;
 
 /** A state that is too large to be checked when it is opened: no flipped key hides a node, and the check finds what there is. */
+@Tag("slow")
 class LargeStateTest {
     private static final int LARGE_NODES = 33;
     private static final String STEM = "child-";

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.lockstep.store.StoreFixtures;
 import org.lockstep.store.TestDirectory;
 import org.lockstep.store.common.NodeKeys;
 
+@Tag("slow")
 class LargeValuesTest {
     /** Small updates become deltas at once. */
     private static final DeltaLimits LIMITS = new DeltaLimits(1, 8, 100, 400, 8);

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,6 +45,7 @@ import org.lockstep.wire.Perms;
  * A state machine that leaves data and ACLs in LMDB must behave like one that keeps everything on the heap, while
  * checkpoints, merges and a growing map change the file under it. {@code -Dunloaded.seeds=N} runs more seeds.
  */
+@Tag("slow")
 class UnloadedZnodesTest {
     private static final int REQUESTS = 1200;
     private static final long SESSION = 1;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.CommandLines;
@@ -12,6 +13,7 @@ import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.server.LockstepServer;
 
 /** What a greedy client counts must be what the server did. */
+@Tag("slow")
 class GreedyTest {
     @Test
     void answersAreCountedAndEventsAreNot(@TempDir Path directory) throws Exception {
