@@ -76,6 +76,8 @@
     <test.blockingClients>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.blockingClients>
     <!-- Most test JVMs end before the optimizing compiler pays off. Modules whose tests mostly compute override this. -->
     <test.workload>${test.blockingClients} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.workload>
+    <!-- They use this instead, which only the quick tier sets. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- The JDK that runs the tests. .ci/slow names a newer one. -->
     <test.javaHome>${java.home}</test.javaHome>
     <test.java>${test.javaHome}/bin/java</test.java>
@@ -256,7 +258,7 @@
     <profile>
       <!-- The slow tier alone. It needs root and system packages, which .ci/slow installs. -Dtest.tags=slow adds the release tier's tests. -->
       <id>slow</id>
-      <properties><test.tags>slow &amp; !release</test.tags></properties>
+      <properties><test.tags>slow &amp; !release</test.tags><test.compiler /></properties>
     </profile>
     <profile>
       <!-- Tests that -Dtest names run whatever their tier. -->
@@ -264,6 +266,7 @@
       <activation><property><name>test</name></property></activation>
       <properties>
         <test.tags>slow | !slow</test.tags>
+        <test.compiler />
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>

@@ -9,7 +9,7 @@
 
   <properties>
     <!-- The simulator computes. Among more threads than processors the compiler starves, and the seeds take twice as long. -->
-    <test.workload>-XX:+UseParallelGC</test.workload>
+    <test.workload>-XX:+UseParallelGC ${test.compiler}</test.workload>
   </properties>
 
   <dependencies>

@@ -8,8 +8,8 @@
   <description>The ordered log and view records, and the data directory that holds them and the store.</description>
 
   <properties>
-    <!-- These tests mostly compute, so they keep the optimizing compiler. -->
-    <test.workload>${test.blockingClients} -XX:+UseSerialGC</test.workload>
+    <!-- The slow tests mostly compute, so they keep the optimizing compiler. -->
+    <test.workload>${test.blockingClients} -XX:+UseSerialGC ${test.compiler}</test.workload>
   </properties>
 
   <dependencies>

@@ -10,7 +10,7 @@
 
   <properties>
     <!-- The simulator is CPU-bound. With more threads than processors the JIT compiler starves, and seeds take twice as long. -->
-    <test.workload>-XX:+UseParallelGC</test.workload>
+    <test.workload>-XX:+UseParallelGC ${test.compiler}</test.workload>
   </properties>
 
   <dependencies>

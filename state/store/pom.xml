@@ -8,8 +8,8 @@
   <description>The checkpointed znodes and sessions on disk.</description>
 
   <properties>
-    <!-- These tests mostly compute, so they keep the optimizing compiler. -->
-    <test.workload>${test.blockingClients} -XX:+UseSerialGC</test.workload>
+    <!-- The slow tests mostly compute, so they keep the optimizing compiler. -->
+    <test.workload>${test.blockingClients} -XX:+UseSerialGC ${test.compiler}</test.workload>
   </properties>
 
   <dependencies>

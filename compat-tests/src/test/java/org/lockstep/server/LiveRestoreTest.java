@@ -27,6 +27,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.backup.Restore;
@@ -38,6 +39,7 @@ import org.lockstep.wire.door.FreePorts;
 import org.lockstep.zkfiles.io.Progress;
 
 /** A queue and its neighbours are restored into a running server. */
+@Tag("slow")
 class LiveRestoreTest implements Facts {
     private static final String SUPER = "super:secret";
 

@@ -24,6 +24,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -219,6 +220,7 @@ class JavaClientWatchTest {
     }
 
     /** Else a cache built on watches could keep an old value: a read would have shown the new one before the event came. */
+    @Tag("slow")
     @Test
     void anEventComesBeforeAnAnswerThatShowsTheChange() throws Exception {
         create("/a");

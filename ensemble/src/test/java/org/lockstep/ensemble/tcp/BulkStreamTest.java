@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.lockstep.ensemble.core.BulkReceiver;
@@ -214,6 +215,7 @@ class BulkStreamTest {
         assertEquals(0, sink.chunks.size());
     }
 
+    @Tag("slow")
     @Test
     void messagesDoNotWaitForBulkData() {
         List<byte[]> chunks = chunks(1500, BulkSender.CHUNK_BYTES_MAX);

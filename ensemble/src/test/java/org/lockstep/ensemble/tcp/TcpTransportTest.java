@@ -229,6 +229,7 @@ class TcpTransportTest {
         assertEquals(List.of(), one.events);
     }
 
+    @Tag("slow")
     @Test
     void nothingOfADeadProcessComesAfterItsSuccessorsFirstWord() throws IOException {
         List<TestNode> nodes = connected(TestNode.servers(2, TestNode.PROBE_MILLIS));

@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.lockstep.log.Fixtures;
 import org.lockstep.log.Views;
 
 /** Large slots stay in the file to which they were first written. */
+@Tag("slow")
 class SegmentsTest implements TailMedium {
     private static final int SEGMENT_BYTES = 512 << 10;
     private static final int LARGE = 60_000;

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
 
 /** What can go wrong around a takeover, and after it. */
+@Tag("slow")
 class ZooKeeperTakeoverTest {
     @TempDir
     private Path directory;

@@ -5,10 +5,12 @@ import static org.lockstep.replica.sim.World.MILLI;
 import static org.lockstep.replica.sim.World.SECOND;
 
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** An observer copies the state, and writes go on. The log that was held for it must not keep growing. */
+@Tag("slow")
 class TransferHoldTest {
     private static final byte[] VALUE = new byte[50_000];
     private static final int VOTERS = 3;

@@ -29,6 +29,7 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
 /** States that are wrong although all of their checksums are valid. */
+@Tag("slow")
 class DivergedServerTest {
     private static final String PATH = "/parent/node";
     private static final String RIGHT = "the right data";
@@ -77,7 +78,6 @@ class DivergedServerTest {
 
     /** A server that has replayed an older release's log can have another rolling digest for good. */
     @Test
-    @Tag("slow")
     void equalTreesMatchWhateverTheirHistoryAndIdleComparisonsWriteNothing() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).with("featureLevel", "1")) {
             ensemble.form();
@@ -109,7 +109,6 @@ class DivergedServerTest {
     }
 
     @Test
-    @Tag("slow")
     void inAViewOfTwoTheFilesDecideOrBothKeepTheirState() throws Exception {
         try (LogLines log = new LogLines();
                 EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
@@ -145,7 +144,6 @@ class DivergedServerTest {
     }
 
     @Test
-    @Tag("slow")
     void aWriteThatMissesAZnodeLeadsToARepair() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
             ensemble.form();
@@ -189,7 +187,6 @@ class DivergedServerTest {
     }
 
     @Test
-    @Tag("slow")
     void thePeriodicScrubFindsDamageThatNobodyReads() throws Exception {
         try (EmbeddedEnsemble standalone =
                 new EmbeddedEnsemble(dir, "durable", 1).listing(1).with("scrubIntervalMillis", "50")) {

@@ -25,6 +25,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.FreePorts;
 
 /** Membership as charts change it: by editing the server lists and restarting one server at a time. */
+@Tag("slow")
 class EditedListsTest {
     private static final long INITIAL_VERSION = 0x1_0000_0000L;
     private static final String STALE = "is not adopted: it is older than that membership";
@@ -69,7 +70,6 @@ class EditedListsTest {
     }
 
     @Test
-    @Tag("slow")
     void threeGrowToFiveAndShrinkInTheOrderOfAStatefulSet() throws Exception {
         ensemble.form();
         write(1, "/three");
@@ -95,7 +95,6 @@ class EditedListsTest {
     }
 
     @Test
-    @Tag("slow")
     void rolesAndAddressesChange() throws Exception {
         ensemble.listing(4, 1, 2, 3, 4);
         for (int id = 1; id <= 4; id++) {
@@ -129,7 +128,6 @@ class EditedListsTest {
     }
 
     @Test
-    @Tag("slow")
     void staleFilesDoNotUndoAReconfigButLaterEditsCount() throws Exception {
         ensemble.with("reconfigEnabled", "true").with("skipACL", "yes").form();
         ensemble.listing(4, 1, 2, 3, 4).start(4);
@@ -161,7 +159,6 @@ class EditedListsTest {
     }
 
     @Test
-    @Tag("slow")
     void aStandaloneServerGrowsUnderAnotherId() throws Exception {
         ensemble.listing(3).start(3);
         TestClient before = ensemble.client(3);
@@ -183,7 +180,6 @@ class EditedListsTest {
     }
 
     @Test
-    @Tag("slow")
     void emptyServersThatStartFirstWaitForTheStandaloneServersData() throws Exception {
         ensemble.listing(1).start(1);
         write(1, "/kept");
@@ -198,7 +194,6 @@ class EditedListsTest {
     }
 
     @Test
-    @Tag("slow")
     void aListWaitsForFeatureLevelTwo() throws Exception {
         ensemble.with("featureLevel", "1").listing(1).start(1);
         write(1, "/kept");
@@ -310,7 +305,6 @@ class EditedListsTest {
     }
 
     @Test
-    @Tag("slow")
     void aMemberOfAChangedEnsembleThatLosesItsServerLinesIsToldToRecover() throws Exception {
         ensemble.form();
         edit(1, 1, 2);

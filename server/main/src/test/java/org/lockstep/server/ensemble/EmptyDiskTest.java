@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.serving.TestClient;
 
 /** A server with an empty data directory rejoins its ensemble, and founds a new one only when the old one is gone. */
+@Tag("slow")
 class EmptyDiskTest {
     private static final String SHORT_WAIT = "200";
 
@@ -91,7 +92,6 @@ class EmptyDiskTest {
     }
 
     @Test
-    @Tag("slow")
     void aGrownEnsembleIsRememberedUntilMostOfItsDisksAreEmpty() throws Exception {
         try (EmbeddedEnsemble ensemble =
                         new EmbeddedEnsemble(dir, "durable", 3).reconfigurable().with("bootstrap.wait", SHORT_WAIT);
@@ -122,7 +122,6 @@ class EmptyDiskTest {
     }
 
     @Test
-    @Tag("slow")
     void aNewServerThatListsOnlyItselfCopiesTheStateOfAGrownEnsemble() throws Exception {
         try (EmbeddedEnsemble ensemble =
                 new EmbeddedEnsemble(dir, "durable", 3).reconfigurable().with("bootstrap.wait", SHORT_WAIT)) {
@@ -149,7 +148,6 @@ class EmptyDiskTest {
     }
 
     @Test
-    @Tag("slow")
     void twoEmptyServersDoNotOutvoteASurvivorThatAnswersLate() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3);
                 LogLines log = new LogLines()) {
@@ -180,7 +178,6 @@ class EmptyDiskTest {
     }
 
     @Test
-    @Tag("slow")
     void aMembersFileThatCannotBeWrittenGivesOneWarning() throws Exception {
         try (EmbeddedEnsemble ensemble =
                         new EmbeddedEnsemble(dir, "durable", 3).reconfigurable().with("bootstrap.wait", SHORT_WAIT);

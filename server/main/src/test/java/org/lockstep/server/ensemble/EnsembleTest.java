@@ -121,6 +121,7 @@ class EnsembleTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void allMayStopAndStartAgain(String policy) throws Exception {

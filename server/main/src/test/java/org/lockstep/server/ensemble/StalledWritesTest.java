@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A majority answers heartbeats, but no view can form, because {@code minView} asks for every voter. */
+@Tag("slow")
 class StalledWritesTest {
     private static final String CAUSE =
             "no write can commit, because view \\d+ gets no response from server 3, and no other view has formed";

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class WatchAndReadOrderTest {
         return thread;
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void noClientSeesNewDataBeforeTheEventForIt(String policy) throws Exception {

@@ -22,6 +22,7 @@ import org.lockstep.wire.OpCode;
  * Requests that a client has made up so that they take long: the time must not grow with the square of their size. The limits are
  * hundreds of times what is needed, and a fraction of what the square would take.
  */
+@Tag("slow")
 class CostTest {
     private static final int SECONDS_MAX = 20;
     private static final int DEPTH = 5_000;
@@ -64,7 +65,6 @@ class CostTest {
 
     /** Each level is watched, and has a quota's path whose String.hashCode is that of the level. */
     @Test
-    @Tag("slow")
     void writesDeepDownBelowAsManyWatches() throws Exception {
         Recorder recorder = new Recorder();
         StringBuilder path = new StringBuilder();

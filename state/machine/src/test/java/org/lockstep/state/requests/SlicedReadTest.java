@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.HeapShare;
@@ -84,6 +85,7 @@ class SlicedReadTest {
         return begin(OpCode.KEEPER_MULTI_READ, multi(parts).body());
     }
 
+    @Tag("slow")
     @Test
     void resultsAndEventsAreThoseOfOneMoment() throws Exception {
         int events = 0;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,7 @@ class TurnsTest {
         assertEquals(ofWhole.take(), ofCut.take());
     }
 
+    @Tag("slow")
     @Test
     void randomRequests() {
         RandomCommands.forSeeds(30, seed -> {
