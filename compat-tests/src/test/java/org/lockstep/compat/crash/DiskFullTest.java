@@ -28,7 +28,6 @@ import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -41,7 +40,6 @@ class DiskFullTest {
     private static final int NO_END = 1_000_000;
     private static final int DATA_BYTES = 50_000;
     private static final int TIMEOUT_MILLIS = 30_000;
-    private static final int PAUSE_MILLIS = 50;
     private static final long RESERVE_BYTES = 64 << 20;
 
     @TempDir Path scratch;
@@ -96,10 +94,7 @@ class DiskFullTest {
             ZooKeeper client = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> { });
             fill(client, List.of(server));
             int count = created;
-            for (int i = 0; i < 1200 && !server.logTail().contains("The disk is nearly full"); i++) {
-                Thread.sleep(PAUSE_MILLIS);
-            }
-            assertTrue(server.logTail().contains("The disk is nearly full"), server::logTail);
+            SmallDisk.await(server, () -> server.logTail().contains("The disk is nearly full"));
 
             assertEquals(DATA_BYTES, client.getData("/n0", false, null).length);
             assertThrows(KeeperException.SystemErrorException.class, () -> client.setData("/n0", new byte[DATA_BYTES + 1], -1));
@@ -110,10 +105,7 @@ class DiskFullTest {
                 client.delete("/n" + i, -1);
             }
             Files.delete(mount.resolve("ballast"));
-            while (figure(server).equals("1")) {
-                assertTrue(server.isAlive(), server::logTail);
-                Thread.sleep(PAUSE_MILLIS);
-            }
+            SmallDisk.await(server, () -> SmallDisk.metric(server, "zk_disk_low") == 0);
             fill(client, List.of(server));
             assertTrue(created - count > count / 4);
             client.close();
@@ -153,10 +145,6 @@ class DiskFullTest {
             assertEquals(DATA_BYTES, back.getData("/n0", false, null).length);
             back.close();
         }
-    }
-
-    private static String figure(LockstepProcess server) throws IOException {
-        return FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_disk_low");
     }
 
     private void fill(ZooKeeper client, List<ServerProcess> servers) throws Exception {

@@ -1,8 +1,12 @@
 package org.lockstep.replica.sim;
 
+import static org.lockstep.replica.sim.ClientLine.ADD_WATCH_XID;
+import static org.lockstep.replica.sim.ClientLine.EVENT_XID;
+import static org.lockstep.replica.sim.ClientLine.PING_XID;
+import static org.lockstep.replica.sim.ClientLine.WATCHES_XID;
+import static org.lockstep.replica.sim.ClientLine.request;
 import static org.lockstep.replica.sim.SimulationFailure.require;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,17 +27,11 @@ import org.lockstep.wire.OpCode;
  */
 final class CachingClient {
     private static final int TIMEOUT_MILLIS = 4000;
-    private static final long DELAY_NANOS = 400_000;
     private static final long STEP_NANOS = 300 * World.MILLI;
     /** It has a persistent watch of its own, beside the recursive one on the root. */
     private static final String WATCHED_TWICE = "/r0";
 
     private static final String REGISTER = "/r1";
-    private static final int EVENT_XID = -1;
-    private static final int PING_XID = -2;
-    private static final int WATCHES_XID = -8;
-    // Far above the xids of the other clients, by which CheckedOrder recognizes their replies.
-    private static final int ADD_WATCH_XID = 1 << 30;
     private static final int LIST_XID = ADD_WATCH_XID + 1;
     private static final int STAT_XID = ADD_WATCH_XID + 2;
 
@@ -90,25 +88,15 @@ final class CachingClient {
         if (frontend != null) {
             sessionId = isFilled ? sessionId : 0;
             line = new Line(frontend);
-            line.send(new JuteWriter()
-                    .writeInt(0)
-                    .writeLong(lastZxid)
-                    .writeInt(TIMEOUT_MILLIS)
-                    .writeLong(sessionId)
-                    .writeBuffer(SimFrontends.passwordOf(sessionId))
-                    .writeBoolean(false));
+            line.sendHandshake(lastZxid, TIMEOUT_MILLIS, sessionId);
         }
     }
 
     private void cut() {
         if (line != null) {
-            line.atServer(line.socket::end);
+            line.close();
             line = null;
         }
-    }
-
-    private static JuteWriter request(int xid, int opcode) {
-        return new JuteWriter().writeInt(xid).writeInt(opcode);
     }
 
     private void onHandshake(JuteReader in) throws MalformedRecordException {
@@ -195,59 +183,21 @@ final class CachingClient {
         }
     }
 
-    /** One connection. */
-    private final class Line {
-        final SimSocket socket;
-        long heardAt = world.now();
-        long eventZxid;
-        boolean isWelcome;
+    private final class Line extends ClientLine {
         /** Some connections break within their first frames, in the middle of a replay or between two. */
         private int framesLeft = cuts && world.oneIn(3) ? 2 + world.random().nextInt(8) : Integer.MAX_VALUE;
 
-        private long lastAtServer;
-        private long lastAtClient;
-
         Line(SimFrontend frontend) {
+            super(world);
             socket = frontend.accept(this::written, () -> atClient(CachingClient.this::cut));
         }
 
-        void send(JuteWriter frame) {
-            byte[] bytes = new JuteWriter().writeBuffer(frame.toByteArray()).toByteArray();
-            atServer(() -> socket.arrive(bytes, 0, bytes.length));
-        }
-
-        void atServer(Runnable arrival) {
-            lastAtServer = Math.max(lastAtServer + 1, world.now() + world.some(DELAY_NANOS));
-            world.at(lastAtServer, arrival);
-        }
-
-        private void written(byte[] bytes) {
-            for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
-                byte[] frame = new byte[in.getInt()];
-                in.get(frame);
-                atClient(() -> receive(new JuteReader(frame)));
-            }
-        }
-
-        private void atClient(Runnable arrival) {
-            lastAtClient = Math.max(lastAtClient + 1, world.now() + world.some(DELAY_NANOS));
-            world.at(lastAtClient, () -> {
-                if (line == this) {
-                    arrival.run();
-                }
-            });
-        }
-
-        private void receive(JuteReader frame) {
-            heardAt = world.now();
-            try {
-                if (isWelcome) {
-                    onReply(frame);
-                } else {
-                    onHandshake(frame);
-                }
-            } catch (MalformedRecordException e) {
-                throw new SimulationFailure("a cache cannot read a frame", e);
+        @Override
+        void receive(JuteReader frame) throws MalformedRecordException {
+            if (isWelcome) {
+                onReply(frame);
+            } else {
+                onHandshake(frame);
             }
             if (--framesLeft == 0) {
                 cut();

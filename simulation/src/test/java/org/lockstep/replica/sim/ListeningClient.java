@@ -1,8 +1,12 @@
 package org.lockstep.replica.sim;
 
+import static org.lockstep.replica.sim.ClientLine.ADD_WATCH_XID;
+import static org.lockstep.replica.sim.ClientLine.EVENT_XID;
+import static org.lockstep.replica.sim.ClientLine.PING_XID;
+import static org.lockstep.replica.sim.ClientLine.WATCHES_XID;
+import static org.lockstep.replica.sim.ClientLine.request;
 import static org.lockstep.replica.sim.SimulationFailure.require;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +27,6 @@ final class ListeningClient {
 
     private static final long PING_NANOS = World.SECOND;
     private static final long STEP_NANOS = 20 * World.MILLI;
-    private static final long DELAY_NANOS = 400_000;
-    private static final int EVENT_XID = -1;
-    private static final int PING_XID = -2;
-    private static final int WATCHES_XID = -8;
-    private static final int ADD_WATCH_XID = 1 << 30;
 
     record Event(long zxid, int type, String path) {}
 
@@ -85,7 +84,7 @@ final class ListeningClient {
 
     void hangUp() {
         if (line != null) {
-            line.atServer(line.socket::end);
+            line.close();
             line = null;
         }
     }
@@ -106,14 +105,8 @@ final class ListeningClient {
         SimFrontend frontend = simulation.machine(serverId).frontend();
         if (frontend != null) {
             line = new Line(serverId, frontend);
-            JuteWriter hello = new JuteWriter().writeInt(0).writeLong(watchedFromZxid);
-            hello.writeInt(TIMEOUT_MILLIS).writeLong(sessionId);
-            line.send(hello.writeBuffer(SimFrontends.passwordOf(sessionId)).writeBoolean(false));
+            line.sendHandshake(watchedFromZxid, TIMEOUT_MILLIS, sessionId);
         }
-    }
-
-    private static JuteWriter request(int xid, int opcode) {
-        return new JuteWriter().writeInt(xid).writeInt(opcode);
     }
 
     private void onHandshake(JuteReader in) throws MalformedRecordException {
@@ -162,68 +155,25 @@ final class ListeningClient {
                 event);
     }
 
-    /** One connection. */
-    private final class Line {
+    private final class Line extends ClientLine {
         final int serverId;
-        final SimSocket socket;
         final long openedAt = world.now();
         long watchingSince = Long.MAX_VALUE;
-        long heardAt = world.now();
-        long sentAt;
-        long eventZxid;
         int eventsOfZxid;
-        boolean isWelcome;
-        boolean dropsInput;
-        boolean dropsOutput;
-        private long lastAtServer;
-        private long lastAtClient;
 
         Line(int serverId, SimFrontend frontend) {
+            super(world);
             this.serverId = serverId;
             Runnable ended = () -> atClient(ListeningClient.this::hangUp);
             socket = frontend.accept(this::written, ended, ended);
         }
 
-        void send(JuteWriter frame) {
-            sentAt = world.now();
-            byte[] bytes = new JuteWriter().writeBuffer(frame.toByteArray()).toByteArray();
-            atServer(() -> socket.arrive(bytes, 0, bytes.length));
-        }
-
-        void atServer(Runnable arrival) {
-            if (!dropsOutput) {
-                lastAtServer = Math.max(lastAtServer + 1, world.now() + world.some(DELAY_NANOS));
-                world.at(lastAtServer, arrival);
-            }
-        }
-
-        private void written(byte[] bytes) {
-            for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
-                byte[] frame = new byte[in.getInt()];
-                in.get(frame);
-                atClient(() -> receive(new JuteReader(frame)));
-            }
-        }
-
-        private void atClient(Runnable arrival) {
-            lastAtClient = Math.max(lastAtClient + 1, world.now() + world.some(DELAY_NANOS));
-            world.at(lastAtClient, () -> {
-                if (line == this && !dropsInput) {
-                    arrival.run();
-                }
-            });
-        }
-
-        private void receive(JuteReader frame) {
-            heardAt = world.now();
-            try {
-                if (isWelcome) {
-                    onReply(frame);
-                } else {
-                    onHandshake(frame);
-                }
-            } catch (MalformedRecordException e) {
-                throw new SimulationFailure("the listener cannot read a frame", e);
+        @Override
+        void receive(JuteReader frame) throws MalformedRecordException {
+            if (isWelcome) {
+                onReply(frame);
+            } else {
+                onHandshake(frame);
             }
         }
     }

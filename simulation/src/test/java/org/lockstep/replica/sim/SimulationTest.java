@@ -4,35 +4,32 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** The normal budget: {@code -Dreplica.seeds=N} seeds of 30 simulated seconds and more. The quick seeds and every tenth one run twice. */
 class SimulationTest {
-    private static final String SEEDS_PROPERTY = "replica.seeds";
+    private static final long SEEDS = Long.getLong("replica.seeds", 500);
     private static final long QUICK_SEEDS = 4;
-    static final List<Seeds> REMAINING = Seeds.remaining(SEEDS_PROPERTY, QUICK_SEEDS, 500);
     private static final long RUN_NANOS = 30 * World.SECOND;
 
     @Test
     void everySeedKeepsThePromisesAndRunsTheSameTwice() {
-        check(Seeds.quick(SEEDS_PROPERTY, QUICK_SEEDS));
+        check(1, QUICK_SEEDS);
     }
 
     @Tag("slow")
-    @ParameterizedTest(allowZeroInvocations = true)
-    @FieldSource("REMAINING")
-    void theRemainingSeedsPass(Seeds seeds) {
-        check(seeds);
+    @Test
+    void theRemainingSeedsPass() {
+        check(QUICK_SEEDS + 1, SEEDS);
     }
 
-    private static void check(Seeds seeds) {
-        List<Simulation.Result> results = seeds.stream().parallel()
+    private static void check(long first, long last) {
+        List<Simulation.Result> results = LongStream.rangeClosed(first, last).parallel()
                 .mapToObj(seed -> seed <= QUICK_SEEDS || seed % 10 == 0 ? runTwice(seed) : run(seed)).toList();
         long answered = results.stream().mapToLong(Simulation.Result::answered).sum();
-        assertTrue(answered > 100 * seeds.count(), "a simulator in which nothing happens finds nothing: " + answered);
+        assertTrue(answered > 100 * results.size(), "a simulator in which nothing happens finds nothing: " + answered);
         assertTrue(results.stream().anyMatch(result -> result.expiries() > 0), "no expiry was checked");
         assertTrue(results.stream().anyMatch(result -> result.barriers() > 0), "no barrier was checked");
     }
