@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
@@ -94,7 +95,7 @@ class DiskFullTest {
             ZooKeeper client = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> { });
             fill(client, List.of(server));
             int count = created;
-            SmallDisk.await(server, () -> server.logTail().contains("The disk is nearly full"));
+            Await.until(server, () -> server.logTail().contains("The disk is nearly full"));
 
             assertEquals(DATA_BYTES, client.getData("/n0", false, null).length);
             assertThrows(KeeperException.SystemErrorException.class, () -> client.setData("/n0", new byte[DATA_BYTES + 1], -1));
@@ -105,7 +106,7 @@ class DiskFullTest {
                 client.delete("/n" + i, -1);
             }
             Files.delete(mount.resolve("ballast"));
-            SmallDisk.await(server, () -> SmallDisk.metric(server, "zk_disk_low") == 0);
+            Await.until(server, () -> SmallDisk.metric(server, "zk_disk_low") == 0);
             fill(client, List.of(server));
             assertTrue(created - count > count / 4);
             client.close();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
@@ -96,7 +97,7 @@ class LowDiskLoadTest {
         long count = 0;
         do {
             String path = servers.paths.get(random.nextInt(servers.paths.size()));
-            SmallDisk.await(servers.servers.get(0), () -> trySet(servers, path));
+            Await.until(servers.servers.get(0), () -> trySet(servers, path));
             servers.assertAllAlive();
             count++;
         } while (System.nanoTime() - end < 0);
@@ -121,7 +122,7 @@ class LowDiskLoadTest {
             resumeMillis.add(deleteAndResume(servers, DELETED_ONE_IN));
             // Up to the reserve can stay unused: a low disk must regain more than it, and tolerates some waste.
             int regained = fullCount - (RESERVE_MEGABYTES << 20) / VALUE.length;
-            SmallDisk.await(servers.servers.get(0), () -> {
+            Await.until(servers.servers.get(0), () -> {
                 servers.create(Integer.MAX_VALUE);
                 return servers.paths.size() >= regained;
             });
@@ -140,7 +141,7 @@ class LowDiskLoadTest {
             servers.client().multi(deletes.subList(from, Math.min(deletes.size(), from + 100)));
         }
         long start = System.nanoTime();
-        SmallDisk.await(servers.servers.get(0), () -> servers.create(1) == 1);
+        Await.until(servers.servers.get(0), () -> servers.create(1) == 1);
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         assertTrue(took.compareTo(RESUME_LIMIT) <= 0, () -> "creates resume after " + took + "\n" + servers.logTails());
         return took.toMillis();

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.ServerProcess;
 
 /** Three disks of 480 MB hold a state of 200 MB, so none has space for a second copy. Needs root. */
@@ -36,7 +37,7 @@ class LowDiskRejoinTest {
         trio.start(scratch, 3, 480, 64);
         ServerProcess second = trio.servers.get(1);
         ServerProcess third = trio.servers.get(2);
-        SmallDisk.await(third, () -> trio.create(ZNODES - trio.paths.size()) >= 0 && trio.paths.size() == ZNODES);
+        Await.until(third, () -> trio.create(ZNODES - trio.paths.size()) >= 0 && trio.paths.size() == ZNODES);
 
         third.stop();
         overwrite(80);
@@ -50,7 +51,7 @@ class LowDiskRejoinTest {
         assertTrue(freeBytes < (long) ZNODES * VALUE.length, freeBytes + " bytes are free");
         int logLength = third.log().length();
         third.launch();
-        SmallDisk.await(third, () -> third.log().indexOf("Waiting for disk space to copy", logLength) >= 0);
+        Await.until(third, () -> third.log().indexOf("Waiting for disk space to copy", logLength) >= 0);
         assertTrue(third.log().substring(logLength).matches("(?s).*needs 2\\d\\d MB of free space.*"), third::logTail);
         assertFalse(third.log().substring(logLength).contains(DELETING), third::logTail);
         assertTrue(Math.abs(trio.disks.get(2).freeBytes() - freeBytes) < 50 << 20, "its state is still there");

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -228,7 +229,7 @@ class LowDiskTest {
 
     private void fillUntilRefused(IntFunction<CreateMode> mode) throws Exception {
         SmallDisk.fillForGood(mount, List.of(server), (long) RESERVE_MEGABYTES << 20, () -> createUntilRefused(mode));
-        SmallDisk.await(server, () -> createUntilRefused(mode) == 0); // the other servers have heard of it
+        Await.until(server, () -> createUntilRefused(mode) == 0); // the other servers have heard of it
         assertTrue(paths.size() > 10_000, paths.size() + " znodes");
         Collections.shuffle(paths, new Random(1));
     }

@@ -2,7 +2,6 @@ package org.lockstep.compat.crash;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -58,7 +58,7 @@ final class SmallDisk implements AutoCloseable {
      */
     static void fillForGood(Path mount, List<ServerProcess> servers, long reserveBytes, Callable<Integer> fill)
             throws Exception {
-        await(servers.get(0), () -> {
+        Await.until(servers.get(0), () -> {
             boolean isFull = fill.call() == 0;
             long lowServers = 0;
             for (ServerProcess server : servers) {
@@ -77,7 +77,7 @@ final class SmallDisk implements AutoCloseable {
         });
         addBallast(mount, (int) (servers.size() * reserveBytes / 4));
         for (ServerProcess server : servers) {
-            await(server, () -> metric(server, "zk_disk_low") == 1);
+            Await.until(server, () -> metric(server, "zk_disk_low") == 1);
         }
     }
 
@@ -88,15 +88,6 @@ final class SmallDisk implements AutoCloseable {
     static long metric(ServerProcess server, String name) throws IOException {
         return Long.parseLong(FourLetterWord.monitor(server.host(), server.port(), MONITOR_TIMEOUT_MILLIS)
                 .get(name));
-    }
-
-    /** Fails with the server's log if the server ends, or the condition does not come true. */
-    static void await(ServerProcess server, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
-        while (!condition.call()) {
-            assertTrue(server.isAlive() && System.nanoTime() < deadline, server::logTail);
-            Thread.sleep(50);
-        }
     }
 
     static void run(String... command) throws IOException {
