@@ -15,8 +15,8 @@ enum PlantedFault {
             + "                commandApplied();",
             "if (command.opcode == OpCode.SET_DATA && !state.isHalfApplied()) {\n commandApplied();\n applyCommand(Turn.ENDLESS);\n }"
             + " else if (applyCommand(turn)) {\n commandApplied();\n } else {\n return false;\n }", "a reply cannot be read", 1),
-    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "whole = part.slots().isEmpty();",
-            "whole = true;\n part = part.slots().size() > 1 ? part.first(part.slots().size() - 1) : part;", "has another state at", 3),
+    BASE_WITHOUT_ITS_TAIL("catchup/BaseSender", "isLast = part.slots().isEmpty();",
+            "isLast = true;\n part = part.slots().size() > 1 ? part.first(part.slots().size() - 1) : part;", "has another state at", 3),
     BARRIER_RELEASED_EARLY("Barriers", "waiting.peek().position().compareTo(flushed) <= 0", "true",
             "a barrier at .* is over, and server \\d+ has not flushed", 1),
     TIE_TAKEN_FOR_A_MAJORITY("digest/Tally", "votes > 1 && 2 * votes > members", "2 * votes >= members",

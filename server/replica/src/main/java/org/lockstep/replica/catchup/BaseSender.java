@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Sends a joiner the base of a view: the order behind the place where the joiner stands, cut where the view before ends. The log
  * thread reads a part at a time, the main event loop sends it as the joiner takes it.
  */
-final class BaseSender implements BulkSender.Listener {
+final class BaseSender extends PartPump {
     private static final Logger LOG = LoggerFactory.getLogger(BaseSender.class);
     private static final int PART_BYTES = 1 << 20;
 
@@ -26,12 +26,7 @@ final class BaseSender implements BulkSender.Listener {
     private final Message.Transfer transfer;
     private final boolean fromCopy;
     private final Runnable tooShort;
-    private final RangeWriter chunks = new RangeWriter();
-    private BulkSender sender;
     private Position sentUpTo;
-    private boolean reading;
-    private boolean whole;
-    private boolean over;
 
     /**
      * @param leftOut knows what is left out
@@ -51,12 +46,12 @@ final class BaseSender implements BulkSender.Listener {
     }
 
     void start(BulkSender opened) {
-        sender = opened;
-        read();
+        open(opened);
+        requestPart();
     }
 
-    private void read() {
-        reading = true;
+    @Override
+    void readPart() {
         Position after = sentUpTo;
         log.execute(held -> {
             LogRange part = read(held, after);
@@ -78,36 +73,17 @@ final class BaseSender implements BulkSender.Listener {
     }
 
     private void onRead(LogRange part) {
-        reading = false;
-        if (over) {
-            return;
-        }
-        if (part == null) {
+        if (part != null) {
+            boolean isLast = part.slots().isEmpty();
+            if (!part.isEmpty()) {
+                sentUpTo = part.end();
+                parts.add(new LogRange(part.after(), part.views(), leftOut.mark(part.slots())));
+            }
+            partRead(isLast);
+        } else if (abort("the log does not reach back to " + sentUpTo)) {
             LOG.warn("Server {} is at {}, and this server's log does not continue from there: it needs a full state transfer",
                     joinerId, sentUpTo);
-            over = true;
-            sender.abort("the log does not reach back to " + sentUpTo);
             tooShort.run();
-            return;
-        }
-        whole = part.slots().isEmpty();
-        if (!part.isEmpty()) {
-            sentUpTo = part.end();
-            chunks.add(new LogRange(part.after(), part.views(), leftOut.mark(part.slots())));
-        }
-        onRoom();
-    }
-
-    @Override
-    public void onRoom() {
-        if (over || !chunks.sendTo(sender) || reading) {
-            return;
-        }
-        if (whole) {
-            over = true;
-            sender.finish();
-        } else {
-            read();
         }
     }
 
@@ -118,7 +94,7 @@ final class BaseSender implements BulkSender.Listener {
 
     @Override
     public void onFailed(String why) {
-        over = true;
+        stop();
         LOG.info("Could not send the catch-up data for view {} to server {}: {}", transfer.value().viewId(), joinerId, why);
     }
 }

@@ -2,11 +2,24 @@ package org.lockstep.replica.catchup;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import org.lockstep.ensemble.codec.MessageCodec;
+import org.lockstep.ensemble.codec.WireWriter;
 import org.lockstep.ensemble.core.BulkSender;
+import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Position;
 
 /** Cuts parts of any size into the chunks of a bulk stream, each part with its length before it. */
 final class PartWriter {
     private final ArrayDeque<byte[]> chunks = new ArrayDeque<>();
+    private final WireWriter out = new WireWriter();
+
+    /** Appends a range of the log as one part. */
+    void add(LogRange range) {
+        out.clear();
+        MessageCodec.encode(new Message.Feed(0, range.after(), range.views(), range.slots(), false, Position.START), out);
+        add(out.array(), out.length());
+    }
 
     /** Appends a part: {@code length} bytes of {@code part} from its beginning. */
     void add(byte[] part, int length) {

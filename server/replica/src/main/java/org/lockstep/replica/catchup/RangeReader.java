@@ -8,7 +8,7 @@ import org.lockstep.ensemble.codec.MessageCodec;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.Message;
 
-/** Puts the chunks of {@link RangeWriter} together again. */
+/** Puts the ranges of a {@link PartWriter} together again. */
 final class RangeReader {
     private final PartReader parts;
 

@@ -9,11 +9,8 @@ import org.lockstep.state.OutgoingState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sends a follower the state of the last checkpoint. Another thread reads a chunk when the last one is on its way, so nothing is
- * read that nobody takes.
- */
-final class StateSender implements BulkSender.Listener {
+/** Sends a follower the state of the last checkpoint. */
+final class StateSender extends PartPump {
     private static final Logger LOG = LoggerFactory.getLogger(StateSender.class);
 
     private final MainLoop loop;
@@ -22,10 +19,6 @@ final class StateSender implements BulkSender.Listener {
     private final int followerId;
     private final TransferHolds.Hold hold;
     private final Consumer<StateSender> over;
-    private final PartWriter chunks = new PartWriter();
-    private BulkSender sender;
-    private boolean reading;
-    private boolean whole;
     private boolean ended;
 
     /** @param over runs when it has come to an end, good or bad, and the export is closed */
@@ -41,27 +34,19 @@ final class StateSender implements BulkSender.Listener {
 
     /** @param lostWrites which zxids were forgotten before the state's place in the order: the state does not tell */
     void start(BulkSender opened, LostWrites lostWrites) {
-        sender = opened;
+        open(opened);
         add(lostWrites.message());
         add(export.headerWithSize());
     }
 
     private void add(byte[] part) {
-        chunks.add(part, part.length);
+        parts.add(part, part.length);
         hold.sent(part.length);
     }
 
     @Override
-    public void onRoom() {
-        if (ended || !chunks.sendTo(sender) || reading) {
-            return;
-        }
-        if (whole) {
-            sender.finish();
-        } else {
-            reading = true;
-            reader.execute(this::read);
-        }
+    void readPart() {
+        reader.execute(this::read);
     }
 
     private void read() {
@@ -74,17 +59,14 @@ final class StateSender implements BulkSender.Listener {
     }
 
     private void onRead(byte[] part) {
-        reading = false;
-        whole = part == null;
-        if (!whole) {
+        if (part != null) {
             add(part);
         }
-        onRoom();
+        partRead(part == null);
     }
 
     private void fail(String why) {
-        if (!ended) {
-            sender.abort(why);
+        if (abort(why)) {
             onFailed(why);
         }
     }
@@ -104,8 +86,9 @@ final class StateSender implements BulkSender.Listener {
     private void end() {
         if (!ended) {
             ended = true;
+            stop();
             reader.execute(export::close);
-            hold.transferEnded(whole);
+            hold.transferEnded(isComplete());
             over.accept(this);
         }
     }

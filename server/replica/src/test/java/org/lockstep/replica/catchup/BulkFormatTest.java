@@ -57,7 +57,7 @@ class BulkFormatTest {
     void partsOfTheOrderComeAsTheyWereHoweverTheyAreCut() throws Exception {
         Random random = new Random(5);
         List<LogRange> sent = new ArrayList<>();
-        RangeWriter writer = new RangeWriter();
+        PartWriter writer = new PartWriter();
         Position after = Position.START;
         for (int part = 0; part < 10; part++) {
             List<Slot> slots = new ArrayList<>();
