@@ -1,5 +1,6 @@
 package org.lockstep.replica;
 
+import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 import org.lockstep.ensemble.core.Position;
@@ -39,6 +40,7 @@ final class Applier implements AppliedRequest {
     /** How many of those who wait for {@link #ownSlot} have had their place. */
     private int ownPlaces;
     private boolean inSlot;
+    private final ArrayDeque<Runnable> awaitingWhole = new ArrayDeque<>();
 
     /**
      * @param applied where {@code state} stands in the order
@@ -134,6 +136,21 @@ final class Applier implements AppliedRequest {
     /** Whether a slot is begun and not finished: the state is at no place of the order then. */
     boolean isInSlot() {
         return inSlot;
+    }
+
+    /** Runs {@code task} when no slot is half applied: now, or in {@link #runAwaitingWhole}. */
+    void whenWhole(Runnable task) {
+        if (inSlot) {
+            awaitingWhole.add(task);
+        } else {
+            task.run();
+        }
+    }
+
+    void runAwaitingWhole() {
+        while (!awaitingWhole.isEmpty() && !inSlot) {
+            awaitingWhole.remove().run();
+        }
     }
 
     /** The slot that is begun and not finished, if it is of this server; else null. */

@@ -9,44 +9,101 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.clock.EnsembleClock;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Turn;
 
-/** Executes the effects that concern the state and the clients: slots, views and roles. On the main event loop. */
+/** Executes one incarnation's effects on the state and the clients: slots, views and roles. On the main event loop. */
 @NullMarked
 final class ApplyEffects implements Effect.Apply.Executor {
-    private final ReplicaParts parts;
+    /** What may end the incarnation. */
+    interface Lifecycle {
+        void excluded(Role.Excluded role, String cause, ViewRecord decided);
+
+        /** Passes a change of membership on to the core. To be called after requests were applied. */
+        void followMembership();
+    }
+
+    private final MainLoop loop;
+    private final CurrentIncarnation current;
+    private final Lifecycle lifecycle;
+    private final Applier applier;
+    private final CurrentView view;
+    private final ReplicaSettings settings;
+    private final RequestIntake requests;
+    private final OwnBatches own;
+    private final FreshReads freshReads;
+    private final Barriers barriers;
+    private final LogSide log;
+    private final Checkpoints checkpoints;
+    private final HeldRequest held;
+    private final Replay replay;
+    private final CatchUp catchUp;
+    private final Departure departure;
+    private final EnsembleClock clock;
+    private final ReplicaMetrics metrics;
     private Turn turn = Turn.ENDLESS;
     private boolean finished;
-    private boolean awaitsCheckpoint;
     /** Whether a slot has been applied since replies last left. */
     private boolean delivering;
 
     private long deliveryNanos;
     private long deliveryMillis;
 
-    ApplyEffects(ReplicaParts parts) {
-        this.parts = parts;
+    ApplyEffects(
+            MainLoop loop,
+            CurrentIncarnation current,
+            Lifecycle lifecycle,
+            Applier applier,
+            CurrentView view,
+            ReplicaSettings settings,
+            RequestIntake requests,
+            OwnBatches own,
+            FreshReads freshReads,
+            Barriers barriers,
+            LogSide log,
+            Checkpoints checkpoints,
+            HeldRequest held,
+            Replay replay,
+            CatchUp catchUp,
+            Departure departure,
+            EnsembleClock clock,
+            ReplicaMetrics metrics) {
+        this.loop = loop;
+        this.current = current;
+        this.lifecycle = lifecycle;
+        this.applier = applier;
+        this.view = view;
+        this.settings = settings;
+        this.requests = requests;
+        this.own = own;
+        this.freshReads = freshReads;
+        this.barriers = barriers;
+        this.log = log;
+        this.checkpoints = checkpoints;
+        this.held = held;
+        this.replay = replay;
+        this.catchUp = catchUp;
+        this.departure = departure;
+        this.clock = clock;
+        this.metrics = metrics;
     }
 
     /** Whether {@code effect}, the next in order, can be executed now. If not, a turn is scheduled when it can. */
     boolean isReadyFor(Effect.Apply effect) {
         if (effect instanceof Effect.Deliver deliver) {
-            awaitsCheckpoint = !parts.applier.isInSlot() && parts.medium.mustCheckpointFirst();
-            return parts.applier.isInSlot() || !parts.held.holds(deliver.slot()) && !awaitsCheckpoint;
+            boolean awaitsCheckpoint = checkpoints.holdsNextSlot();
+            return applier.isInSlot() || !held.holds(deliver.slot()) && !awaitsCheckpoint;
         }
         if (!(effect instanceof Effect.BeginView begin && begin.fromDisk())) {
             return true;
         }
-        if (!parts.role.get().servesClients()) {
+        if (!view.role().servesClients()) {
             dropRequests();
         }
-        return parts.replay.isDone(begin.view(), parts.incarnation()::scheduleTurn);
-    }
-
-    /** Whether the next slot waits for a checkpoint. */
-    boolean awaitsCheckpoint() {
-        return awaitsCheckpoint;
+        return replay.isDone(begin.view(), current.get()::scheduleTurn);
     }
 
     /** Returns false if {@code slice} ended in the middle of a slot, which must then be passed again. */
@@ -60,19 +117,18 @@ final class ApplyEffects implements Effect.Apply.Executor {
     @Override
     public void deliver(Effect.Deliver effect) {
         Slot slot = effect.slot();
-        Applier applier = parts.applier;
         if (!delivering) {
             delivering = true;
-            parts.requests.beforeDelivery();
-            deliveryNanos = parts.loop.nanoTime();
-            deliveryMillis = parts.clock.timeMillis();
+            requests.beforeDelivery();
+            deliveryNanos = loop.nanoTime();
+            deliveryMillis = clock.timeMillis();
         }
         if (!applier.isInSlot()) {
-            applier.begin(slot, effect.own() ? parts.own.delivered(slot) : null);
-            parts.clock.onStamp(BatchReader.timeMillisOf(slot.payload()), deliveryMillis);
+            applier.begin(slot, effect.own() ? own.delivered(slot) : null);
+            clock.onStamp(BatchReader.timeMillisOf(slot.payload()), deliveryMillis);
         }
         finished = applier.goOn(turn);
-        parts.own.interrupted(applier.ownSlot());
+        own.interrupted(applier.ownSlot());
         if (finished) {
             delivered(slot, effect.own());
         } else {
@@ -81,115 +137,106 @@ final class ApplyEffects implements Effect.Apply.Executor {
     }
 
     private void delivered(Slot slot, boolean isOwn) {
-        boolean inView = parts.role.get().isInView();
-        parts.metrics.stats.applied(slot.payload(), isOwn, inView, deliveryMillis);
-        parts.freshReads.applied(slot.position());
-        if (parts.barriers.isDue(parts.applier.sawSync())) {
-            parts.incarnation().barrier(slot.position());
+        boolean inView = view.role().isInView();
+        metrics.stats.applied(slot.payload(), isOwn, inView, deliveryMillis);
+        freshReads.applied(slot.position());
+        if (barriers.isDue(applier.sawSync())) {
+            current.get().barrier(slot.position());
         }
-        parts.medium.applied(slot.payload().length);
-        parts.pacing.applied(slot.payload().length);
+        checkpoints.applied(slot.payload().length);
+        catchUp.applied(slot, inView);
         if (!inView) {
-            parts.catchUpReports.tookIn(slot.payload().length);
-            parts.barriers.followed(slot);
-            if (!parts.resources.isObserver()) {
-                parts.followed().add(slot);
-            }
+            barriers.followed(slot);
         }
     }
 
     @Override
     public void beginView(Effect.BeginView effect) {
-        ViewRecord view = effect.view();
-        network().setEnsembleId(view.ensembleId());
-        network().beginView(view);
+        ViewRecord next = effect.view();
+        network().setEnsembleId(next.ensembleId());
+        network().beginView(next);
         if (effect.fromDisk()) {
-            parts.own.beginMembership();
+            own.beginMembership();
         }
-        parts.own.setMayStandBy(ViewRecord.allowsStandby(view) && view.voters().size() > 1);
-        parts.settings.enter(view);
-        parts.view.begin(view, self());
-        parts.medium.setIncarnation(parts.incarnation(), view);
-        parts.followed().drop();
-        view.members().forEach(member -> parts.pacing.onAdmitted(member.serverId()));
+        own.setMayStandBy(ViewRecord.allowsStandby(next) && next.voters().size() > 1);
+        settings.enter(next);
+        view.begin(next, self());
+        checkpoints.enter(next);
+        catchUp.viewBegan(next);
     }
 
     @Override
     public void followView(Effect.FollowView effect) {
         // An old view may have another id, because a standalone server draws a new one with a new server id.
-        ViewRecord decided = parts.core().status().decided();
+        ViewRecord decided = current.core().status().decided();
         network().setEnsembleId((decided == null ? effect.view() : decided).ensembleId());
-        parts.settings.enter(effect.view());
-        parts.view.follow(effect.view(), self());
-        if (!parts.resources.isObserver()) {
-            parts.followed().add(effect.view());
-        }
+        settings.enter(effect.view());
+        view.follow(effect.view(), self());
+        catchUp.viewFollowed(effect.view());
     }
 
     @Override
     public void standsIn(Effect.StandsIn effect) {
         network().setEnsembleId(effect.view().ensembleId());
-        parts.settings.enter(effect.view());
-        parts.view.standsIn(effect.view(), self());
+        settings.enter(effect.view());
+        view.standsIn(effect.view(), self());
     }
 
     @Override
     public void flushedEverywhere(Effect.FlushedEverywhere effect) {
-        parts.barriers.release(Position.of(effect.viewId(), effect.upTo()));
+        barriers.release(Position.of(effect.viewId(), effect.upTo()));
     }
 
     @Override
     public void roleChanged(Effect.RoleChanged change) {
         if (change.role() instanceof Role.Excluded excluded) {
-            parts.incarnations.excluded(excluded, change.cause(), change.decided());
+            lifecycle.excluded(excluded, change.cause(), change.decided());
         } else if (change.leavesView()) {
             becomeStandby(change);
         } else {
-            parts.view.changeRole(change, self());
+            view.changeRole(change, self());
             if (change.role() instanceof Role.CatchingUp catchingUp && catchingUp.copiesState()) {
-                parts.own.drop(); // nobody can tell which of them the copy will contain
+                own.drop(); // nobody can tell which of them the copy will contain
             }
         }
     }
 
     private void becomeStandby(Effect.RoleChanged change) {
-        Position at = parts.applier.applied();
+        Position at = applier.applied();
         network().beginView(change.decided());
-        parts.own.nameOrigin(self().incarnation());
-        parts.medium.setIncarnation(parts.incarnation(), null);
-        parts.log.execute(MemberLog::flushAll, () -> parts.medium.flushed(at)); // a checkpoint may be waiting for that
-        parts.followed().beginAt(at);
-        parts.view.changeRole(change, self());
-        parts.departure.left();
+        own.nameOrigin(self().incarnation());
+        checkpoints.enter(null);
+        log.execute(MemberLog::flushAll, () -> checkpoints.logFlushed(at)); // a checkpoint may be waiting for that
+        current.followed().beginAt(at);
+        view.changeRole(change, self());
+        departure.left();
     }
 
     /** Everything that could be applied in this turn is, so replies may leave. */
     void turnDone() {
-        long appliedNanos = parts.loop.nanoTime();
+        long appliedNanos = loop.nanoTime();
         if (delivering) {
             delivering = false;
-            parts.metrics.stats.deliveryEnded();
-            parts.metrics.apply.update(appliedNanos - deliveryNanos, TimeUnit.NANOSECONDS);
+            metrics.stats.deliveryEnded();
+            metrics.apply.update(appliedNanos - deliveryNanos, TimeUnit.NANOSECONDS);
         }
-        parts.requests.runAwaitingWhole();
-        parts.requests.afterDelivery();
-        parts.metrics.reply.update(parts.loop.nanoTime() - appliedNanos, TimeUnit.NANOSECONDS);
-        if (!parts.shutdown.isStopping()) {
-            parts.log.takeHeldBack();
-            parts.medium.workOff(parts.applier.applied());
-            parts.incarnations.followMembership();
+        applier.runAwaitingWhole();
+        requests.afterDelivery();
+        metrics.reply.update(loop.nanoTime() - appliedNanos, TimeUnit.NANOSECONDS);
+        if (!current.isStopping()) {
+            log.takeHeldBack();
+            checkpoints.workOff();
+            lifecycle.followMembership();
         }
-        parts.view.zxidsAreUsedUp(parts.own.inFlightCount(), parts.core());
-        parts.followed().flush();
-        if (parts.own.hasNext() && !parts.pacing.isWaiting()) {
-            parts.incarnation().scheduleTurn(); // the next batch may have waited for what is applied now
-        }
+        view.zxidsAreUsedUp(own.inFlightCount(), current.core());
+        current.followed().flush();
+        requests.resumeBatches();
     }
 
     /** Forgets every unanswered request, because its client is dropped. */
-    void dropRequests() {
-        parts.own.drop();
-        parts.barriers.drop();
+    private void dropRequests() {
+        own.drop();
+        barriers.drop();
     }
 
     /** The incarnation has ended, possibly in the middle of a turn. */
@@ -199,10 +246,10 @@ final class ApplyEffects implements Effect.Apply.Executor {
     }
 
     private NetworkEffects network() {
-        return parts.incarnation().network();
+        return current.get().network();
     }
 
     private MemberId self() {
-        return parts.core().self();
+        return current.core().self();
     }
 }

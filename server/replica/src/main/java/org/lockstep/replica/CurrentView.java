@@ -35,7 +35,7 @@ final class CurrentView {
     private final LostWrites lostWrites;
     private final LogSide log;
     private final FreshReads freshReads;
-    private final AppliedRole role;
+    private final AppliedRole role = new AppliedRole();
     private final long zxidsPerView;
     private ViewListener listener = NOBODY;
     private ViewRecord latest;
@@ -45,19 +45,33 @@ final class CurrentView {
 
     /** @param zxidsPerView requests ordered in one view before it gives way to the next */
     CurrentView(StateMachine state, Applier applier, Barriers barriers, LostWrites lostWrites, LogSide log,
-            FreshReads freshReads, AppliedRole role, long zxidsPerView) {
+            FreshReads freshReads, long zxidsPerView) {
         this.state = state;
         this.applier = applier;
         this.barriers = barriers;
         this.lostWrites = lostWrites;
         this.log = log;
         this.freshReads = freshReads;
-        this.role = role;
         this.zxidsPerView = zxidsPerView;
     }
 
     void setListener(ViewListener told) {
         listener = told;
+    }
+
+    /** The role as far as it is applied, which is the one that clients see. */
+    Role role() {
+        return role.get();
+    }
+
+    /** Why the role last changed. */
+    String roleCause() {
+        return role.cause();
+    }
+
+    /** A new incarnation begins. */
+    void resetRole() {
+        role.reset();
     }
 
     /** The view that this process is a live member of; null without one. */

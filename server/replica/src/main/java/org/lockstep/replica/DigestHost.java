@@ -5,62 +5,59 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.digest.DigestCheck;
+import org.lockstep.replica.loop.FatalHandler;
 
 /** Connects the comparison of digests to a replica. The reports travel with the servers' settings. */
 @NullMarked
-final class DigestHost implements DigestCheck.Host {
+record DigestHost(CurrentIncarnation current, CurrentView view, ReplicaSettings settings,
+        Supplier<Set<Integer>> otherServerIds, Checkpoints checkpoints, FatalHandler fatal) implements DigestCheck.Host {
     private static final String REPORT_KEY = "digests";
-
-    private final ReplicaParts parts;
-
-    DigestHost(ReplicaParts parts) {
-        this.parts = parts;
-    }
 
     @Override
     public int serverId() {
-        return parts.core().self().serverId();
+        return current.core().self().serverId();
     }
 
     @Override
     public List<Integer> memberIds() {
-        ViewRecord view = parts.status.decided();
-        return view == null
+        ViewRecord decided = current.core().status().decided();
+        return decided == null
                 ? List.of()
-                : view.members().stream().map(MemberId::serverId).toList();
+                : decided.members().stream().map(MemberId::serverId).toList();
     }
 
     @Override
     public boolean isLive() {
-        return parts.status.view() != null;
+        return view.record() != null;
     }
 
     @Override
     public boolean isOnlyVoter() {
-        ViewRecord view = parts.status.view();
-        return view != null && view.voters().size() == 1;
+        ViewRecord record = view.record();
+        return record != null && record.voters().size() == 1;
     }
 
     @Override
     public void publish(String report) {
-        parts.settings.announce(REPORT_KEY, report);
+        settings.announce(REPORT_KEY, report);
     }
 
     @Override
     public Map<Integer, String> reports() {
-        Set<Integer> others = new TreeSet<>(parts.resources.otherServerIds());
+        Set<Integer> others = new TreeSet<>(otherServerIds.get());
         others.addAll(memberIds());
         others.remove(serverId());
         Map<Integer, String> reports = new TreeMap<>();
         for (int id : others) {
-            ServerSettings settings = parts.settings.announced(id);
-            String report = settings == null ? null : settings.details().get(REPORT_KEY);
+            ServerSettings announced = settings.announced(id);
+            String report = announced == null ? null : announced.details().get(REPORT_KEY);
             if (report != null) {
                 reports.put(id, report);
             }
@@ -70,11 +67,11 @@ final class DigestHost implements DigestCheck.Host {
 
     @Override
     public void checkpoint() {
-        parts.background.checkpoint();
+        checkpoints.request();
     }
 
     @Override
     public void diverged(Position at, List<Integer> fromServerIds) {
-        parts.fatal.onFatal("the comparison of states failed", new StateDiffersException(at, fromServerIds));
+        fatal.onFatal("the comparison of states failed", new StateDiffersException(at, fromServerIds));
     }
 }

@@ -46,7 +46,7 @@ final class HeldRequest implements LeftOutRequests {
     private final DeadlyRequests deadly;
     private final LogSide log;
     private final Applier applier;
-    private final Medium medium;
+    private final Checkpoints checkpoints;
     private final Supplier<Set<Integer>> others;
     private final Runnable goOn;
     private final Set<Integer> holding = new TreeSet<>();
@@ -59,13 +59,13 @@ final class HeldRequest implements LeftOutRequests {
      * @param others all servers but this one
      * @param goOn runs when slots may be applied again
      */
-    HeldRequest(MainLoop loop, DeadlyRequests deadly, LogSide log, Applier applier, Medium medium, Supplier<Set<Integer>> others,
-            Runnable goOn) {
+    HeldRequest(MainLoop loop, DeadlyRequests deadly, LogSide log, Applier applier, Checkpoints checkpoints,
+            Supplier<Set<Integer>> others, Runnable goOn) {
         this.loop = loop;
         this.deadly = deadly;
         this.log = log;
         this.applier = applier;
-        this.medium = medium;
+        this.checkpoints = checkpoints;
         this.others = others;
         this.goOn = goOn;
     }
@@ -164,10 +164,10 @@ final class HeldRequest implements LeftOutRequests {
     private void answer(int serverId, Request request, boolean agrees) {
         if (deadly.leftOut().contains(request)) {
             say(serverId, BulkHead.Kind.REQUEST_LEFT_OUT, request);
-        } else if (hasPassed(medium.durableState(), request)) {
+        } else if (hasPassed(checkpoints.durableState(), request)) {
             say(serverId, BulkHead.Kind.REQUEST_PASSED, request);
         } else if (hasPassed(applier.applied(), request)) {
-            medium.checkpoint(applier.applied()); // the other needs a state behind it, and will ask again
+            checkpoints.tryBegin(); // the other needs a state behind it, and will ask again
         } else if (agrees && holding.add(serverId) && holding.containsAll(others.get())) {
             LOG.error("No server was able to apply request {}: skipping it", deadly.held());
             leaveOut(deadly.held());

@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.Effect;
@@ -17,6 +18,7 @@ import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.BaseTransfers;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.clock.ClockExchange;
+import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
@@ -42,7 +44,12 @@ final class Incarnation implements TransportListener, Effect.Families {
     private final MainLoop loop;
     private final EnsembleMember core;
     private final ClockExchange clocks;
-    private final ReplicaParts parts;
+    private final RequestIntake requests;
+    private final FreshReads freshReads;
+    private final LogEffects logEffects;
+    private final ApplyEffects applyEffects;
+    private final BooleanSupplier isHeldUp;
+    private final Runnable afterTick;
     private final NetworkEffects network;
     private final FollowedCopy followed;
     private final FatalHandler fatal;
@@ -65,16 +72,24 @@ final class Incarnation implements TransportListener, Effect.Families {
     private int transitions;
     private boolean over;
 
-    Incarnation(ReplicaParts parts, EnsembleMember core, FollowedCopy followed, SkewLog skewLog) {
-        this.parts = parts;
-        this.loop = parts.loop;
+    /** @param isHeldUp whether a backlog or a poison request keeps this server from applying more */
+    Incarnation(MainLoop loop, EnsembleMember core, FollowedCopy followed, RequestIntake requests, LogEffects logEffects,
+            ApplyEffects applyEffects, EnsembleClock clock, SkewLog skewLog, BooleanSupplier isHeldUp, Runnable afterTick,
+            FatalHandler fatal) {
+        this.loop = loop;
+        this.requests = requests;
+        this.freshReads = requests.freshReads();
+        this.logEffects = logEffects;
+        this.applyEffects = applyEffects;
+        this.isHeldUp = isHeldUp;
+        this.afterTick = afterTick;
         this.turns = loop.newTurns();
         this.core = core;
         this.followed = followed;
-        this.network = new NetworkEffects(core, parts.freshReads, () -> loop.schedule(payTask, OWED_MILLIS));
-        this.clocks = new ClockExchange(parts.clock, skewLog, core.self().serverId(), () -> core.status().countedVoterIds(),
+        this.network = new NetworkEffects(core, freshReads, () -> loop.schedule(payTask, OWED_MILLIS));
+        this.clocks = new ClockExchange(clock, skewLog, core.self().serverId(), () -> core.status().countedVoterIds(),
                 network::sendClockMessage);
-        this.fatal = parts.fatal;
+        this.fatal = fatal;
     }
 
     /** Begins with its connections, which report to this object already; null when nobody else is there. */
@@ -128,11 +143,17 @@ final class Incarnation implements TransportListener, Effect.Families {
             endTicks.run();
         }
         network.end();
-        parts.logEffects.clear();
+        logEffects.clear();
         later.clear();
         stableBytes = 0;
         beginningViews = 0;
         transitions = 0;
+    }
+
+    /** Ends, possibly in the middle of a turn, and forgets every unanswered request. */
+    void abort() {
+        end();
+        applyEffects.abort();
     }
 
     // ---- inputs
@@ -148,7 +169,7 @@ final class Incarnation implements TransportListener, Effect.Families {
             clocks.tick();
             core.tick(loop.nanoTime());
             turn();
-            parts.stall.tick();
+            afterTick.run();
         } catch (Throwable e) {
             fatal.onFatal("the ensemble's timer failed", e);
         }
@@ -169,13 +190,13 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     /** A feed that is passed over comes again, as it is not acknowledged. */
     private boolean takesFeeds() {
-        return !isInTransition() && !isBehind() && !parts.medium.isBehind() && !followed.isBehind() && !parts.held.isHolding();
+        return !isInTransition() && !isBehind() && !followed.isBehind() && !isHeldUp.getAsBoolean();
     }
 
     private void hear(MemberId from, Message message) {
         try {
             if (message instanceof Message.Follow) {
-                parts.freshReads.followRequested();
+                freshReads.followRequested();
             }
             if (!clocks.onMessage(from.serverId(), message)) {
                 core.message(from, message, loop.nanoTime());
@@ -302,7 +323,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         inTurn = true;
         try {
             do {
-                parts.requests.offerBatches();
+                requests.offerBatches();
                 performAll();
                 flushPeers();
                 applyLater();
@@ -322,7 +343,7 @@ final class Incarnation implements TransportListener, Effect.Families {
                 asked.get(i).sortInto(this);
             }
             core.effects().clear();
-            parts.logEffects.handOver();
+            logEffects.handOver();
             if (asked.isEmpty() && !over) {
                 core.endTurn();
             }
@@ -337,7 +358,7 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     @Override
     public void log(Effect.Log effect) {
-        parts.logEffects.add(effect);
+        logEffects.add(effect);
     }
 
     @Override
@@ -380,7 +401,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     }
 
     private boolean canApply() {
-        return !over && (!resting || mustNotRest()) && !later.isEmpty() && parts.applyEffects.isReadyFor(later.peek());
+        return !over && (!resting || mustNotRest()) && !later.isEmpty() && applyEffects.isReadyFor(later.peek());
     }
 
     private void applyLater() {
@@ -399,10 +420,10 @@ final class Incarnation implements TransportListener, Effect.Families {
             }
         }
         if (resting) {
-            parts.freshReads.servedBehind(lastStable);
+            freshReads.servedBehind(lastStable);
         }
         if (any) {
-            parts.applyEffects.turnDone();
+            applyEffects.turnDone();
         }
     }
 
@@ -414,7 +435,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     private void applyFirst(Turn turn) {
         Effect.Apply effect = later.poll();
         count(effect, -1);
-        inSlot = !parts.applyEffects.execute(effect, turn);
+        inSlot = !applyEffects.execute(effect, turn);
         if (inSlot && !over) {
             later.addFirst(effect);
             count(effect, 1);

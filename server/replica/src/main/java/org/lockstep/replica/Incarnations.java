@@ -1,7 +1,5 @@
 package org.lockstep.replica;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +10,13 @@ import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
-import org.lockstep.replica.catchup.BaseTransfers;
 import org.lockstep.replica.catchup.FollowedCopy;
-import org.lockstep.replica.catchup.StateTransfers;
 import org.lockstep.replica.catchup.SupersededState;
-import org.lockstep.replica.catchup.TransferHolds;
-import org.lockstep.replica.clock.SkewLog;
+import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.loop.FailStop;
+import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.membership.Membership;
 
 /**
@@ -26,138 +24,143 @@ import org.lockstep.state.membership.Membership;
  * or a change between voter and observer, needs a new replica. On the main event loop, except for {@link #start}.
  */
 @NullMarked
-final class Incarnations {
-    private final ReplicaParts parts;
-    private final SkewLog skewLog = new SkewLog();
-    private @Nullable Incarnation current;
+final class Incarnations implements ApplyEffects.Lifecycle {
+    /** Connects a new core to the parts that execute its effects. */
+    interface Factory {
+        Incarnation create(ApplyEffects.Lifecycle lifecycle, EnsembleMember core, FollowedCopy followed);
+    }
+
+    private final MainLoop loop;
+    private final CurrentIncarnation current;
+    private final Factory factory;
+    private final ReplicaResources resources;
+    private final StateMachine state;
+    private final LostWrites lostWrites;
+    private final ReplicaSettings settings;
+    private final OwnBatches own;
+    private final LogSide log;
+    private final LogEffects logEffects;
+    private final Applier applier;
+    private final CurrentView view;
+    private final Checkpoints checkpoints;
+    private final Replay replay;
+    private final CatchUp catchUp;
+    private final FailStop fatal;
     private long membershipVersion;
     /** The decided view at the last {@link #followMembership}. */
     private @Nullable ViewRecord checkedView;
 
-    Incarnations(ReplicaParts parts) {
-        this.parts = parts;
+    Incarnations(
+            MainLoop loop,
+            CurrentIncarnation current,
+            Factory factory,
+            ReplicaResources resources,
+            StateMachine state,
+            LostWrites lostWrites,
+            ReplicaSettings settings,
+            OwnBatches own,
+            LogSide log,
+            LogEffects logEffects,
+            Applier applier,
+            CurrentView view,
+            Checkpoints checkpoints,
+            Replay replay,
+            CatchUp catchUp,
+            FailStop fatal) {
+        this.loop = loop;
+        this.current = current;
+        this.factory = factory;
+        this.resources = resources;
+        this.state = state;
+        this.lostWrites = lostWrites;
+        this.settings = settings;
+        this.own = own;
+        this.log = log;
+        this.logEffects = logEffects;
+        this.applier = applier;
+        this.view = view;
+        this.checkpoints = checkpoints;
+        this.replay = replay;
+        this.catchUp = catchUp;
+        this.fatal = fatal;
     }
 
-    Incarnation current() {
-        return requireNonNull(current, "the replica has not been started");
-    }
-
-    void start(Recovered found) {
-        membershipVersion = parts.state.membership().version();
+    void start(Recovered found, Runnable startTimers) {
+        membershipVersion = state.membership().version();
         Incarnation first = create(found);
-        Transport connections = parts.resources.connect(first.core(), first);
-        parts.loop.execute(parts.fatal.guard("start", () -> {
-            parts.background.startTimers();
+        Transport connections = resources.connect(first.core(), first);
+        loop.execute(fatal.guard("start", () -> {
+            startTimers.run();
             begin(first, connections);
         }));
     }
 
     private Incarnation create(Recovered found) {
-        Position applied = parts.applier.applied();
-        EnsembleMember core = parts.resources.begin(found.withApplied(applied));
-        FollowedCopy followed = new FollowedCopy(
-                parts.log,
-                parts.medium::durableState,
-                applied,
-                parts.background::checkpoint,
-                parts.outstandingBytesMax);
-        Incarnation created = new Incarnation(parts, core, followed, skewLog);
-        current = created;
-        parts.role.reset();
-        parts.catchUpReports.reset();
-        parts.settings.setCore(core);
-        parts.settings.enter(found.decided());
-        parts.logEffects.useInstalled(found.installed());
-        parts.medium.setIncarnation(created, null);
-        parts.replay.end();
-        parts.own.nameOrigin(core.self().incarnation());
+        Position applied = applier.applied();
+        EnsembleMember core = resources.begin(found.withApplied(applied));
+        Incarnation created = factory.create(this, core, catchUp.begin(applied));
+        current.set(created);
+        view.resetRole();
+        settings.setCore(core);
+        settings.enter(found.decided());
+        logEffects.useInstalled(found.installed());
+        checkpoints.enter(null);
+        replay.end();
+        own.nameOrigin(core.self().incarnation());
         return created;
     }
 
     private void begin(Incarnation created, @Nullable Transport connections) {
-        TransferHolds holds = new TransferHolds(
-                parts.loop,
-                parts.medium::hold,
-                parts.pacing::appliedBytes,
-                parts.options.logKeptBytes(),
-                parts.medium::heldBytesMax,
-                (serverId, from) -> TransferHolds.hasCaughtUp(created.core(), serverId, from));
-        StateTransfers states = new StateTransfers(
-                parts.loop,
-                parts.resources,
-                holds,
-                parts.catchUpReports::tookIn,
-                parts.lostWrites,
-                this::stateReceived,
-                this::discardStateFor,
-                stream -> {
-                    created.core().handle(new Input.FetchFailed(stream));
-                    created.scheduleTurn();
-                });
-        BaseTransfers bases = new BaseTransfers(
-                parts.loop,
-                created.core(),
-                parts.log,
-                created.followed(),
-                parts.fatal,
-                parts.options.slotBytesMax(),
-                parts.options.policy(),
-                states,
-                parts.held,
-                parts.notes,
-                parts.metrics.logSyncs,
-                parts.metrics.stateSyncs,
-                created::scheduleTurn);
-        created.start(connections, bases);
+        created.start(connections, catchUp.newTransfers(created, lostWrites, this::stateReceived, this::discardStateFor));
     }
 
-    /** Passes a change of membership on to the core. To be called after requests were applied. */
-    void followMembership() {
-        Membership now = parts.state.membership();
-        EnsembleMember core = parts.core();
+    @Override
+    public void followMembership() {
+        Membership now = state.membership();
+        EnsembleMember core = current.core();
         ViewRecord decided = core.status().decided();
         boolean changed = now.version() != membershipVersion;
-        if (parts.applier.isInSlot() || !changed && decided == checkedView) {
+        if (applier.isInSlot() || !changed && decided == checkedView) {
             return;
         }
         membershipVersion = now.version();
         checkedView = decided;
         if (changed) {
-            core.handle(new Input.Adopt(parts.resources.adopt(now)));
+            core.handle(new Input.Adopt(resources.adopt(now)));
         }
         // An exclusion that waits behind deliveries makes this check itself.
-        if (!current().isLive()
+        if (!current.get().isLive()
                 && !(core.status().role() instanceof Role.Excluded)
-                && parts.resources.hasOtherRole(decided)) {
+                && resources.hasOtherRole(decided)) {
             switchVoterAndObserver();
         }
     }
 
-    void excluded(Role.Excluded role, String cause, ViewRecord decided) {
-        current().end();
-        parts.medium.setIncarnation(current(), null);
-        parts.applyEffects.abort();
-        parts.view.leave(role, cause);
-        if (parts.resources.hasOtherRole(decided)) {
+    @Override
+    public void excluded(Role.Excluded role, String cause, ViewRecord decided) {
+        current.get().abort();
+        checkpoints.enter(null);
+        view.leave(role, cause);
+        if (resources.hasOtherRole(decided)) {
             switchVoterAndObserver();
             return;
         }
-        parts.log.reopen(found -> parts.log.execute(log -> {
-            log.flushAll();
-            parts.loop.execute(parts.fatal.guard("new incarnation", () -> checkpointThenBegin(found, role)));
+        log.reopen(found -> log.execute(stored -> {
+            stored.flushAll();
+            loop.execute(fatal.guard("new incarnation", () -> checkpointThenBegin(found, role)));
         }));
     }
 
     /** What the next incarnation follows is stored from its checkpoint on, so that must be up to date. */
     private void checkpointThenBegin(Recovered found, Role.Excluded before) {
-        if (parts.shutdown.isStopping()) {
+        if (current.isStopping()) {
             return;
         }
-        parts.medium.bringTo(parts.applier.applied(), () -> {
-            if (!parts.shutdown.isStopping()) {
+        checkpoints.writeAll(() -> {
+            if (!current.isStopping()) {
                 Incarnation next = create(found);
                 next.core().handle(new Input.EarlierExclusions(before.exclusions()));
-                begin(next, parts.resources.connect(next.core(), next));
+                begin(next, resources.connect(next.core(), next));
             }
         });
     }
@@ -165,31 +168,31 @@ final class Incarnations {
     /** Another server's state has arrived, as of {@code at}. */
     private void stateReceived(Position at, LostWrites before) {
         int exclusions = endReplica("it is reinitializing with the state of another server, as of " + at);
-        parts.lostWrites.addAll(before);
-        byte[] lost = parts.lostWrites.encode();
-        parts.log.execute(log -> {
-            log.putRecord(LostWrites.RECORD, lost);
-            log.beginCopy(at);
-            parts.resources.startOver(exclusions);
+        lostWrites.addAll(before);
+        byte[] lost = lostWrites.encode();
+        log.execute(stored -> {
+            stored.putRecord(LostWrites.RECORD, lost);
+            stored.beginCopy(at);
+            resources.startOver(exclusions);
         });
     }
 
     private Optional<String> discardStateFor(Position evidence, Position offered) {
-        EnsembleMember core = parts.core();
+        EnsembleMember core = current.core();
         Optional<String> reasonToKeep = SupersededState.reasonToKeep(
                 core.status().decided(),
                 core.self().serverId(),
                 core.standing().contacts().heardProcesses(),
                 evidence,
-                parts.applier.applied(),
+                applier.applied(),
                 offered);
         if (reasonToKeep.isPresent()) {
             return reasonToKeep;
         }
         int exclusions = endReplica("it is reinitializing, to make room for the state of another server");
-        parts.log.execute(log -> {
-            parts.resources.discardStateOnClose();
-            parts.resources.startOver(exclusions);
+        log.execute(stored -> {
+            resources.discardStateOnClose();
+            resources.startOver(exclusions);
         });
         return Optional.empty();
     }
@@ -197,35 +200,35 @@ final class Incarnations {
     /** Reopens everything as a restart would, which finds out what on this disk is still of use. */
     void startOver() {
         int exclusions = endReplica("it is reinitializing, because its state does not fit the log");
-        parts.log.execute(log -> parts.resources.startOver(exclusions));
+        log.execute(stored -> resources.startOver(exclusions));
     }
 
     /** An observer's state moves on without its log, which must record from where, or it looks like an old copy. */
     private void switchVoterAndObserver() {
-        Position checkpointed = parts.medium.durableState();
+        Position checkpointed = checkpoints.durableState();
         int exclusions = endReplica("it is reinitializing, because it has changed between voter and observer");
-        parts.log.execute(log -> {
-            FollowedCopy.goOn(log, checkpointed);
-            parts.resources.startOver(exclusions);
+        log.execute(stored -> {
+            FollowedCopy.goOn(stored, checkpointed);
+            resources.startOver(exclusions);
         });
     }
 
     /** Returns the count of exclusions for the next replica's core. */
     private int endReplica(String cause) {
-        int exclusions = parts.core().status().exclusions();
-        current().end();
-        parts.replay.end();
-        parts.view.leave(new Role.Excluded(exclusions), cause);
+        int exclusions = current.core().status().exclusions();
+        current.get().end();
+        replay.end();
+        view.leave(new Role.Excluded(exclusions), cause);
         return exclusions;
     }
 
     /** After a fatal error nothing more is sent, applied or answered. */
     void abandon() {
-        if (current != null) {
-            current.end();
-            parts.replay.end();
-            parts.applyEffects.abort();
-            parts.view.abandon();
+        current.setStopping();
+        if (current.exists()) {
+            current.get().abort();
+            replay.end();
+            view.abandon();
         }
     }
 }

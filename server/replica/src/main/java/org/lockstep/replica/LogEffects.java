@@ -2,25 +2,71 @@ package org.lockstep.replica;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.BatchReader;
 
 /** Hands the core's log effects to the log, and reports each completion to the core. On the main event loop. */
 @NullMarked
 final class LogEffects implements LogSide.Listener {
-    private final ReplicaParts parts;
+    private final MainLoop loop;
+    private final CurrentIncarnation current;
+    private final LogSide log;
+    private final FsyncPolicy configuredPolicy;
+    private final LogFlushes flushes;
+    private final LogTrimmer trimmer;
+    private final Checkpoints checkpoints;
+    private final CurrentView view;
+    private final OwnBatches own;
+    private final BooleanSupplier isQuiet;
+    private final FreshReads freshReads;
+    private final Barriers barriers;
+    private final EnsembleClock clock;
+    private final ReplicaStats stats;
+    private final LoneRequests lone = new LoneRequests();
     private final Completions completions = new Completions();
     private final List<Effect> slots = new ArrayList<>();
     private final List<Effect> others = new ArrayList<>();
 
-    LogEffects(ReplicaParts parts) {
-        this.parts = parts;
+    /** @param isQuiet as {@link RequestOrder#setQuiet} */
+    LogEffects(
+            MainLoop loop,
+            CurrentIncarnation current,
+            LogSide log,
+            FsyncPolicy configuredPolicy,
+            LogFlushes flushes,
+            LogTrimmer trimmer,
+            Checkpoints checkpoints,
+            CurrentView view,
+            OwnBatches own,
+            BooleanSupplier isQuiet,
+            FreshReads freshReads,
+            Barriers barriers,
+            EnsembleClock clock,
+            ReplicaStats stats) {
+        this.loop = loop;
+        this.current = current;
+        this.log = log;
+        this.configuredPolicy = configuredPolicy;
+        this.flushes = flushes;
+        this.trimmer = trimmer;
+        this.checkpoints = checkpoints;
+        this.view = view;
+        this.own = own;
+        this.isQuiet = isQuiet;
+        this.freshReads = freshReads;
+        this.barriers = barriers;
+        this.clock = clock;
+        this.stats = stats;
     }
 
     /** Keeps the effect until {@link #handOver}. */
@@ -37,7 +83,7 @@ final class LogEffects implements LogSide.Listener {
     /** Slots go first, because nothing else that is asked in the same turn may come before them. */
     void handOver() {
         if (!slots.isEmpty()) {
-            parts.incarnation().flushPeers(); // the slots travel while the own log takes them
+            current.get().flushPeers(); // the slots travel while the own log takes them
             boolean done = append();
             for (int i = 0; done && i < slots.size(); i++) {
                 ((Effect.Log) slots.get(i)).runOn(completions);
@@ -47,12 +93,10 @@ final class LogEffects implements LogSide.Listener {
         if (!others.isEmpty()) {
             for (int i = 0; i < others.size(); i++) {
                 if (others.get(i) instanceof Effect.Flush flush) {
-                    parts.medium.flushAsked(
-                            Position.of(flush.viewId(), flush.upTo()),
-                            parts.incarnation().stableBytes());
+                    flushes.requested(Position.of(flush.viewId(), flush.upTo()));
                 }
             }
-            parts.log.add(others);
+            log.add(others);
             others.clear();
         }
     }
@@ -61,42 +105,47 @@ final class LogEffects implements LogSide.Listener {
     private boolean append() {
         for (int i = 0; i < slots.size(); i++) {
             Slot slot = ((Effect.Secure) slots.get(i)).slot();
-            if (!parts.own.sent(slot)) {
-                long nowMillis = parts.clock.timeMillis();
-                parts.metrics.stats.received(slot.payload(), nowMillis);
+            if (!own.sent(slot)) {
+                long nowMillis = clock.timeMillis();
+                stats.received(slot.payload(), nowMillis);
                 // Its client may write here before it is applied.
-                parts.clock.onStamp(BatchReader.timeMillisOf(slot.payload()), nowMillis);
+                clock.onStamp(BatchReader.timeMillisOf(slot.payload()), nowMillis);
             }
         }
-        ViewRecord view = parts.view.record();
-        parts.freshReads.received(slots);
-        parts.barriers.received(slots, view == null ? 0 : view.viewId());
-        parts.lone.noteArrived(slots, parts.view.rank(), parts.loop.nanoTime());
+        ViewRecord record = view.record();
+        freshReads.received(slots);
+        barriers.received(slots, record == null ? 0 : record.viewId());
+        lone.noteArrived(slots, view.rank(), loop.nanoTime());
         // With nobody else to serve, an fsync on the main loop saves two thread switches. A server with peers must keep
         // sending heartbeats, however long its disk takes.
-        return parts.log.secure(slots, parts.view.isAlone() && parts.requests.isQuiet());
+        return log.secure(slots, view.isAlone() && isQuiet.getAsBoolean());
     }
 
     @Override
     public void onSecured(List<Effect> appended) {
-        parts.incarnation().secured(appended);
+        current.get().secured(appended);
     }
 
     @Override
     public void onLogDone(List<Effect> effects) {
-        if (!parts.incarnation().isOver()) {
+        if (!current.get().isOver()) {
             for (int i = 0; i < effects.size(); i++) {
                 ((Effect.Log) effects.get(i)).runOn(completions);
             }
         }
-        parts.medium.logMoved();
-        parts.incarnation().turn();
+        checkpoints.logAdvanced();
+        current.get().turn();
+    }
+
+    /** As {@link ReplicaStatus#hasLoneRequests}. */
+    boolean hasLoneRequests() {
+        return lone.areComing(loop.nanoTime());
     }
 
     /** The log has installed this view, or none if it is null. */
     void useInstalled(@Nullable ViewRecord installed) {
-        parts.log.setLazy(ViewRecord.policyOf(installed, parts.options.policy()).isLazy());
-        parts.medium.setInstalled(installed);
+        log.setLazy(ViewRecord.policyOf(installed, configuredPolicy).isLazy());
+        trimmer.setInstalled(installed);
     }
 
     /** What follows when the log has done an effect. The core is told last. */
@@ -104,21 +153,21 @@ final class LogEffects implements LogSide.Listener {
         @Override
         public void secure(Effect.Secure effect) {
             Position position = effect.slot().position();
-            if (position.rank() == parts.view.rank()) {
-                parts.own.secured(position);
+            if (position.rank() == view.rank()) {
+                own.secured(position);
             }
-            parts.core().logDone(effect);
+            current.core().logDone(effect);
         }
 
         @Override
         public void flush(Effect.Flush effect) {
-            parts.medium.flushed(Position.of(effect.viewId(), effect.upTo()));
-            parts.core().logDone(effect);
+            checkpoints.logFlushed(Position.of(effect.viewId(), effect.upTo()));
+            current.core().logDone(effect);
         }
 
         @Override
         public void flushAll(Effect.FlushAll effect) {
-            parts.core().logDone(effect);
+            current.core().logDone(effect);
         }
 
         @Override
@@ -128,15 +177,15 @@ final class LogEffects implements LogSide.Listener {
 
         @Override
         public void install(Effect.Install effect) {
-            parts.medium.flushed(CurrentView.endOf(effect.view().viewId() - 1));
+            checkpoints.logFlushed(CurrentView.endOf(effect.view().viewId() - 1));
             useInstalled(effect.view());
-            parts.followed().installed();
+            current.followed().installed();
             recordStored(effect, effect.recordNumber());
         }
 
         private void recordStored(Effect.Log effect, long number) {
-            parts.core().logDone(effect);
-            parts.incarnation().network().recordStored(number);
+            current.core().logDone(effect);
+            current.get().network().recordStored(number);
         }
     }
 }

@@ -30,7 +30,7 @@ public final class OrderCopies {
     private final MainLoop loop;
     private final EnsembleClock clock;
     private final LogSide log;
-    private final Medium medium;
+    private final LogTrimmer trimmer;
     private final StateMachine state;
     private final Supplier<Position> applied;
     private final Supplier<ViewRecord> view;
@@ -51,13 +51,13 @@ public final class OrderCopies {
      * @param view the one that this server is a member of, or null
      * @param isStandby whether it serves clients from outside the view
      */
-    OrderCopies(MainLoop loop, EnsembleClock clock, LogSide log, Medium medium, StateMachine state, Supplier<Position> applied,
+    OrderCopies(MainLoop loop, EnsembleClock clock, LogSide log, LogTrimmer trimmer, StateMachine state, Supplier<Position> applied,
             Supplier<ViewRecord> view, BooleanSupplier isStandby) {
         this.isStandby = isStandby;
         this.loop = loop;
         this.clock = clock;
         this.log = log;
-        this.medium = medium;
+        this.trimmer = trimmer;
         this.state = state;
         this.applied = applied;
         this.view = view;
@@ -71,7 +71,7 @@ public final class OrderCopies {
         byte[] followed = stored.record(FOLLOWED);
         recordedAsFollowed = followed != null && followed.length == 1 && followed[0] == 1;
         if (recordedAsFollowed) {
-            Runnable release = medium.hold(Position.START);
+            Runnable release = trimmer.hold(Position.START);
             loop.execute(() -> releaseAfterServing(release));
         }
     }
@@ -98,7 +98,7 @@ public final class OrderCopies {
 
     /** Keeps what follows {@code from} until the answer is run, on this loop. */
     public Runnable hold(Position from) {
-        return medium.hold(from);
+        return trimmer.hold(from);
     }
 
     /**
@@ -111,7 +111,7 @@ public final class OrderCopies {
         if (kept.size() == READERS_MAX) {
             letGo(kept.keySet().iterator().next());
         }
-        Runnable release = medium.hold(from);
+        Runnable release = trimmer.hold(from);
         kept.put(reader, release);
         recordFollowed();
         loop.schedule(() -> {

@@ -3,7 +3,6 @@ package org.lockstep.replica;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.LogSide;
@@ -29,22 +28,14 @@ final class Replay {
     /** Memory is checked this often while recursive removals fill the share of changes. */
     private static final int REMOVAL_STEPS = 4;
 
-    /** The clients that a standby keeps while it joins the view. */
-    interface Clients {
-        /** Who waits for {@code slot}, which is applied next; null for nobody. */
-        SlotInFlight awaiting(Slot slot);
-
-        /** Runs {@code applying}, then sends the replies and watch events that it has caused. */
-        void answerAfter(Runnable applying);
-    }
-
     private final MainLoop loop;
     private final LogSide log;
     private final StateMachine state;
     private final Applier applier;
-    private final Medium medium;
+    private final Checkpoints checkpoints;
+    private final Backlog backlog;
     private final HeldRequest held;
-    private final Clients clients;
+    private final RequestIntake clients;
     private final Runnable stateForgotten;
     private final FatalHandler fatal;
     private final ReplicaStats stats;
@@ -58,8 +49,8 @@ final class Replay {
     private Runnable done;
 
     /** @param stateForgotten runs when the state holds what the base lacks, after a restart that lost a tail */
-    Replay(MainLoop loop, LogSide log, StateMachine state, Applier applier, Medium medium, HeldRequest held,
-            Clients clients, Runnable stateForgotten, ReplicaStats stats, FatalHandler fatal) {
+    Replay(MainLoop loop, LogSide log, StateMachine state, Applier applier, Checkpoints checkpoints, HeldRequest held,
+            RequestIntake clients, Runnable stateForgotten, ReplicaStats stats, FatalHandler fatal) {
         this.stats = stats;
         this.clients = clients;
         this.loop = loop;
@@ -67,7 +58,8 @@ final class Replay {
         this.log = log;
         this.state = state;
         this.applier = applier;
-        this.medium = medium;
+        this.checkpoints = checkpoints;
+        this.backlog = checkpoints.backlog();
         this.held = held;
         this.fatal = fatal;
     }
@@ -98,7 +90,7 @@ final class Replay {
 
     /** Reads the next part if there is room for it; to be called when there may be. */
     void goOn() {
-        if (done == null || reading || medium.isBehind()) {
+        if (done == null || reading || backlog.isBehind()) {
             return;
         }
         reading = true;
@@ -112,7 +104,7 @@ final class Replay {
         long viewId = base.viewId();
         int ranks = base.members().size();
         boolean isAlone = base.voters().size() == 1;
-        int partBytes = (int) Math.min(PART_BYTES, medium.diskBudgetBytes() / DISK_BYTES_PER_LOG_BYTE);
+        int partBytes = (int) Math.min(PART_BYTES, backlog.diskBudgetBytes() / DISK_BYTES_PER_LOG_BYTE);
         log.execute(opened -> {
             boolean reaches = opened.reachesBackTo(after);
             if (!reaches && isAlone) {
@@ -136,7 +128,7 @@ final class Replay {
             return;
         }
         boolean mayRemove = state.options().keeperExtensions() || !part.views().isEmpty();
-        int step = mayRemove ? removals.slotsPerStep(part.slots(), medium.changedBytesMax() / REMOVAL_STEPS) : part.slots().size();
+        int step = mayRemove ? removals.slotsPerStep(part.slots(), backlog.changedBytesMax() / REMOVAL_STEPS) : part.slots().size();
         int free = 0;
         while (free < step && !held.holds(part.slots().get(free))) {
             free++;
@@ -147,7 +139,7 @@ final class Replay {
                 LogRange first = part.first(free);
                 apply(first);
                 waiting = part.behind(first);
-                medium.workOff(applier.applied());
+                checkpoints.workOff();
                 if (free == step) {
                     loop.execute(this::goOn);
                 }
@@ -157,7 +149,7 @@ final class Replay {
             if (part.slots().isEmpty()) {
                 finish();
             } else {
-                medium.workOff(applier.applied());
+                checkpoints.workOff();
                 goOn();
             }
         } catch (RuntimeException e) {
@@ -168,7 +160,7 @@ final class Replay {
     private void apply(LogRange part) {
         clients.answerAfter(() -> part.forEach(applier::view, slot -> {
             applier.slot(slot, clients.awaiting(slot));
-            medium.applied(slot.payload().length);
+            checkpoints.applied(slot.payload().length);
             requestCount += BatchReader.countOf(slot.payload());
         }));
         readUpTo = part.last();

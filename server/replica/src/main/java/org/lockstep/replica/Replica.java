@@ -5,108 +5,266 @@ import java.util.function.BooleanSupplier;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.replica.catchup.CatchUpPacing;
+import org.lockstep.replica.catchup.CatchUpReports;
 import org.lockstep.replica.catchup.Notes;
 import org.lockstep.replica.clock.EnsembleClock;
+import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.digest.DigestCheck;
 import org.lockstep.replica.disk.CheckpointStore;
+import org.lockstep.replica.disk.FlushWatch;
+import org.lockstep.replica.disk.LogRetention;
+import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.machine.StateMachine;
 
 /**
  * This server's copy of the service: turns requests into slots, gives them to the core, and applies what the core delivers. One
- * server is an ensemble of one. This class only starts the {@link ReplicaParts parts}, and hands each user the one that it needs.
+ * server is an ensemble of one. This class only builds the parts, and hands each user the one that it needs.
+ *
+ * <p>A write passes {@link RequestIntake}, {@link LogEffects}, {@link ApplyEffects} and {@link Checkpoints}, in the turns of an
+ * {@link Incarnation}. A part is given those that were built before it. The few calls in the other direction are at the end of this
+ * file.
  *
  * <p><b>Threads.</b> Every method runs on the main event loop, which also owns the connections, so nothing is shared and
  * nothing is locked. The log thread ({@code LogThread}) and the checkpoint thread ({@code Checkpointer}) answer by tasks.
  */
 public final class Replica {
-    private final ReplicaParts parts;
+    private final CurrentIncarnation current = new CurrentIncarnation();
+    private final Notes notes = new Notes();
+    private final MainLoop loop;
+    private final StateMachine state;
+    private final long checkpointMillis;
+    private final EnsembleClock clock;
+    private final FailStop fatal;
+    private final Barriers barriers;
+    private final ReplicaSettings settings;
+    private final Applier applier;
+    private final LogSide log;
+    private final CurrentView view;
+    private final LogTrimmer trimmer;
+    private final Checkpoints checkpoints;
+    private final DigestCheck digests;
+    private final OrderCopies copies;
+    private final RequestIntake requests;
+    private final Replay replay;
+    private final CatchUp catchUp;
+    private final Incarnations incarnations;
+    private final ReplicaStatus status;
+    private final ReplicaShutdown shutdown;
+    private boolean comparisonDue;
 
     /**
      * @param applied where {@code state} stands in the order
      * @param lostWrites what was forgotten so far; kept up to date, and stored, from here on
      * @param end ends the process; should it return, this replica does nothing any more
      */
-    public Replica(MainLoop loop, StateMachine state, MemberLog log, CheckpointStore store, Position applied,
+    public Replica(MainLoop loop, StateMachine state, MemberLog memberLog, CheckpointStore store, Position applied,
             ReplicaResources resources, LostWrites lostWrites, ReplicaOptions options, MetricRegistry registry,
             FatalHandler end) {
-        parts = new ReplicaParts(loop, state, log, store, applied, resources, lostWrites, options, registry, end);
+        this.loop = loop;
+        this.state = state;
+        checkpointMillis = options.checkpointMillis();
+        clock = new EnsembleClock(loop::nanoTime, loop::timeMillis);
+        fatal = new FailStop(loop, end, this::abandon);
+        ReplicaMetrics metrics = new ReplicaMetrics(registry);
+
+        // The log, and the state with what waits for it
+        FlushWatch flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
+        log = new LogSide(loop, memberLog, resources::openLog, options.policy().isLazy(), flushWatch, fatal);
+        barriers = new Barriers(state.barrierPaths(), loop::nanoTime, millis -> loop.schedule(this::startPostponedBarrier, millis));
+        settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()));
+        OwnBatches own = new OwnBatches(loop, clock, metrics);
+        applier = new Applier(state, applied, lostWrites, this::keepLostWrites, this::sampleDigest, own::applied,
+                resources.deadlyRequests());
+        FreshReads freshReads = new FreshReads(loop::nanoTime, options.localReads(),
+                now -> current.core().mayRead(now) && !current.get().isInTransition(), this::submitMarker, state::hangsOnSessions);
+        view = new CurrentView(state, applier, barriers, lostWrites, log, freshReads, options.zxidsPerView());
+
+        // Checkpoints
+        LogFlushes flushes = new LogFlushes(current, options);
+        trimmer = new LogTrimmer(current, log, store, new LogRetention(options.logKeptBytes()), resources.isObserver());
+        checkpoints = new Checkpoints(loop, current, state, store, applier, log, flushes, trimmer, options, view::hasUnkeptLosses,
+                this::roomMade, fatal);
+        Backlog backlog = checkpoints.backlog();
+        digests = new DigestCheck(state, new DigestHost(current, view, settings, resources::otherServerIds, checkpoints, fatal));
+        copies = new OrderCopies(loop, clock, log, trimmer, state, applier::applied, view::record,
+                () -> view.role().readsBehindMarker());
+        copies.resume(memberLog);
+
+        // Intake
+        CatchUpPacing pacing = new CatchUpPacing(loop, current::scheduleTurn);
+        requests = new RequestIntake(current, state, options, resources::otherServerIds, settings, clock, own, backlog, pacing, view,
+                applier, freshReads, barriers, notes, fatal);
+
+        // Catching up
+        HeldRequest held = new HeldRequest(loop, resources.deadlyRequests(), log, applier, checkpoints, resources::otherServerIds,
+                this::requestReleased);
+        replay = new Replay(loop, log, state, applier, checkpoints, held, requests, this::startOver, metrics.stats, fatal);
+        catchUp = new CatchUp(loop, current, resources, options, log, trimmer, checkpoints, held, pacing, notes, metrics, fatal);
+
+        // The core's driver, and the executors of its effects
+        LogEffects logEffects = new LogEffects(loop, current, log, options.policy(), flushes, trimmer, checkpoints, view, own,
+                requests::isQuiet, freshReads, barriers, clock, metrics.stats);
+        log.setListener(logEffects);
+        log.holdBackWhile(() -> backlog.isBehind() || replay.isUnderWay() || current.get().isBehind());
+        Departure departure = new Departure(loop, () -> !current.get().isOver() && current.core().status().isChangingView());
+        WriteStall stall = new WriteStall(current, view, settings);
+        SkewLog skewLog = new SkewLog();
+        Incarnations.Factory factory = (lifecycle, core, followed) -> {
+            ApplyEffects applyEffects = new ApplyEffects(loop, current, lifecycle, applier, view, settings, requests, own, freshReads,
+                    barriers, log, checkpoints, held, replay, catchUp, departure, clock, metrics);
+            return new Incarnation(loop, core, followed, requests, logEffects, applyEffects, clock, skewLog,
+                    () -> backlog.isBehind() || held.isHolding(), stall::tick, fatal);
+        };
+        incarnations = new Incarnations(loop, current, factory, resources, state, lostWrites, settings, own, log, logEffects, applier,
+                view, checkpoints, replay, catchUp, fatal);
+
+        status = new ReplicaStatus(current, view, stall, applier, own, logEffects::hasLoneRequests, barriers, metrics.stats,
+                flushWatch);
+        shutdown = new ReplicaShutdown(loop, current, departure, log, applier, replay, checkpoints.checkpointer(), fatal);
+        registry.gauge("clock.skew.ms", () -> clock::skewMillis);
+        registry.gauge("state.digests_compared", () -> digests::matchedCount);
+        registry.gauge("state.digest_mismatches", () -> digests::mismatchCount);
+        registry.gauge("state.disputed", () -> () -> digests.isUnsettled() ? 1L : 0L);
     }
 
     /** {@code listener} hears of views from now on; one at a time. To be set before {@link #start}. */
     public void setViewListener(ViewListener listener) {
-        parts.view.setListener(listener);
+        view.setListener(listener);
     }
 
     /** While {@code value} holds no log is kept for servers that are away: they copy a state instead. */
     public void setRoomIsScarce(BooleanSupplier value) {
-        parts.medium.setRoomIsScarce(value);
+        trimmer.setRoomIsScarce(value);
     }
 
     /** While {@code value} says that the disk of any server is low, this server limits its writes in flight. */
     public void setAnyDiskIsLow(BooleanSupplier value) {
-        parts.medium.setAnyDiskIsLow(value);
+        checkpoints.backlog().setAnyDiskIsLow(value);
     }
 
     /** Starts threads, timers and the first incarnation, which found {@code found} on its disk. Not on the main event loop. */
     public void start(Recovered found) {
-        parts.log.start();
-        parts.incarnations.start(found);
+        log.start();
+        incarnations.start(found, this::startTimers);
     }
 
     /** For the front end. */
     public RequestOrder requests() {
-        return parts.requests;
+        return requests;
     }
 
     /** For tools and probes. */
     public ReplicaStatus status() {
-        return parts.status;
+        return status;
     }
 
     /** What this server and the others are configured for, and what is in force. */
     public ReplicaSettings configuration() {
-        return parts.settings;
+        return settings;
     }
 
     /** Messages to other servers outside the log. */
     public Notes notes() {
-        return parts.notes;
+        return notes;
     }
 
     public ReplicaShutdown shutdown() {
-        return parts.shutdown;
+        return shutdown;
     }
 
     /** The state as far as it is applied here. */
     public StateMachine state() {
-        return parts.state;
+        return state;
     }
 
     /** The time that all servers give to znodes. */
     public EnsembleClock clock() {
-        return parts.clock;
+        return clock;
     }
 
     /** Compares this server's state with the others'. */
     public DigestCheck digests() {
-        return parts.digests;
+        return digests;
     }
 
     /** For those who keep a copy of the order outside the ensemble. */
     public OrderCopies copies() {
-        return parts.copies;
+        return copies;
     }
 
     /** Begins a checkpoint now, unless one is under way. */
     public void checkpoint() {
-        parts.background.checkpoint();
+        checkpoints.request();
     }
 
     /** What has thrown {@code cause} may have left anything half done: this replica, and with it the process, is at its end. */
     public void fail(String what, Throwable cause) {
-        parts.fatal.onFatal(what, cause);
+        fatal.onFatal(what, cause);
+    }
+
+    // ---- timers
+
+    private void startTimers() {
+        loop.repeat(fatal.guard("checkpoint timer", checkpoints::request), checkpointMillis);
+        loop.repeat(fatal.guard("digest timer", this::compareDigests), DigestCheck.INTERVAL_MILLIS);
+        loop.repeat(fatal.guard("catch-up timer", () -> catchUp.tick(view.role().servesClients())), CatchUpReports.INTERVAL_MILLIS);
+    }
+
+    private void compareDigests() {
+        if (!comparisonDue) {
+            comparisonDue = true;
+            applier.whenWhole(() -> {
+                comparisonDue = false;
+                if (current.isRunning()) {
+                    digests.tick(applier.applied());
+                }
+            });
+        }
+    }
+
+    private void startPostponedBarrier() {
+        barriers.postponedFsyncStarts();
+        if (current.isRunning()) {
+            current.get().barrier(applier.applied());
+            current.scheduleTurn();
+        }
+    }
+
+    // ---- calls to parts that are built later than the caller
+
+    private void keepLostWrites() {
+        view.keepLostWrites();
+    }
+
+    private void sampleDigest(Position slot, long timeMillis) {
+        digests.onSlotApplied(slot, timeMillis);
+    }
+
+    private void submitMarker(Runnable then) {
+        requests.submitMarker(then);
+    }
+
+    private void roomMade() {
+        replay.goOn();
+        requests.roomMade();
+    }
+
+    /** The slot that {@link HeldRequest} held back may be applied. */
+    private void requestReleased() {
+        replay.goOn();
+        current.scheduleTurn();
+    }
+
+    private void startOver() {
+        incarnations.startOver();
+    }
+
+    private void abandon() {
+        incarnations.abandon();
     }
 }

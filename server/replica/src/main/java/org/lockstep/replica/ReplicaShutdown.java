@@ -3,15 +3,40 @@ package org.lockstep.replica;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.replica.disk.Checkpointer;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.loop.FailStop;
+import org.lockstep.replica.loop.MainLoop;
 
 /** Stops a replica: first {@link #leave} if the stop is planned, then {@link #stop}. */
 @NullMarked
 public final class ReplicaShutdown {
-    private final ReplicaParts parts;
-    private boolean stopping;
+    private final MainLoop loop;
+    private final CurrentIncarnation current;
+    private final Departure departure;
+    private final LogSide log;
+    private final Applier applier;
+    private final Replay replay;
+    private final Checkpointer checkpointer;
+    private final FailStop fatal;
 
-    ReplicaShutdown(ReplicaParts parts) {
-        this.parts = parts;
+    ReplicaShutdown(
+            MainLoop loop,
+            CurrentIncarnation current,
+            Departure departure,
+            LogSide log,
+            Applier applier,
+            Replay replay,
+            Checkpointer checkpointer,
+            FailStop fatal) {
+        this.loop = loop;
+        this.current = current;
+        this.departure = departure;
+        this.log = log;
+        this.applier = applier;
+        this.replay = replay;
+        this.checkpointer = checkpointer;
+        this.fatal = fatal;
     }
 
     /**
@@ -21,8 +46,8 @@ public final class ReplicaShutdown {
      * @param done runs once: when this server has left, cannot leave, or has waited for too long
      */
     public void leave(Runnable done) {
-        parts.departure.begin(!parts.incarnation().isOver() && parts.core().leave(), done);
-        parts.incarnation().scheduleTurn();
+        departure.begin(!current.get().isOver() && current.core().leave(), done);
+        current.scheduleTurn();
     }
 
     /**
@@ -31,41 +56,30 @@ public final class ReplicaShutdown {
      */
     public void stop() throws InterruptedException {
         onLoop(() -> {
-            parts.incarnation().turnToTheEnd();
-            parts.log.stopGathering();
-            stopping = true;
+            current.get().turnToTheEnd();
+            log.stopGathering();
+            current.setStopping();
         });
-        parts.log.settle();
+        log.settle();
         onLoop(() -> {
-            parts.incarnation().turnToTheEnd();
-            parts.incarnation().end();
-            parts.replay.end();
-            parts.log.dropHeldBack();
-            parts.medium.end();
+            current.get().turnToTheEnd();
+            current.get().end();
+            replay.end();
+            log.dropHeldBack();
+            checkpointer.end();
         });
         // A restart after a power loss keeps only the stable prefix, and the state must not be ahead of that.
-        Position end = parts.applier.applied();
-        parts.log.execute(log -> log.flush(end.viewId(), end.index() < 0 ? Order.NONE : Order.of(end)));
-        boolean logIsWhole = parts.log.close();
-        parts.medium.stop();
+        Position end = applier.applied();
+        log.execute(stored -> stored.flush(end.viewId(), end.index() < 0 ? Order.NONE : Order.of(end)));
+        boolean logIsWhole = log.close();
+        checkpointer.stop();
         // Otherwise the state could get ahead of the log, or hold half a slot.
-        if (logIsWhole && !parts.fatal.hasFailed() && !parts.applier.isInSlot()) {
-            onLoop(() -> parts.medium.writeLast(parts.applier.applied()));
+        if (logIsWhole && !fatal.hasFailed() && !applier.isInSlot()) {
+            onLoop(() -> checkpointer.writeLast(applier.applied()));
         }
     }
 
     private void onLoop(Runnable task) {
-        parts.loop.runAndWait(parts.fatal.guard("shutdown", task));
-    }
-
-    /** After a fatal error. */
-    void abandon() {
-        stopping = true;
-        parts.incarnations.abandon();
-    }
-
-    /** Whether no more background work may start. */
-    boolean isStopping() {
-        return stopping;
+        loop.runAndWait(fatal.guard("shutdown", task));
     }
 }

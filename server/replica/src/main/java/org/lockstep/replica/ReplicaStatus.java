@@ -1,5 +1,6 @@
 package org.lockstep.replica;
 
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
@@ -11,57 +12,82 @@ import org.lockstep.replica.disk.FlushWatch;
 /** What tools and probes can ask a replica. It changes nothing. On the main event loop. */
 @NullMarked
 public final class ReplicaStatus {
-    private final ReplicaParts parts;
+    private final CurrentIncarnation current;
+    private final CurrentView view;
+    private final WriteStall stall;
+    private final Applier applier;
+    private final OwnBatches own;
+    private final BooleanSupplier hasLoneRequests;
+    private final Barriers barriers;
+    private final ReplicaStats stats;
+    private final FlushWatch flushWatch;
 
-    ReplicaStatus(ReplicaParts parts) {
-        this.parts = parts;
+    ReplicaStatus(
+            CurrentIncarnation current,
+            CurrentView view,
+            WriteStall stall,
+            Applier applier,
+            OwnBatches own,
+            BooleanSupplier hasLoneRequests,
+            Barriers barriers,
+            ReplicaStats stats,
+            FlushWatch flushWatch) {
+        this.current = current;
+        this.view = view;
+        this.stall = stall;
+        this.applier = applier;
+        this.own = own;
+        this.hasLoneRequests = hasLoneRequests;
+        this.barriers = barriers;
+        this.stats = stats;
+        this.flushWatch = flushWatch;
     }
 
     /** The role as far as it is applied, which is the one that clients see. */
     public Role role() {
-        return parts.role.get();
+        return view.role();
     }
 
     /** The role, its cause and the next step, as every tool shows them. */
     public RoleReport report() {
         Role role = role();
-        String stall = parts.stall.cause();
-        if (stall != null) {
-            return new RoleReport(role.label(), WriteStall.describe(stall), parts.stall.nextStep(), false);
+        RoleReport stalled = stall.report();
+        if (stalled != null) {
+            return stalled;
         }
         if (role.servesClients() && role.isInView() || role instanceof Role.Observer) {
             return new RoleReport(role.label(), "", "", true);
         }
         // The core's cause is more recent. But there may be no core yet, or it may have moved on to another role.
         boolean coreKnows =
-                !role.equals(Role.STARTING) && role.equals(parts.core().status().role());
-        String cause = coreKnows ? parts.core().cause() : parts.role.cause();
+                !role.equals(Role.STARTING) && role.equals(current.core().status().role());
+        String cause = coreKnows ? current.core().cause() : view.roleCause();
         return new RoleReport(role.label(), cause, role.nextStep(), role.servesClients());
     }
 
     /** The view that this server is a member of, as far as it has begun here. */
     public @Nullable ViewRecord view() {
-        return parts.view.record();
+        return view.record();
     }
 
     /** The view that this server is a member of, or last followed. Never null while its role serves clients. */
     public @Nullable ViewRecord followedView() {
-        return parts.view.latest();
+        return view.latest();
     }
 
     /** The newest view that is known to be decided, whether or not this server is in it. */
     public @Nullable ViewRecord decided() {
-        return parts.core().status().decided();
+        return current.core().status().decided();
     }
 
     /** The log position of the state. */
     public Position applied() {
-        return parts.applier.applied();
+        return applier.applied();
     }
 
     /** What this server knows of the others. */
     public Standing standing() {
-        return parts.core().standing();
+        return current.core().standing();
     }
 
     /** Whether that server was heard from recently; always true for this one. */
@@ -71,25 +97,25 @@ public final class ReplicaStatus {
 
     /** This server's requests that are submitted and not yet applied. */
     public int outstandingCount() {
-        return parts.own.outstandingCount();
+        return own.outstandingCount();
     }
 
     /** Whether other servers' requests come one at a time, so that a client waits for this server with each. */
     public boolean hasLoneRequests() {
-        return parts.lone.areComing(parts.loop.nanoTime());
+        return hasLoneRequests.getAsBoolean();
     }
 
     /** The acknowledged writes that a power loss of all servers could lose now. */
     public Exposure exposure() {
-        return parts.barriers.exposure();
+        return barriers.exposure();
     }
 
     public ReplicaStats stats() {
-        return parts.metrics.stats;
+        return stats;
     }
 
     /** May be used from any thread. */
     public FlushWatch flushWatch() {
-        return parts.flushWatch;
+        return flushWatch;
     }
 }

@@ -1,11 +1,18 @@
 package org.lockstep.replica;
 
-import java.util.ArrayDeque;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Role;
+import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.catchup.CatchUpPacing;
+import org.lockstep.replica.catchup.Notes;
+import org.lockstep.replica.clock.EnsembleClock;
+import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
@@ -22,32 +29,74 @@ final class RequestIntake implements RequestOrder {
     /** The recursive removals of all servers together may take one in this many bytes of the heap. */
     private static final int HEAP_PARTS_FOR_REMOVALS = 3;
 
-    private final ReplicaParts parts;
-    private final ArrayDeque<Runnable> awaitingWhole = new ArrayDeque<>();
+    private final CurrentIncarnation current;
+    private final StateMachine state;
+    private final ReplicaOptions options;
+    private final Supplier<Set<Integer>> otherServerIds;
+    private final ReplicaSettings settings;
+    private final EnsembleClock clock;
+    private final OwnBatches own;
+    private final Backlog backlog;
+    private final CatchUpPacing pacing;
+    private final CurrentView view;
+    private final Applier applier;
+    private final FreshReads freshReads;
+    private final Barriers barriers;
+    private final Notes notes;
+    private final FatalHandler fatal;
     private Runnable beforeDelivery = () -> {};
     private Runnable afterDelivery = () -> {};
     private Runnable roomMade = () -> {};
     private BooleanSupplier quiet = () -> false;
 
-    RequestIntake(ReplicaParts parts) {
-        this.parts = parts;
+    RequestIntake(
+            CurrentIncarnation current,
+            StateMachine state,
+            ReplicaOptions options,
+            Supplier<Set<Integer>> otherServerIds,
+            ReplicaSettings settings,
+            EnsembleClock clock,
+            OwnBatches own,
+            Backlog backlog,
+            CatchUpPacing pacing,
+            CurrentView view,
+            Applier applier,
+            FreshReads freshReads,
+            Barriers barriers,
+            Notes notes,
+            FatalHandler fatal) {
+        this.current = current;
+        this.state = state;
+        this.options = options;
+        this.otherServerIds = otherServerIds;
+        this.settings = settings;
+        this.clock = clock;
+        this.own = own;
+        this.backlog = backlog;
+        this.pacing = pacing;
+        this.view = view;
+        this.applier = applier;
+        this.freshReads = freshReads;
+        this.barriers = barriers;
+        this.notes = notes;
+        this.fatal = fatal;
     }
 
     // ---- for the front end
 
     @Override
     public Role role() {
-        return parts.role.get();
+        return view.role();
     }
 
     @Override
     public StateMachine state() {
-        return parts.state;
+        return state;
     }
 
     @Override
     public long expiryTimeMillis() {
-        return parts.clock.earliestMillis();
+        return clock.earliestMillis();
     }
 
     @Override
@@ -62,56 +111,49 @@ final class RequestIntake implements RequestOrder {
             int offset,
             int length) {
         try {
-            parts.medium.submitted(opcode == OpCode.MULTI ? length : 0, parts.own.outstandingBytes());
-            parts.own.add(pending, opcode, sessionId, attach, cxid, ids, body, offset, length);
+            backlog.submitted(opcode == OpCode.MULTI ? length : 0, own.outstandingBytes());
+            own.add(pending, opcode, sessionId, attach, cxid, ids, body, offset, length);
         } catch (Throwable e) {
-            parts.fatal.onFatal("adding a request to its batch failed", e); // half of it must not get into the log
+            fatal.onFatal("adding a request to its batch failed", e); // half of it must not get into the log
         }
-        parts.incarnation().scheduleTurn();
+        current.scheduleTurn();
     }
 
     @Override
     public void keepTogether(int count, int bytes) {
-        parts.own.makeRoom((long) count * BatchWriter.COMMAND_BYTES + bytes);
+        own.makeRoom((long) count * BatchWriter.COMMAND_BYTES + bytes);
     }
 
     @Override
     public AppliedRequest appliedRequest() {
-        return parts.applier;
+        return applier;
     }
 
     @Override
     public void afterOwnWrites(Pending read) {
-        if (!parts.own.addRead(read)) {
+        if (!own.addRead(read)) {
             read.onPlace(null);
         }
     }
 
     @Override
     public void whenWhole(Runnable task) {
-        if (parts.applier.isInSlot()) {
-            awaitingWhole.add(task);
-        } else {
-            task.run();
-        }
+        applier.whenWhole(task);
     }
 
     @Override
     public FreshReads freshReads() {
-        return parts.freshReads;
+        return freshReads;
     }
 
     @Override
     public boolean isFull() {
-        return parts.own.outstandingCount() >= parts.options.outstandingMax() || isShortOfMemory();
+        return own.outstandingCount() >= options.outstandingMax() || isShortOfMemory();
     }
 
     @Override
     public boolean isShortOfMemory() {
-        OwnBatches own = parts.own;
-        return own.outstandingBytes() >= parts.outstandingBytesMax
-                || parts.medium.isBehind()
-                || parts.medium.isOverDiskBudget(own.outstandingCount(), own.outstandingBytes());
+        return backlog.isBehind() || backlog.isOverBudget(own.outstandingCount(), own.outstandingBytes());
     }
 
     /**
@@ -119,13 +161,13 @@ final class RequestIntake implements RequestOrder {
      */
     @Override
     public long removalShareBytes() {
-        int servers = parts.resources.otherServerIds().size() + 1;
-        return parts.options.heapBytes() / HEAP_PARTS_FOR_REMOVALS / servers;
+        int servers = otherServerIds.get().size() + 1;
+        return options.heapBytes() / HEAP_PARTS_FOR_REMOVALS / servers;
     }
 
     @Override
     public boolean awaitFlush(Runnable released) {
-        if (!parts.settings.inForce().fsyncPolicy().syncFlushes()) {
+        if (!settings.inForce().fsyncPolicy().syncFlushes()) {
             return false;
         }
         awaitBarrier(released);
@@ -134,17 +176,17 @@ final class RequestIntake implements RequestOrder {
 
     @Override
     public void awaitBarrier(Runnable released) {
-        parts.barriers.add(parts.applier.applied(), released);
+        barriers.add(applier.applied(), released);
     }
 
     @Override
     public void sendSessionReport(int serverId, byte[] report) {
-        parts.notes.sendSessionReport(serverId, report);
+        notes.sendSessionReport(serverId, report);
     }
 
     @Override
     public void setSessionReportListener(Consumer<byte[]> listener) {
-        parts.notes.setSessionReportListener(listener);
+        notes.setSessionReportListener(listener);
     }
 
     @Override
@@ -172,17 +214,23 @@ final class RequestIntake implements RequestOrder {
 
     /** Gives the core as many batches as it takes now. To be called whenever its window may have opened. */
     void offerBatches() {
-        parts.freshReads.look();
-        EnsembleMember core = parts.core();
-        if (parts.incarnation().isInTransition() || core.status().role().isInView() && !role().isInView()) {
+        freshReads.look();
+        EnsembleMember core = current.core();
+        if (current.get().isInTransition() || core.status().role().isInView() && !role().isInView()) {
             return; // earlier batches may have to be sent again first, or their clients are about to be dropped
         }
-        OwnBatches own = parts.own;
         while (own.hasNext()
                 && core.mayTakeMore()
-                && !parts.view.zxidsAreUsedUp(own.inFlightCount(), core)
-                && parts.pacing.tryPass()) {
+                && !view.zxidsAreUsedUp(own.inFlightCount(), core)
+                && pacing.tryPass()) {
             core.submit(own.takeNext());
+        }
+    }
+
+    /** To be called after slots were applied, because the next batch may have waited for them. */
+    void resumeBatches() {
+        if (own.hasNext() && !pacing.isWaiting()) {
+            current.scheduleTurn();
         }
     }
 
@@ -200,14 +248,24 @@ final class RequestIntake implements RequestOrder {
 
     /** Answers the reads that no longer wait, and lets replies leave. */
     void afterDelivery() {
-        parts.freshReads.look();
+        freshReads.look();
         afterDelivery.run();
     }
 
-    /** Runs what {@link #whenWhole} has postponed, unless a slot is still half applied. */
-    void runAwaitingWhole() {
-        while (!awaitingWhole.isEmpty() && !parts.applier.isInSlot()) {
-            awaitingWhole.remove().run();
+    /** Who waits for {@code slot}, which a standby replays from the base of the view that it joins. */
+    @Nullable
+    SlotInFlight awaiting(Slot slot) {
+        return own.isNext(slot) ? own.delivered(slot) : null;
+    }
+
+    /** Runs a step of a replay, then sends the replies and watch events that it has caused. */
+    void answerAfter(Runnable applying) {
+        if (!role().servesClients()) {
+            applying.run();
+            return;
         }
+        beforeDelivery();
+        applying.run();
+        afterDelivery();
     }
 }

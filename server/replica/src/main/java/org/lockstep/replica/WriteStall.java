@@ -17,47 +17,57 @@ final class WriteStall {
     private static final Logger LOG = LoggerFactory.getLogger(WriteStall.class);
     private static final String KEY = "stall";
 
-    private final ReplicaParts parts;
+    private final CurrentIncarnation current;
+    private final CurrentView view;
+    private final ReplicaSettings settings;
     private String announced = "";
 
-    WriteStall(ReplicaParts parts) {
-        this.parts = parts;
+    WriteStall(
+            CurrentIncarnation current,
+            CurrentView view,
+            ReplicaSettings settings) {
+        this.current = current;
+        this.view = view;
+        this.settings = settings;
     }
 
-    static String describe(String cause) {
-        return "no write can commit, because " + cause;
+    /** The role with the stall, or null if there is none. */
+    @Nullable
+    RoleReport report() {
+        String cause = cause();
+        return cause == null ? null : reportOf(cause);
     }
 
-    String nextStep() {
-        ViewRecord view = parts.view.record();
-        return view != null && view.voters().size() == 1
+    private RoleReport reportOf(String cause) {
+        ViewRecord record = view.record();
+        String nextStep = record != null && record.voters().size() == 1
                 ? "Check its disk."
                 : "Start any missing voter, and check the disks and network of the members.";
+        return new RoleReport(view.role().label(), "no write can commit, because " + cause, nextStep, false);
     }
 
     /** Announces and logs a stall that this server has noticed itself. To be called after each tick of the core. */
     void tick() {
-        String own = parts.role.get().servesClients() ? parts.core().stall() : null;
+        String own = view.role().servesClients() ? current.core().stall() : null;
         String cause = own == null ? "" : own;
         if (cause.equals(announced)) {
             return;
         }
         if (announced.isEmpty()) {
-            LOG.warn(parts.status.report().sentences("This server"));
-        } else if (cause.isEmpty() && parts.role.get().servesClients()) {
+            LOG.warn(reportOf(cause).sentences("This server"));
+        } else if (cause.isEmpty() && view.role().servesClients()) {
             LOG.info("Writes can commit again");
         }
         announced = cause;
-        parts.settings.announce(KEY, cause);
+        settings.announce(KEY, cause);
     }
 
     /** Null if writes can commit, or if this server's role already says that it serves nobody. */
-    @Nullable
-    String cause() {
-        if (!parts.role.get().servesClients()) {
+    private @Nullable String cause() {
+        if (!view.role().servesClients()) {
             return null;
         }
-        EnsembleMember core = parts.core();
+        EnsembleMember core = current.core();
         String own = core.stall();
         if (own != null || core.status().role().isInView()) {
             return own;

@@ -50,7 +50,7 @@ class AvailabilityTest {
         WRITERS_ARE_SLOWED(
                 Mode.RETURNING_VOTER,
                 "server/replica/src/main/java/org/lockstep/replica/RequestIntake",
-                "parts.pacing.tryPass()",
+                "pacing.tryPass()",
                 "true",
                 "the voter is not back",
                 1);

@@ -41,7 +41,7 @@ class KeeperSimulationTest {
                 Mode.SOLE_VOTER,
                 "replica",
                 "Incarnation",
-                "parts.freshReads.followRequested();",
+                "freshReads.followRequested();",
                 "",
                 "is still there|is read as of|is not there",
                 1),
@@ -54,7 +54,7 @@ class KeeperSimulationTest {
                 "removals pile up",
                 1),
         FOLLOWER_IGNORES_REMOVALS(
-                Mode.REMOVALS_IN_FEED, "replica", "Medium", " || removalsMayFillHeap()", "", "removals pile up", 1);
+                Mode.REMOVALS_IN_FEED, "replica", "Backlog", " || removalsMayFillHeap()", "", "removals pile up", 1);
 
         private final FaultSearch search;
         private final String violation;

@@ -88,6 +88,12 @@ final class BaseSender extends PartPump {
     }
 
     @Override
+    void finish() {
+        stop();
+        super.finish();
+    }
+
+    @Override
     public void onFinished() {
         LOG.info("Sent the catch-up data to server {} for view {}, up to {}", joinerId, transfer.value().viewId(), sentUpTo);
     }

@@ -47,11 +47,15 @@ abstract class PartPump implements BulkSender.Listener {
             return;
         }
         if (complete) {
-            stop();
-            stream.finish();
+            finish();
         } else {
             requestPart();
         }
+    }
+
+    /** Every part is on its way. */
+    void finish() {
+        requireNonNull(stream).finish();
     }
 
     /** Nothing more is read or sent. */

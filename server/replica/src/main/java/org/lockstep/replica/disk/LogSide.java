@@ -35,7 +35,7 @@ public final class LogSide implements LogThread.Listener {
 
     private final MainLoop loop;
     private final Supplier<MemberLog> opener;
-    private final Listener listener;
+    private Listener listener;
     private final FlushWatch watch;
     private final FatalHandler fatal;
     private boolean lazy;
@@ -56,13 +56,11 @@ public final class LogSide implements LogThread.Listener {
      * @param opener opens it again once it is closed
      * @param lazy whether slots that are secured need not be flushed
      */
-    public LogSide(MainLoop loop, MemberLog log, Supplier<MemberLog> opener, boolean lazy, Listener listener, FlushWatch watch,
-            FatalHandler fatal) {
+    public LogSide(MainLoop loop, MemberLog log, Supplier<MemberLog> opener, boolean lazy, FlushWatch watch, FatalHandler fatal) {
         this.loop = loop;
         this.log = log;
         this.opener = opener;
         this.lazy = lazy;
-        this.listener = listener;
         this.watch = watch;
         this.fatal = fatal;
     }
@@ -80,6 +78,11 @@ public final class LogSide implements LogThread.Listener {
     /** See {@link MemberLog#checkpointSkipped}. */
     public void checkpointSkipped() {
         log.checkpointSkipped();
+    }
+
+    /** To be called before any effect is handed in. */
+    public void setListener(Listener value) {
+        listener = value;
     }
 
     public void start() {

@@ -1,0 +1,122 @@
+package org.lockstep.replica;
+
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.catchup.BaseTransfers;
+import org.lockstep.replica.catchup.CatchUpPacing;
+import org.lockstep.replica.catchup.CatchUpReports;
+import org.lockstep.replica.catchup.FollowedCopy;
+import org.lockstep.replica.catchup.LeftOutRequests;
+import org.lockstep.replica.catchup.Notes;
+import org.lockstep.replica.catchup.StateTransfers;
+import org.lockstep.replica.catchup.TransferHolds;
+import org.lockstep.replica.disk.LogSide;
+import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.loop.FailStop;
+import org.lockstep.replica.loop.MainLoop;
+
+/**
+ * Catching up, on both sides: this server's while it is outside the view, and that of others from this server. Builds
+ * each incarnation's transfers, and reports how fast the log and the state come in. On the main event loop.
+ */
+@NullMarked
+final class CatchUp {
+    private final MainLoop loop;
+    private final CurrentIncarnation current;
+    private final ReplicaResources resources;
+    private final ReplicaOptions options;
+    private final LogSide log;
+    private final LogTrimmer trimmer;
+    private final Checkpoints checkpoints;
+    private final LeftOutRequests held;
+    private final CatchUpPacing pacing;
+    private final Notes notes;
+    private final ReplicaMetrics metrics;
+    private final FailStop fatal;
+    private final CatchUpReports reports;
+
+    CatchUp(
+            MainLoop loop,
+            CurrentIncarnation current,
+            ReplicaResources resources,
+            ReplicaOptions options,
+            LogSide log,
+            LogTrimmer trimmer,
+            Checkpoints checkpoints,
+            LeftOutRequests held,
+            CatchUpPacing pacing,
+            Notes notes,
+            ReplicaMetrics metrics,
+            FailStop fatal) {
+        this.loop = loop;
+        this.current = current;
+        this.resources = resources;
+        this.options = options;
+        this.log = log;
+        this.trimmer = trimmer;
+        this.checkpoints = checkpoints;
+        this.held = held;
+        this.pacing = pacing;
+        this.notes = notes;
+        this.metrics = metrics;
+        this.fatal = fatal;
+        reports = new CatchUpReports(notes, loop::nanoTime);
+        notes.setCatchUpListener(pacing::onReport);
+    }
+
+    /** A new incarnation begins with the state at {@code applied}. Returns where it stores what it follows. */
+    FollowedCopy begin(Position applied) {
+        reports.reset();
+        return new FollowedCopy(log, checkpoints::durableState, applied, checkpoints::request,
+                checkpoints.backlog().outstandingBytesMax());
+    }
+
+    BaseTransfers newTransfers(Incarnation incarnation, LostWrites lostWrites, StateTransfers.StateTaken taken,
+            StateTransfers.OwnState own) {
+        EnsembleMember core = incarnation.core();
+        TransferHolds holds = new TransferHolds(loop, trimmer::hold, pacing::appliedBytes, options.logKeptBytes(),
+                trimmer::spareBytes, (serverId, from) -> TransferHolds.hasCaughtUp(core, serverId, from));
+        StateTransfers states = new StateTransfers(loop, resources, holds, reports::tookIn, lostWrites, taken, own,
+                stream -> {
+                    core.handle(new Input.FetchFailed(stream));
+                    incarnation.scheduleTurn();
+                });
+        return new BaseTransfers(loop, core, log, incarnation.followed(), fatal, options.slotBytesMax(),
+                options.policy(), states, held, notes, metrics.logSyncs, metrics.stateSyncs, incarnation::scheduleTurn);
+    }
+
+    /** To be called every {@link CatchUpReports#INTERVAL_MILLIS}. */
+    void tick(boolean servesClients) {
+        pacing.tick();
+        if (current.isRunning()) {
+            reports.tick(servesClients, current.core().status().isVoterFarBehind(), resources::otherServerIds);
+        }
+    }
+
+    void applied(Slot slot, boolean inView) {
+        pacing.applied(slot.payload().length);
+        if (!inView) {
+            reports.tookIn(slot.payload().length);
+            if (!resources.isObserver()) {
+                current.followed().add(slot);
+            }
+        }
+    }
+
+    /** A view that this server is not in begins in the log that it follows. */
+    void viewFollowed(ViewRecord view) {
+        if (!resources.isObserver()) {
+            current.followed().add(view);
+        }
+    }
+
+    /** This server has begun a view, whose members have therefore caught up. */
+    void viewBegan(ViewRecord view) {
+        current.followed().drop();
+        view.members().forEach(member -> pacing.onAdmitted(member.serverId()));
+    }
+}

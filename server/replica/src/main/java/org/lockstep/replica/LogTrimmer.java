@@ -1,0 +1,96 @@
+package org.lockstep.replica;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.disk.CheckpointStore;
+import org.lockstep.replica.disk.LogRetention;
+import org.lockstep.replica.disk.LogSide;
+
+/** Deletes the log behind each checkpoint, except for what other servers, transfers and backups may still need. */
+@NullMarked
+final class LogTrimmer {
+    private final CurrentIncarnation current;
+    private final LogSide log;
+    private final CheckpointStore store;
+    private final LogRetention retention;
+    private final boolean isObserver;
+    private final List<Position> holds = new ArrayList<>();
+    private BooleanSupplier roomIsScarce = () -> false;
+    private long installedViewId;
+
+    LogTrimmer(
+            CurrentIncarnation current,
+            LogSide log,
+            CheckpointStore store,
+            LogRetention retention,
+            boolean isObserver) {
+        this.current = current;
+        this.log = log;
+        this.store = store;
+        this.retention = retention;
+        this.isObserver = isObserver;
+    }
+
+    /** As {@link Replica#setRoomIsScarce}. */
+    void setRoomIsScarce(BooleanSupplier value) {
+        roomIsScarce = value;
+    }
+
+    boolean hasRoomForLongerLog() {
+        return log.hasRoomForLargeWrites() && !roomIsScarce.getAsBoolean();
+    }
+
+    /** The log has installed this view, or none. */
+    void setInstalled(@Nullable ViewRecord installed) {
+        installedViewId = installed == null ? 0 : installed.viewId();
+    }
+
+    /** Keeps the log after {@code from} until the result is run. */
+    Runnable hold(Position from) {
+        holds.add(from);
+        return () -> holds.remove(from);
+    }
+
+    /** How much log the disk can spare for others. */
+    long spareBytes() {
+        return store.extraLogBytesMax();
+    }
+
+    /**
+     * Outside a view the next one may be built from this log, so it stays until the state has reached a later view.
+     * Nobody asks for an observer's.
+     *
+     * @param view the one that this server is a member of
+     */
+    void trimBehind(Position checkpointed, @Nullable ViewRecord view) {
+        retention.limitTo(spareBytes());
+        if (view != null) {
+            EnsembleMember core = current.core();
+            int members = view.members().size();
+            retention.checkpointed(checkpointed);
+            boolean awaitsNobody = members == view.voters().size() || roomIsScarce.getAsBoolean();
+            Position needless = retention.floor(awaitsNobody, members == 1, core.neededByFollowers(), holds);
+            Position flushedByAll = core.flushedByMembers();
+            log.deleteBelow(needless.compareTo(flushedByAll) < 0 ? needless : flushedByAll);
+        } else if (isObserver) {
+            log.deleteBelow(checkpointed);
+        } else if (checkpointed.viewId() > installedViewId) {
+            retention.checkpointed(checkpointed);
+            log.deleteBelow(retention.floor(roomIsScarce.getAsBoolean(), false, null, holds));
+        }
+    }
+
+    void applied(int bytes) {
+        retention.applied(bytes);
+    }
+
+    void checkpointComesEarly() {
+        retention.checkpointComesEarly();
+    }
+}
