@@ -34,7 +34,6 @@ final class Applier implements AppliedRequest {
     private final IntConsumer ownApplied;
     private final DeadlyRequests deadly;
     private boolean sawSync;
-    private int replayCount;
     /** Null but while a slot of this server is applied. */
     private SlotInFlight ownSlot;
     /** How many of those who wait for {@link #ownSlot} have had their place. */
@@ -87,23 +86,10 @@ final class Applier implements AppliedRequest {
         return view.origin() == ViewRecord.Origin.RESTART || !view.keepsEverything();
     }
 
-    /** Applies a slot that the log hands out, for which nobody here waits. */
-    void slot(Slot slot) {
-        slot(slot, null);
-    }
-
     /** Applies a slot that the log hands out; {@code own} as in {@link #begin(Slot, SlotInFlight)}. */
     void slot(Slot slot, SlotInFlight own) {
         begin(slot, own, true);
         goOn(Turn.ENDLESS);
-        replayCount++;
-    }
-
-    /** How many slots were read from the log and applied since this was asked last. */
-    int takeReplayCount() {
-        int count = replayCount;
-        replayCount = 0;
-        return count;
     }
 
     /**

@@ -18,17 +18,9 @@ import org.lockstep.state.Turn;
 /** Executes one incarnation's effects on the state and the clients: slots, views and roles. On the main event loop. */
 @NullMarked
 final class ApplyEffects implements Effect.Apply.Executor {
-    /** What may end the incarnation. */
-    interface Lifecycle {
-        void excluded(Role.Excluded role, String cause, ViewRecord decided);
-
-        /** Passes a change of membership on to the core. To be called after requests were applied. */
-        void followMembership();
-    }
-
     private final MainLoop loop;
     private final CurrentIncarnation current;
-    private final Lifecycle lifecycle;
+    private final Incarnations incarnations;
     private final Applier applier;
     private final CurrentView view;
     private final ReplicaSettings settings;
@@ -55,7 +47,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
     ApplyEffects(
             MainLoop loop,
             CurrentIncarnation current,
-            Lifecycle lifecycle,
+            Incarnations incarnations,
             Applier applier,
             CurrentView view,
             ReplicaSettings settings,
@@ -73,7 +65,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
             ReplicaMetrics metrics) {
         this.loop = loop;
         this.current = current;
-        this.lifecycle = lifecycle;
+        this.incarnations = incarnations;
         this.applier = applier;
         this.view = view;
         this.settings = settings;
@@ -190,7 +182,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
     @Override
     public void roleChanged(Effect.RoleChanged change) {
         if (change.role() instanceof Role.Excluded excluded) {
-            lifecycle.excluded(excluded, change.cause(), change.decided());
+            incarnations.excluded(excluded, change.cause(), change.decided());
         } else if (change.leavesView()) {
             becomeStandby(change);
         } else {
@@ -226,7 +218,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
         if (!current.isStopping()) {
             log.takeHeldBack();
             checkpoints.workOff();
-            lifecycle.followMembership();
+            incarnations.followMembership();
         }
         view.zxidsAreUsedUp(own.inFlightCount(), current.core());
         current.followed().flush();

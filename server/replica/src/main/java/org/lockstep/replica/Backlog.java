@@ -92,7 +92,7 @@ final class Backlog {
                         && (state.changedBytes() > changedBytesMax() / 2 || diskNeedBytes() > diskBudgetBytes() / 2);
     }
 
-    /** Whether the changes of another slot might not fit, beside what checkpoints and merges have left to do. */
+    /** Whether another slot might not fit until a checkpoint or the pending merges have ended. */
     boolean isTooLargeForNextSlot() {
         return Math.max(diskNeedBytes(), checkpointer.compactionBytes()) >= diskBudgetBytes() || removalsMayFillHeap();
     }

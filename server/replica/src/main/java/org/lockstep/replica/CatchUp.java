@@ -1,5 +1,7 @@
 package org.lockstep.replica;
 
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Position;
@@ -30,7 +32,7 @@ final class CatchUp {
     private final ReplicaResources resources;
     private final ReplicaOptions options;
     private final LogSide log;
-    private final LogTrimmer trimmer;
+    private final Function<EnsembleMember, TransferHolds> newHolds;
     private final Checkpoints checkpoints;
     private final LeftOutRequests held;
     private final CatchUpPacing pacing;
@@ -45,7 +47,7 @@ final class CatchUp {
             ReplicaResources resources,
             ReplicaOptions options,
             LogSide log,
-            LogTrimmer trimmer,
+            Function<EnsembleMember, TransferHolds> newHolds,
             Checkpoints checkpoints,
             LeftOutRequests held,
             CatchUpPacing pacing,
@@ -57,7 +59,7 @@ final class CatchUp {
         this.resources = resources;
         this.options = options;
         this.log = log;
-        this.trimmer = trimmer;
+        this.newHolds = newHolds;
         this.checkpoints = checkpoints;
         this.held = held;
         this.pacing = pacing;
@@ -71,22 +73,39 @@ final class CatchUp {
     /** A new incarnation begins with the state at {@code applied}. Returns where it stores what it follows. */
     FollowedCopy begin(Position applied) {
         reports.reset();
-        return new FollowedCopy(log, checkpoints::durableState, applied, checkpoints::request,
+        return new FollowedCopy(
+                log,
+                checkpoints::durableState,
+                applied,
+                checkpoints::request,
                 checkpoints.backlog().outstandingBytesMax());
     }
 
-    BaseTransfers newTransfers(Incarnation incarnation, LostWrites lostWrites, StateTransfers.StateTaken taken,
+    BaseTransfers newTransfers(
+            Incarnation incarnation,
+            LostWrites lostWrites,
+            BiConsumer<Position, LostWrites> taken,
             StateTransfers.OwnState own) {
         EnsembleMember core = incarnation.core();
-        TransferHolds holds = new TransferHolds(loop, trimmer::hold, pacing::appliedBytes, options.logKeptBytes(),
-                trimmer::spareBytes, (serverId, from) -> TransferHolds.hasCaughtUp(core, serverId, from));
-        StateTransfers states = new StateTransfers(loop, resources, holds, reports::tookIn, lostWrites, taken, own,
-                stream -> {
+        StateTransfers states = new StateTransfers(
+                loop, resources, newHolds.apply(core), reports::tookIn, lostWrites, taken, own, stream -> {
                     core.handle(new Input.FetchFailed(stream));
                     incarnation.scheduleTurn();
                 });
-        return new BaseTransfers(loop, core, log, incarnation.followed(), fatal, options.slotBytesMax(),
-                options.policy(), states, held, notes, metrics.logSyncs, metrics.stateSyncs, incarnation::scheduleTurn);
+        return new BaseTransfers(
+                loop,
+                core,
+                log,
+                incarnation.followed(),
+                fatal,
+                options.slotBytesMax(),
+                options.policy(),
+                states,
+                held,
+                notes,
+                metrics.logSyncs,
+                metrics.stateSyncs,
+                incarnation::scheduleTurn);
     }
 
     /** To be called every {@link CatchUpReports#INTERVAL_MILLIS}. */

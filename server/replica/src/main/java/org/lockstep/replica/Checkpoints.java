@@ -1,12 +1,12 @@
 package org.lockstep.replica;
 
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.disk.Checkpointer;
+import org.lockstep.replica.disk.LogRetention;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.replica.loop.FatalHandler;
@@ -27,8 +27,8 @@ final class Checkpoints {
     private final Applier applier;
     private final LogSide log;
     private final LogFlushes flushes;
+    private final LogRetention retention;
     private final LogTrimmer trimmer;
-    private final BooleanSupplier hasUnkeptLosses;
     private final Runnable roomMade;
     private final Checkpointer checkpointer;
     private final Backlog backlog;
@@ -38,10 +38,7 @@ final class Checkpoints {
     private long weighedBulkBytes;
     private boolean slotWaits;
 
-    /**
-     * @param hasUnkeptLosses whether the log has yet to record lost writes that only an older state would find again
-     * @param roomMade runs when {@link Backlog#isBehind} may no longer hold
-     */
+    /** @param roomMade runs when {@link Backlog#isBehind} may no longer hold */
     Checkpoints(
             MainLoop loop,
             CurrentIncarnation current,
@@ -50,9 +47,9 @@ final class Checkpoints {
             Applier applier,
             LogSide log,
             LogFlushes flushes,
+            LogRetention retention,
             LogTrimmer trimmer,
             ReplicaOptions options,
-            BooleanSupplier hasUnkeptLosses,
             Runnable roomMade,
             FatalHandler fatal) {
         this.current = current;
@@ -60,11 +57,17 @@ final class Checkpoints {
         this.applier = applier;
         this.log = log;
         this.flushes = flushes;
+        this.retention = retention;
         this.trimmer = trimmer;
-        this.hasUnkeptLosses = hasUnkeptLosses;
         this.roomMade = roomMade;
-        checkpointer = new Checkpointer("lockstep-checkpoint", loop, state, store, options.checkpointMillis(),
-                written -> trimmer.trimBehind(written, view), this::resume, fatal);
+        checkpointer = new Checkpointer(
+                loop,
+                state,
+                store,
+                options.checkpointMillis(),
+                written -> trimmer.trimBehind(written, view),
+                this::resume,
+                fatal);
         backlog = new Backlog(state, store, checkpointer, flushes, options);
     }
 
@@ -103,7 +106,7 @@ final class Checkpoints {
             flushes.applied(bytes);
         }
         checkpointer.noteApplied(weigh(bytes));
-        trimmer.applied(bytes);
+        retention.applied(bytes);
     }
 
     /**
@@ -122,7 +125,7 @@ final class Checkpoints {
         if (backlog.needsCheckpoint()) {
             tryBegin();
         } else if (checkpointer.isDueEarly()) {
-            trimmer.checkpointComesEarly();
+            retention.checkpointComesEarly();
             tryBegin();
         }
     }
@@ -138,7 +141,9 @@ final class Checkpoints {
 
     /** Begins a checkpoint if one may begin at this moment. */
     void tryBegin() {
-        if (hasUnkeptLosses.getAsBoolean() || applier.isInSlot() || view == null && current.followed().isAhead()) {
+        if (log.hasUnstoredLosses()
+                || applier.isInSlot()
+                || view == null && current.followed().isAhead()) {
             return; // at the next start the log would look older than the state
         }
         // Outside a view what is applied is stable: all members have it, and nobody relies on this log.

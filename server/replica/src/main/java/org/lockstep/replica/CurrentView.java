@@ -8,8 +8,6 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
-import org.lockstep.replica.disk.LogSide;
-import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.machine.StateMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +30,6 @@ final class CurrentView {
     private final StateMachine state;
     private final Applier applier;
     private final Barriers barriers;
-    private final LostWrites lostWrites;
-    private final LogSide log;
     private final FreshReads freshReads;
     private final AppliedRole role = new AppliedRole();
     private final long zxidsPerView;
@@ -41,16 +37,12 @@ final class CurrentView {
     private ViewRecord latest;
     private int rank;
     private boolean changing;
-    private int unkept;
 
     /** @param zxidsPerView requests ordered in one view before it gives way to the next */
-    CurrentView(StateMachine state, Applier applier, Barriers barriers, LostWrites lostWrites, LogSide log,
-            FreshReads freshReads, long zxidsPerView) {
+    CurrentView(StateMachine state, Applier applier, Barriers barriers, FreshReads freshReads, long zxidsPerView) {
         this.state = state;
         this.applier = applier;
         this.barriers = barriers;
-        this.lostWrites = lostWrites;
-        this.log = log;
         this.freshReads = freshReads;
         this.zxidsPerView = zxidsPerView;
     }
@@ -112,23 +104,6 @@ final class CurrentView {
         if (role.get().isInView()) {
             announce(self);
         }
-    }
-
-    /**
-     * Until the log has it the state on the medium must not pass the view that it was found with: only from before that a restart would
-     * find it out again.
-     */
-    void keepLostWrites() {
-        if (lostWrites.takeChange()) {
-            byte[] lost = lostWrites.encode();
-            unkept++;
-            log.execute(held -> held.putRecord(LostWrites.RECORD, lost), () -> unkept--);
-        }
-    }
-
-    /** Whether the log has not got all that was found to be lost. */
-    boolean hasUnkeptLosses() {
-        return unkept > 0;
     }
 
     /** A view begins in what a member feeds this process, which is not in it. */

@@ -16,8 +16,14 @@ import org.lockstep.replica.loop.FatalHandler;
 
 /** Connects the comparison of digests to a replica. The reports travel with the servers' settings. */
 @NullMarked
-record DigestHost(CurrentIncarnation current, CurrentView view, ReplicaSettings settings,
-        Supplier<Set<Integer>> otherServerIds, Checkpoints checkpoints, FatalHandler fatal) implements DigestCheck.Host {
+record DigestHost(
+        CurrentIncarnation current,
+        CurrentView view,
+        ReplicaSettings settings,
+        Supplier<Set<Integer>> otherServerIds,
+        Checkpoints checkpoints,
+        FatalHandler fatal)
+        implements DigestCheck.Host {
     private static final String REPORT_KEY = "digests";
 
     @Override

@@ -156,12 +156,11 @@ public final class FreshReads {
 
     // ---- for those who serve clients
 
-    /** What a local request that comes now must wait for; {@link #NOTHING}, or something for {@link #await}. */
-    public long awaitedBy(int opcode, byte[] record, int offset, int length) {
-        return awaitedBy(opcode, record, offset, length, false);
-    }
-
-    /** @param wasLeased whether {@link #isLeased} has said yes since the request came: what anybody was told before that is here */
+    /**
+     * What a local request that comes now must wait for; {@link #NOTHING}, or something for {@link #await}.
+     *
+     * @param wasLeased whether {@link #isLeased} has said yes since the request came: what anybody was told before that is here
+     */
     public long awaitedBy(int opcode, byte[] record, int offset, int length, boolean wasLeased) {
         if (!(shared || outside) || !RequestType.of(opcode).readsNodes()) {
             return NOTHING;

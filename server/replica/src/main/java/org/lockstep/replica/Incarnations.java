@@ -24,10 +24,10 @@ import org.lockstep.state.membership.Membership;
  * or a change between voter and observer, needs a new replica. On the main event loop, except for {@link #start}.
  */
 @NullMarked
-final class Incarnations implements ApplyEffects.Lifecycle {
+final class Incarnations {
     /** Connects a new core to the parts that execute its effects. */
     interface Factory {
-        Incarnation create(ApplyEffects.Lifecycle lifecycle, EnsembleMember core, FollowedCopy followed);
+        Incarnation create(Incarnations incarnations, EnsembleMember core, FollowedCopy followed);
     }
 
     private final MainLoop loop;
@@ -111,11 +111,12 @@ final class Incarnations implements ApplyEffects.Lifecycle {
     }
 
     private void begin(Incarnation created, @Nullable Transport connections) {
-        created.start(connections, catchUp.newTransfers(created, lostWrites, this::stateReceived, this::discardStateFor));
+        created.start(
+                connections, catchUp.newTransfers(created, lostWrites, this::stateReceived, this::discardStateFor));
     }
 
-    @Override
-    public void followMembership() {
+    /** Passes a change of membership on to the core. To be called after requests were applied. */
+    void followMembership() {
         Membership now = state.membership();
         EnsembleMember core = current.core();
         ViewRecord decided = core.status().decided();
@@ -136,8 +137,7 @@ final class Incarnations implements ApplyEffects.Lifecycle {
         }
     }
 
-    @Override
-    public void excluded(Role.Excluded role, String cause, ViewRecord decided) {
+    void excluded(Role.Excluded role, String cause, ViewRecord decided) {
         current.get().abort();
         checkpoints.enter(null);
         view.leave(role, cause);

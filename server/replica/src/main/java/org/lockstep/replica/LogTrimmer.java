@@ -57,11 +57,6 @@ final class LogTrimmer {
         return () -> holds.remove(from);
     }
 
-    /** How much log the disk can spare for others. */
-    long spareBytes() {
-        return store.extraLogBytesMax();
-    }
-
     /**
      * Outside a view the next one may be built from this log, so it stays until the state has reached a later view.
      * Nobody asks for an observer's.
@@ -69,7 +64,7 @@ final class LogTrimmer {
      * @param view the one that this server is a member of
      */
     void trimBehind(Position checkpointed, @Nullable ViewRecord view) {
-        retention.limitTo(spareBytes());
+        retention.limitTo(store.extraLogBytesMax());
         if (view != null) {
             EnsembleMember core = current.core();
             int members = view.members().size();
@@ -84,13 +79,5 @@ final class LogTrimmer {
             retention.checkpointed(checkpointed);
             log.deleteBelow(retention.floor(roomIsScarce.getAsBoolean(), false, null, holds));
         }
-    }
-
-    void applied(int bytes) {
-        retention.applied(bytes);
-    }
-
-    void checkpointComesEarly() {
-        retention.checkpointComesEarly();
     }
 }

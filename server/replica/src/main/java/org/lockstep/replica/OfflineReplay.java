@@ -40,7 +40,7 @@ public final class OfflineReplay {
     }
 
     public void apply(Slot slot) {
-        applier.slot(slot);
+        applier.slot(slot, null);
         if (state.changedBytes() > UNWRITTEN_BYTES_MAX) {
             checkpoint(state, applier.applied(), store);
         }

@@ -3,8 +3,6 @@ package org.lockstep.replica;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Order;
@@ -32,9 +30,8 @@ public final class OrderCopies {
     private final LogSide log;
     private final LogTrimmer trimmer;
     private final StateMachine state;
-    private final Supplier<Position> applied;
-    private final Supplier<ViewRecord> view;
-    private final BooleanSupplier isStandby;
+    private final Applier applier;
+    private final CurrentView view;
     /** What lets go of what each reader needs next, the longest silent first. */
     private final Map<String, Runnable> kept = new LinkedHashMap<>();
     private boolean recordedAsFollowed;
@@ -47,19 +44,14 @@ public final class OrderCopies {
      */
     public record Part(LogRange range, long zxid, long digest, boolean isWhole, long timeMillis) {}
 
-    /**
-     * @param view the one that this server is a member of, or null
-     * @param isStandby whether it serves clients from outside the view
-     */
-    OrderCopies(MainLoop loop, EnsembleClock clock, LogSide log, LogTrimmer trimmer, StateMachine state, Supplier<Position> applied,
-            Supplier<ViewRecord> view, BooleanSupplier isStandby) {
-        this.isStandby = isStandby;
+    OrderCopies(MainLoop loop, EnsembleClock clock, LogSide log, LogTrimmer trimmer, StateMachine state, Applier applier,
+            CurrentView view) {
         this.loop = loop;
         this.clock = clock;
         this.log = log;
         this.trimmer = trimmer;
         this.state = state;
-        this.applied = applied;
+        this.applier = applier;
         this.view = view;
     }
 
@@ -77,7 +69,7 @@ public final class OrderCopies {
     }
 
     private void releaseAfterServing(Runnable release) {
-        if (view.get() == null && !isStandby.getAsBoolean()) {
+        if (view.record() == null && !view.role().readsBehindMarker()) {
             loop.schedule(() -> releaseAfterServing(release), POLL_MILLIS);
             return;
         }
@@ -90,7 +82,7 @@ public final class OrderCopies {
     /** Writes only when the first reader has come or the last has left, because a record costs an fsync. */
     private void recordFollowed() {
         boolean followed = !kept.isEmpty();
-        if (followed != recordedAsFollowed && view.get() != null) {
+        if (followed != recordedAsFollowed && view.record() != null) {
             recordedAsFollowed = followed;
             log.execute(opened -> opened.putRecord(FOLLOWED, new byte[] {(byte) (followed ? 1 : 0)}));
         }
@@ -135,12 +127,12 @@ public final class OrderCopies {
      * @return null while this server is no member of a view, or is behind {@code after}; what is read comes on another thread
      */
     public CompletableFuture<Part> read(Position after, int bytesMax, String reader) {
-        ViewRecord current = view.get();
+        ViewRecord current = view.record();
         keep(after, reader);
         if (current == null) {
             return null;
         }
-        Position end = applied.get().viewId() == current.viewId() ? applied.get() : Position.beginOf(current.viewId());
+        Position end = applier.applied().viewId() == current.viewId() ? applier.applied() : Position.beginOf(current.viewId());
         if (after.compareTo(end) > 0) {
             return null;
         }

@@ -42,6 +42,7 @@ final class Replay {
     private final RemovalScan removals = new RemovalScan();
     private long startNanos;
     private long requestCount;
+    private int slotCount;
     private LogRange waiting;
     private ViewRecord base;
     private Position readUpTo;
@@ -161,14 +162,16 @@ final class Replay {
         clients.answerAfter(() -> part.forEach(applier::view, slot -> {
             applier.slot(slot, clients.awaiting(slot));
             checkpoints.applied(slot.payload().length);
+            slotCount++;
             requestCount += BatchReader.countOf(slot.payload());
         }));
         readUpTo = part.last();
     }
 
     private void finish() {
-        LOG.info("Recovered {} znodes; replayed {} slots of the log{}", state.nodeCount(), applier.takeReplayCount(),
+        LOG.info("Recovered {} znodes; replayed {} slots of the log{}", state.nodeCount(), slotCount,
                 applier.applied().equals(Position.START) ? "" : ", up to " + applier.applied());
+        slotCount = 0;
         stats.replayedRequests.update(requestCount);
         stats.replayNanos.update(loop.nanoTime() - startNanos);
         Runnable then = done;

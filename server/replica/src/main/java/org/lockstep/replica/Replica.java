@@ -2,12 +2,15 @@ package org.lockstep.replica;
 
 import com.codahale.metrics.MetricRegistry;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.CatchUpPacing;
 import org.lockstep.replica.catchup.CatchUpReports;
 import org.lockstep.replica.catchup.Notes;
+import org.lockstep.replica.catchup.TransferHolds;
 import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.digest.DigestCheck;
@@ -78,21 +81,21 @@ public final class Replica {
         barriers = new Barriers(state.barrierPaths(), loop::nanoTime, millis -> loop.schedule(this::startPostponedBarrier, millis));
         settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()));
         OwnBatches own = new OwnBatches(loop, clock, metrics);
-        applier = new Applier(state, applied, lostWrites, this::keepLostWrites, this::sampleDigest, own::applied,
+        applier = new Applier(state, applied, lostWrites, () -> log.storeLosses(lostWrites), this::sampleDigest, own::applied,
                 resources.deadlyRequests());
         FreshReads freshReads = new FreshReads(loop::nanoTime, options.localReads(),
                 now -> current.core().mayRead(now) && !current.get().isInTransition(), this::submitMarker, state::hangsOnSessions);
-        view = new CurrentView(state, applier, barriers, lostWrites, log, freshReads, options.zxidsPerView());
+        view = new CurrentView(state, applier, barriers, freshReads, options.zxidsPerView());
 
         // Checkpoints
         LogFlushes flushes = new LogFlushes(current, options);
-        trimmer = new LogTrimmer(current, log, store, new LogRetention(options.logKeptBytes()), resources.isObserver());
-        checkpoints = new Checkpoints(loop, current, state, store, applier, log, flushes, trimmer, options, view::hasUnkeptLosses,
+        LogRetention retention = new LogRetention(options.logKeptBytes());
+        trimmer = new LogTrimmer(current, log, store, retention, resources.isObserver());
+        checkpoints = new Checkpoints(loop, current, state, store, applier, log, flushes, retention, trimmer, options,
                 this::roomMade, fatal);
         Backlog backlog = checkpoints.backlog();
         digests = new DigestCheck(state, new DigestHost(current, view, settings, resources::otherServerIds, checkpoints, fatal));
-        copies = new OrderCopies(loop, clock, log, trimmer, state, applier::applied, view::record,
-                () -> view.role().readsBehindMarker());
+        copies = new OrderCopies(loop, clock, log, trimmer, state, applier, view);
         copies.resume(memberLog);
 
         // Intake
@@ -104,18 +107,19 @@ public final class Replica {
         HeldRequest held = new HeldRequest(loop, resources.deadlyRequests(), log, applier, checkpoints, resources::otherServerIds,
                 this::requestReleased);
         replay = new Replay(loop, log, state, applier, checkpoints, held, requests, this::startOver, metrics.stats, fatal);
-        catchUp = new CatchUp(loop, current, resources, options, log, trimmer, checkpoints, held, pacing, notes, metrics, fatal);
+        Function<EnsembleMember, TransferHolds> newHolds = core ->
+                new TransferHolds(loop, core, trimmer::hold, pacing::appliedBytes, options.logKeptBytes(), store::extraLogBytesMax);
+        catchUp = new CatchUp(loop, current, resources, options, log, newHolds, checkpoints, held, pacing, notes, metrics, fatal);
 
         // The core's driver, and the executors of its effects
         LogEffects logEffects = new LogEffects(loop, current, log, options.policy(), flushes, trimmer, checkpoints, view, own,
                 requests::isQuiet, freshReads, barriers, clock, metrics.stats);
-        log.setListener(logEffects);
-        log.holdBackWhile(() -> backlog.isBehind() || replay.isUnderWay() || current.get().isBehind());
+        log.connect(logEffects, () -> backlog.isBehind() || replay.isUnderWay() || current.get().isBehind());
         Departure departure = new Departure(loop, () -> !current.get().isOver() && current.core().status().isChangingView());
         WriteStall stall = new WriteStall(current, view, settings);
         SkewLog skewLog = new SkewLog();
-        Incarnations.Factory factory = (lifecycle, core, followed) -> {
-            ApplyEffects applyEffects = new ApplyEffects(loop, current, lifecycle, applier, view, settings, requests, own, freshReads,
+        Incarnations.Factory factory = (owner, core, followed) -> {
+            ApplyEffects applyEffects = new ApplyEffects(loop, current, owner, applier, view, settings, requests, own, freshReads,
                     barriers, log, checkpoints, held, replay, catchUp, departure, clock, metrics);
             return new Incarnation(loop, core, followed, requests, logEffects, applyEffects, clock, skewLog,
                     () -> backlog.isBehind() || held.isHolding(), stall::tick, fatal);
@@ -123,8 +127,7 @@ public final class Replica {
         incarnations = new Incarnations(loop, current, factory, resources, state, lostWrites, settings, own, log, logEffects, applier,
                 view, checkpoints, replay, catchUp, fatal);
 
-        status = new ReplicaStatus(current, view, stall, applier, own, logEffects::hasLoneRequests, barriers, metrics.stats,
-                flushWatch);
+        status = new ReplicaStatus(current, view, stall, applier, own, logEffects, barriers, metrics.stats, flushWatch);
         shutdown = new ReplicaShutdown(loop, current, departure, log, applier, replay, checkpoints.checkpointer(), fatal);
         registry.gauge("clock.skew.ms", () -> clock::skewMillis);
         registry.gauge("state.digests_compared", () -> digests::matchedCount);
@@ -236,10 +239,6 @@ public final class Replica {
     }
 
     // ---- calls to parts that are built later than the caller
-
-    private void keepLostWrites() {
-        view.keepLostWrites();
-    }
 
     private void sampleDigest(Position slot, long timeMillis) {
         digests.onSlotApplied(slot, timeMillis);

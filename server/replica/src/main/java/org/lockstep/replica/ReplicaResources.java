@@ -55,7 +55,7 @@ public interface ReplicaResources extends StateCopies {
      * Everything is to be opened again: a state was taken, whole, and the log told where it stands; or the own one is of no use
      * any more.
      *
-     * @param exclusions of which the next core is to be told ({@link EnsembleMember#setExclusions})
+     * @param exclusions of which the next core is to be told
      */
     void startOver(int exclusions);
 

@@ -1,6 +1,5 @@
 package org.lockstep.replica;
 
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
@@ -17,7 +16,7 @@ public final class ReplicaStatus {
     private final WriteStall stall;
     private final Applier applier;
     private final OwnBatches own;
-    private final BooleanSupplier hasLoneRequests;
+    private final LogEffects logEffects;
     private final Barriers barriers;
     private final ReplicaStats stats;
     private final FlushWatch flushWatch;
@@ -28,7 +27,7 @@ public final class ReplicaStatus {
             WriteStall stall,
             Applier applier,
             OwnBatches own,
-            BooleanSupplier hasLoneRequests,
+            LogEffects logEffects,
             Barriers barriers,
             ReplicaStats stats,
             FlushWatch flushWatch) {
@@ -37,7 +36,7 @@ public final class ReplicaStatus {
         this.stall = stall;
         this.applier = applier;
         this.own = own;
-        this.hasLoneRequests = hasLoneRequests;
+        this.logEffects = logEffects;
         this.barriers = barriers;
         this.stats = stats;
         this.flushWatch = flushWatch;
@@ -59,8 +58,8 @@ public final class ReplicaStatus {
             return new RoleReport(role.label(), "", "", true);
         }
         // The core's cause is more recent. But there may be no core yet, or it may have moved on to another role.
-        boolean coreKnows =
-                !role.equals(Role.STARTING) && role.equals(current.core().status().role());
+        boolean coreKnows = !role.equals(Role.STARTING)
+                && role.equals(current.core().status().role());
         String cause = coreKnows ? current.core().cause() : view.roleCause();
         return new RoleReport(role.label(), cause, role.nextStep(), role.servesClients());
     }
@@ -102,7 +101,7 @@ public final class ReplicaStatus {
 
     /** Whether other servers' requests come one at a time, so that a client waits for this server with each. */
     public boolean hasLoneRequests() {
-        return hasLoneRequests.getAsBoolean();
+        return logEffects.hasLoneRequests();
     }
 
     /** The acknowledged writes that a power loss of all servers could lose now. */

@@ -22,10 +22,7 @@ final class WriteStall {
     private final ReplicaSettings settings;
     private String announced = "";
 
-    WriteStall(
-            CurrentIncarnation current,
-            CurrentView view,
-            ReplicaSettings settings) {
+    WriteStall(CurrentIncarnation current, CurrentView view, ReplicaSettings settings) {
         this.current = current;
         this.view = view;
         this.settings = settings;

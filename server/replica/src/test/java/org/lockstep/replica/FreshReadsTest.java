@@ -164,7 +164,7 @@ class FreshReadsTest {
             read.writeInt(OpCode.GET_DATA).writeBoolean(false).writeInt(-1).writeString(path).writeBoolean(false);
         }
         read.writeInt(-1).writeBoolean(true).writeInt(-1);
-        assertEquals(Order.of(0, 0), reads.awaitedBy(OpCode.MULTI_READ, read.array(), 0, read.length()));
+        assertEquals(Order.of(0, 0), reads.awaitedBy(OpCode.MULTI_READ, read.array(), 0, read.length(), false));
     }
 
     private void tell(long index, int opcode, JuteWriter body) {
@@ -181,7 +181,7 @@ class FreshReadsTest {
 
     private long awaitedFor(String path) {
         JuteWriter record = new JuteWriter().writeString(path).writeBoolean(false);
-        return reads.awaitedBy(OpCode.EXISTS, record.array(), 0, record.length());
+        return reads.awaitedBy(OpCode.EXISTS, record.array(), 0, record.length(), false);
     }
 
     private WeakReference<byte[]> write(long index) {

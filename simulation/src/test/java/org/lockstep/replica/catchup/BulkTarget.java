@@ -26,11 +26,11 @@ public final class BulkTarget implements Target {
     }
 
     private static boolean isOrder(byte[] input) {
-        RangeReader reader = new RangeReader(RANGE_BYTES_MAX);
+        PartReader reader = new PartReader(RANGE_BYTES_MAX);
         int piece = 1 + input.length / 3;
         try {
             for (int at = 0; at < input.length; at += piece) {
-                reader.take(Arrays.copyOfRange(input, at, Math.min(input.length, at + piece)));
+                reader.takeRanges(Arrays.copyOfRange(input, at, Math.min(input.length, at + piece)));
             }
             return input.length > 0 && reader.isAtEnd();
         } catch (MalformedMessageException e) {

@@ -13,10 +13,10 @@ class FaultSearchTest {
     @ParameterizedTest
     @ValueSource(classes = {NoClassDefFoundError.class, UnsupportedOperationException.class})
     void anErrorFailsTheSearch(Class<?> error) {
-        String original = "replayCount = 0;";
+        String original = "slotCount = 0;";
         String faulty = "if (true) { throw new " + error.getName() + "(); }";
         FaultSearch search =
-                new FaultSearch(FaultSearch.Mode.REPLICA, PlantedFault.REPLICA, "Applier", original, faulty);
+                new FaultSearch(FaultSearch.Mode.REPLICA, PlantedFault.REPLICA, "Replay", original, faulty);
 
         Throwable thrown = assertThrows(IllegalStateException.class, () -> search.assertDetected(".*", 1));
 

@@ -21,12 +21,7 @@ public final class Announcement implements BulkSender.Listener {
      * @param failed told why when it may not have been heard; never from within this call
      */
     public static void say(Transport transport, int serverId, BulkHead head, Consumer<String> failed) {
-        say(transport, serverId, head.encode(), failed);
-    }
-
-    /** As above. */
-    static void say(Transport transport, int serverId, byte[] head, Consumer<String> failed) {
-        say(transport, serverId, head, () -> {}, failed);
+        say(transport, serverId, head.encode(), () -> {}, failed);
     }
 
     /**
@@ -43,7 +38,7 @@ public final class Announcement implements BulkSender.Listener {
         }
     }
 
-    private static void say(Transport transport, int serverId, byte[] head, Runnable heard, Consumer<String> failed) {
+    static void say(Transport transport, int serverId, byte[] head, Runnable heard, Consumer<String> failed) {
         Announcement said = new Announcement(heard, failed);
         said.sender = transport.openBulk(serverId, head, said);
     }

@@ -29,7 +29,7 @@ final class BaseReceiver implements BulkReceiver {
     private final LogSide log;
     private final ViewRecord value;
     private final Stream stream;
-    private final RangeReader parts;
+    private final PartReader parts;
     private final Outcome outcome;
     private final StallDetector stalls;
     private final List<ViewRecord> views;
@@ -56,7 +56,7 @@ final class BaseReceiver implements BulkReceiver {
         this.gatheredAfter = unwritten.after();
         this.upTo = from;
         this.stream = stream;
-        this.parts = new RangeReader(slotBytesMax + (8 << 20));
+        this.parts = new PartReader(slotBytesMax + (8 << 20));
         this.outcome = outcome;
         this.stalls = new StallDetector(loop);
     }
@@ -81,7 +81,7 @@ final class BaseReceiver implements BulkReceiver {
         }
         try {
             stalls.progressed();
-            gather(parts.take(chunk));
+            gather(parts.takeRanges(chunk));
         } catch (MalformedMessageException e) {
             LOG.warn("Invalid catch-up data for view {}: {}", value.viewId(), e.getMessage());
             stream.abort(e.getMessage());

@@ -87,6 +87,7 @@ final class BaseSender extends PartPump {
         }
     }
 
+    /** A {@link DeferredStream} may still have room afterwards. */
     @Override
     void finish() {
         stop();

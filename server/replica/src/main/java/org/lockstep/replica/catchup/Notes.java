@@ -63,7 +63,8 @@ public final class Notes {
             byte[] head = new byte[note.length + 1];
             head[0] = MARK;
             System.arraycopy(note, 0, head, 1, note.length);
-            Announcement.say(transport, serverId, head, why -> LOG.debug("A notification to server {} was lost: {}", serverId, why));
+            Announcement.say(transport, serverId, head, () -> {},
+                    why -> LOG.debug("A notification to server {} was lost: {}", serverId, why));
         }
     }
 

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.lockstep.ensemble.codec.MalformedMessageException;
+import org.lockstep.ensemble.codec.MessageCodec;
+import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.Message;
 
 /** Puts the chunks of {@link PartWriter} together again. */
 final class PartReader {
@@ -37,6 +40,18 @@ final class PartReader {
         length = bytes.remaining();
         System.arraycopy(gathered, bytes.position(), gathered, 0, length);
         return whole;
+    }
+
+    /** As {@link #take}, for parts that are ranges of the log. */
+    List<LogRange> takeRanges(byte[] chunk) throws MalformedMessageException {
+        List<LogRange> ranges = new ArrayList<>();
+        for (byte[] part : take(chunk)) {
+            if (!(MessageCodec.decode(ByteBuffer.wrap(part)) instanceof Message.Feed feed)) {
+                throw new MalformedMessageException("invalid range of the log");
+            }
+            ranges.add(new LogRange(feed.after(), feed.views(), feed.slots()));
+        }
+        return ranges;
     }
 
     private void append(byte[] chunk) {

@@ -2,6 +2,7 @@ package org.lockstep.replica.catchup;
 
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.core.BulkReceiver;
@@ -27,14 +28,9 @@ final class StateReceiver implements BulkReceiver {
         void onOver(byte[] mark, LostWrites lostWrites, StateDoesNotFitException lackOfSpace);
     }
 
-    /** Begins an import of the state that a header names. */
-    interface Opener {
-        IncomingState open(byte[] header);
-    }
-
     private final MainLoop loop;
     private final Executor writer;
-    private final Opener opener;
+    private final Function<byte[], IncomingState> opener;
     private final Stream stream;
     private final IntConsumer received;
     private final Outcome outcome;
@@ -47,7 +43,9 @@ final class StateReceiver implements BulkReceiver {
     private StateDoesNotFitException lackOfSpace;
     private boolean over;
 
-    StateReceiver(MainLoop loop, Executor writer, Opener opener, Stream stream, IntConsumer received, Outcome outcome) {
+    /** @param opener begins an import of the state that a header names */
+    StateReceiver(MainLoop loop, Executor writer, Function<byte[], IncomingState> opener, Stream stream, IntConsumer received,
+            Outcome outcome) {
         this.loop = loop;
         this.writer = writer;
         this.opener = opener;
@@ -73,8 +71,7 @@ final class StateReceiver implements BulkReceiver {
             stalls.workBegins();
             writer.execute(() -> write(whole));
         } catch (MalformedMessageException e) {
-            stream.abort(e.getMessage());
-            fail(e.getMessage());
+            giveUp(e.getMessage());
         }
     }
 
@@ -87,7 +84,7 @@ final class StateReceiver implements BulkReceiver {
                 if (lostWrites == null) {
                     lostWrites = LostWrites.ofMessage(part);
                 } else if (state == null) {
-                    state = opener.open(part);
+                    state = opener.apply(part);
                 } else {
                     state.write(part);
                 }
@@ -109,12 +106,7 @@ final class StateReceiver implements BulkReceiver {
             });
         } catch (RuntimeException e) {
             isBroken = true;
-            loop.execute(() -> {
-                if (!over) {
-                    stream.abort(String.valueOf(e.getMessage()));
-                    fail(e.getMessage());
-                }
-            });
+            loop.execute(() -> giveUp(String.valueOf(e.getMessage())));
         }
     }
 
@@ -128,7 +120,7 @@ final class StateReceiver implements BulkReceiver {
             byte[] mark = state != null && state.isWhole() ? state.mark() : null;
             loop.execute(() -> {
                 if (mark == null) {
-                    fail("it ended too early");
+                    onFailed("it ended too early");
                 } else {
                     end(mark);
                 }
@@ -138,21 +130,17 @@ final class StateReceiver implements BulkReceiver {
 
     @Override
     public void onFailed(String why) {
-        fail(why);
+        if (!over) {
+            LOG.warn("The state transfer from another server is incomplete: {}", why);
+            end(null);
+        }
     }
 
     /** It is not wanted any more. */
     void giveUp(String why) {
         if (!over) {
             stream.abort(why);
-            fail(why);
-        }
-    }
-
-    private void fail(String why) {
-        if (!over) {
-            LOG.warn("The state transfer from another server is incomplete: {}", why);
-            end(null);
+            onFailed(why);
         }
     }
 

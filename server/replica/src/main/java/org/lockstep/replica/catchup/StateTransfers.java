@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.lockstep.ensemble.core.BulkReceiver;
@@ -48,7 +49,7 @@ public final class StateTransfers {
     private final IntConsumer received;
     private final LongConsumer notFetched;
     private final LostWrites lostWrites;
-    private final StateTaken taken;
+    private final BiConsumer<Position, LostWrites> taken;
     private final OwnState own;
     private final ExecutorService mover;
     /** Those that are under way: connections that are closed on this side do not tell them that they are over. */
@@ -64,15 +65,6 @@ public final class StateTransfers {
     private boolean arriving;
     private boolean over;
 
-    /** The own state is to be replaced by one that has come. */
-    public interface StateTaken {
-        /**
-         * @param at the place of the order at which it stands
-         * @param lostWrites which zxids were forgotten before that
-         */
-        void onStateTaken(Position at, LostWrites lostWrites);
-    }
-
     /** This server's state, which is in the way of one that is offered. */
     public interface OwnState {
         /**
@@ -86,10 +78,11 @@ public final class StateTransfers {
     /**
      * @param received is told the size of each chunk of a state that arrives
      * @param lostWrites what this server knows of them, for those who copy its state
+     * @param taken is told the position of a state that has arrived whole, and the writes that were lost before it
      * @param notFetched is told the stream of a state that was asked for and has not come
      */
     public StateTransfers(MainLoop loop, StateCopies copies, TransferHolds holds, IntConsumer received, LostWrites lostWrites,
-            StateTaken taken, OwnState own, LongConsumer notFetched) {
+            BiConsumer<Position, LostWrites> taken, OwnState own, LongConsumer notFetched) {
         this.own = own;
         this.loop = loop;
         this.copies = copies;
@@ -200,7 +193,7 @@ public final class StateTransfers {
                     boolean isWanted = !over && fetching == asked;
                     if (mark != null && isWanted) {
                         fetching = null;
-                        taken.onStateTaken(Positions.ofMark(mark), lost);
+                        taken.accept(Positions.ofMark(mark), lost);
                     } else if (lackOfSpace != null && isWanted) {
                         makeRoomOrWait(asked, head.from(), lackOfSpace);
                     } else {

@@ -1,6 +1,5 @@
 package org.lockstep.replica.catchup;
 
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -27,26 +26,25 @@ public final class TransferHolds {
     private static final long CHECK_MILLIS = 250;
 
     private final MainLoop loop;
+    private final EnsembleMember core;
     private final Function<Position, Runnable> keepLog;
     private final LongSupplier appliedBytes;
     private final long allowanceBytes;
     private final LongSupplier roomBytes;
-    private final BiPredicate<Integer, Position> hasCaughtUp;
 
     /**
      * @param keepLog keeps the log after a position, until its result is run
      * @param appliedBytes the size of all slots applied so far
      * @param roomBytes how much log the disk has space for, which overrides the allowance
-     * @param hasCaughtUp as {@link #hasCaughtUp(EnsembleMember, int, Position)}
      */
     public TransferHolds(
             MainLoop loop,
+            EnsembleMember core,
             Function<Position, Runnable> keepLog,
             LongSupplier appliedBytes,
             long logKeptBytes,
-            LongSupplier roomBytes,
-            BiPredicate<Integer, Position> hasCaughtUp) {
-        this.hasCaughtUp = hasCaughtUp;
+            LongSupplier roomBytes) {
+        this.core = core;
         this.roomBytes = roomBytes;
         this.loop = loop;
         this.keepLog = keepLog;
@@ -55,7 +53,7 @@ public final class TransferHolds {
     }
 
     Hold hold(Position from, int serverId) {
-        Hold hold = new Hold(keepLog.apply(from), () -> hasCaughtUp.test(serverId, from));
+        Hold hold = new Hold(keepLog.apply(from), () -> hasCaughtUp(serverId, from));
         hold.check();
         return hold;
     }
@@ -64,7 +62,7 @@ public final class TransferHolds {
      * Whether a server that has copied the state as of {@code from} is back: as a member, or serving clients from
      * outside the view. It need not follow this member, so its own reports decide.
      */
-    public static boolean hasCaughtUp(EnsembleMember core, int serverId, Position from) {
+    private boolean hasCaughtUp(int serverId, Position from) {
         ViewRecord now = core.status().view();
         if (now != null && now.members().stream().anyMatch(member -> member.serverId() == serverId)) {
             return now.viewId() > from.viewId();

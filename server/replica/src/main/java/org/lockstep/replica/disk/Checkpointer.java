@@ -34,15 +34,15 @@ public final class Checkpointer {
     private boolean ending;
 
     /** @param checkpointMillis the usual time from one checkpoint to the next */
-    public Checkpointer(String threadName, MainLoop loop, StateMachine state, CheckpointStore store, long checkpointMillis,
-            Consumer<Position> deleteBelow, Runnable done, FatalHandler fatal) {
+    public Checkpointer(MainLoop loop, StateMachine state, CheckpointStore store, long checkpointMillis, Consumer<Position> deleteBelow,
+            Runnable done, FatalHandler fatal) {
         this.loop = loop;
         this.state = state;
         this.store = store;
         this.deleteBelow = deleteBelow;
         this.done = done;
         this.fatal = fatal;
-        this.thread = loop.newWorker(threadName, true);
+        this.thread = loop.newWorker("lockstep-checkpoint", true);
         this.early = new EarlyCheckpoints(loop::nanoTime, checkpointMillis);
         this.compactor = new Compactor(loop::execute, thread, store, done, fatal);
     }

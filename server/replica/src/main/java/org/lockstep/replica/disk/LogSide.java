@@ -49,6 +49,7 @@ public final class LogSide implements LogThread.Listener {
     private MemberLog log;
     private LogThread thread;
     private GroupCommit groupCommit;
+    private int unstoredLosses;
     private volatile ExecutorService reopening;
 
     /**
@@ -80,11 +81,6 @@ public final class LogSide implements LogThread.Listener {
         log.checkpointSkipped();
     }
 
-    /** To be called before any effect is handed in. */
-    public void setListener(Listener value) {
-        listener = value;
-    }
-
     public void start() {
         log.onFailure(e -> fatal.onFatal("the log failed", e));
         thread = new LogThread("lockstep-log", loop, log, this, watch, fatal);
@@ -92,10 +88,11 @@ public final class LogSide implements LogThread.Listener {
     }
 
     /**
-     * Takes no slots while {@code behind} says that the heap would fill with what waits for the medium. Whoever sent them does
-     * not hear that they are secured, so its window closes; and if the medium does not come back this server is voted out.
+     * To be called before any effect is handed in. No slots are taken while {@code behind} says that the heap would fill with what
+     * waits for the disk. Their sender gets no acknowledgement, so its window closes; if that lasts, this server is voted out.
      */
-    public void holdBackWhile(BooleanSupplier behind) {
+    public void connect(Listener told, BooleanSupplier behind) {
+        listener = told;
         isBehind = behind;
     }
 
@@ -185,6 +182,20 @@ public final class LogSide implements LogThread.Listener {
             job.accept(held);
             loop.execute(then);
         });
+    }
+
+    /** Stores {@code lostWrites} if it has changed. */
+    public void storeLosses(LostWrites lostWrites) {
+        if (lostWrites.takeChange()) {
+            byte[] lost = lostWrites.encode();
+            unstoredLosses++;
+            execute(held -> held.putRecord(LostWrites.RECORD, lost), () -> unstoredLosses--);
+        }
+    }
+
+    /** Whether checkpoints must wait for {@link #storeLosses}: after a crash, only an older state would reveal the loss again. */
+    public boolean hasUnstoredLosses() {
+        return unstoredLosses > 0;
     }
 
     /** Slots that were held back are of no use any more: this incarnation is over. */

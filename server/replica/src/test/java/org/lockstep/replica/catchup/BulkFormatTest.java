@@ -72,7 +72,7 @@ class BulkFormatTest {
             writer.add(range);
         }
         List<LogRange> got = new ArrayList<>();
-        RangeReader reader = new RangeReader(4 << 20);
+        PartReader reader = new PartReader(4 << 20);
         Chunks chunks = new Chunks();
         while (!writer.sendTo(chunks)) {
             assertEquals(0, chunks.room, "it stopped before there was no more room");
@@ -81,7 +81,7 @@ class BulkFormatTest {
         assertTrue(chunks.room > 0);
         for (byte[] chunk : chunks.sent) {
             assertTrue(chunk.length <= BulkSender.CHUNK_BYTES_MAX);
-            got.addAll(reader.take(chunk));
+            got.addAll(reader.takeRanges(chunk));
         }
         assertTrue(reader.isAtEnd());
         assertEquals(sent.size(), got.size());
@@ -97,10 +97,10 @@ class BulkFormatTest {
 
     @Test
     void aPartThatIsTooLargeIsRefusedBeforeItCame() throws Exception {
-        RangeReader reader = new RangeReader(1000);
-        assertThrows(MalformedMessageException.class, () -> reader.take(new byte[] {0, 0, 4, 0}));
-        RangeReader other = new RangeReader(1000);
-        assertEquals(List.of(), other.take(new byte[] {0, 0, 1}));
+        PartReader reader = new PartReader(1000);
+        assertThrows(MalformedMessageException.class, () -> reader.takeRanges(new byte[] {0, 0, 4, 0}));
+        PartReader other = new PartReader(1000);
+        assertEquals(List.of(), other.takeRanges(new byte[] {0, 0, 1}));
         assertFalse(other.isAtEnd());
     }
 

@@ -52,7 +52,7 @@ class StateTransfersTest {
             store.write(state.freeze(Positions.toMark(Position.beginOf(1))));
             OutgoingState export = store.export(1024, 1 << 20);
             StateTransfers transfers = new StateTransfers(loop, new OneExport(export), 
-                    new TransferHolds(loop, from -> () -> {}, () -> 0, 0, () -> Long.MAX_VALUE, (id, from) -> false), bytes -> {}, LostWrites.decode(null),
+                    new TransferHolds(loop, null, from -> () -> {}, () -> 0, 0, () -> Long.MAX_VALUE), bytes -> {}, LostWrites.decode(null),
                     (at, lost) -> {}, (evidence, offered) -> Optional.of("always"), stream -> {});
             transfers.start(new DeafTransport());
             loop.runAndWait(() -> transfers.send(new MemberId(2, new UUID(2, 0), 1),
