@@ -42,7 +42,7 @@ public final class InProcessServer implements AutoCloseable {
         leaks.addAppender(log);
     }
 
-    /** For a test that starts {@link LockstepServer} itself: any free port on loopback, unless the settings name one. */
+    /** For a test that starts {@link LockstepServer} itself. The default is any free port on loopback. */
     public static ServerConfig config(Path dataDir, Map<String, String> settings) throws ConfigException {
         Properties zooCfg = new Properties();
         zooCfg.setProperty("dataDir", dataDir.toString());
