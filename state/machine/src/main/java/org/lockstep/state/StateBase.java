@@ -52,8 +52,12 @@ public interface StateBase {
     /** A request may always change this many znodes. It is the default batch size of the shell's deleteall. */
     int ALWAYS_ALLOWED_CHANGES = 1000;
 
-    /** How many scattered znodes one request may change, so that its checkpoint fits on the disk. Not replicated. */
-    default long maxChanges() {
+    /**
+     * How many scattered znodes one request may change, so that its checkpoint fits on the disk. Not replicated.
+     *
+     * @param rewrittenZnodes how many znodes, such as parents, it writes again with their old data
+     */
+    default long maxChanges(int rewrittenZnodes) {
         return Long.MAX_VALUE;
     }
 

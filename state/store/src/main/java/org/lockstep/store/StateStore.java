@@ -368,8 +368,8 @@ public final class StateStore implements Store {
     }
 
     @Override
-    public long maxChanges() {
-        return current.maxChanges();
+    public long maxChanges(int rewrittenZnodes) {
+        return current.maxChanges(rewrittenZnodes);
     }
 
     @Override

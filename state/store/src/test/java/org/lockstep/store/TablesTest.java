@@ -311,7 +311,7 @@ class TablesTest {
         assertTrue(tiny.store.copiedBytes(1_000_000) <= tiny.store.usedBytes());
 
         tiny.setFreeBytes(2 * twentyLargest + 100);
-        assertEquals(20, tiny.store.maxChanges());
+        assertEquals(20, tiny.store.maxChanges(20));
     }
 
     @Tag("slow")
@@ -324,13 +324,13 @@ class TablesTest {
         tiny.store.write(parents);
 
         long alone = tiny.setFreeBytes(24 << 20).claimedBytes();
-        long changesAlone = tiny.store.maxChanges();
+        long changesAlone = tiny.store.maxChanges(1);
         long ofThree = tiny.store
                 .updateDiskSpace(24 << 20, 24 << 20, TinyStore.RESERVE_BYTES, 0, 3)
                 .claimedBytes();
 
         assertTrue(ofThree - alone >= 2 * StateBase.ALWAYS_ALLOWED_CHANGES * 3000L, alone + " and " + ofThree);
-        assertTrue(3 * tiny.store.maxChanges() <= changesAlone);
+        assertTrue(3 * tiny.store.maxChanges(1) <= changesAlone);
     }
 
     private List<Path> valueFiles() throws IOException {

@@ -40,7 +40,10 @@ public final class RequestLimits {
     private final HeapShare keptPaths;
     private final NodeStore store;
     private final JuteReader in = new JuteReader();
+    /** The request from its start, for a second pass. */
+    private final JuteReader whole = new JuteReader();
     private final WriteRecord record = new WriteRecord();
+    private boolean isMulti;
     private Identities identities;
     private long authBytes;
     private long authBytesMax;
@@ -116,6 +119,8 @@ public final class RequestLimits {
      */
     public int check(int opcode, long sessionId, Identities sender, byte[] body, int offset, int length) {
         in.wrap(body, offset, length);
+        whole.wrap(body, offset, length);
+        isMulti = opcode == OpCode.MULTI;
         identities = sender;
         authBytes = 0;
         authBytesMax = AUTH_BYTES_MIN + AUTH_BYTES_PER_BYTE * length;
@@ -182,7 +187,8 @@ public final class RequestLimits {
 
     private long maxChanges() {
         if (maxChanges == 0) { // the low disk may be that of another server, whose free space is unknown here
-            maxChanges = Math.max(ALWAYS_ALLOWED_OPERATIONS, growthRefused ? 0 : store.overlay.base().maxChanges());
+            long fitting = growthRefused ? 0 : store.overlay.base().maxChanges(isMulti ? RewrittenZnodes.count(whole) : 1);
+            maxChanges = Math.max(ALWAYS_ALLOWED_OPERATIONS, fitting);
         }
         return maxChanges;
     }

@@ -149,7 +149,7 @@ public final class LmdbState implements Store {
 
     /** A checkpoint may need half of the free space, because it cannot reuse the pages that the previous one has replaced. */
     @Override
-    public long maxChanges() {
+    public long maxChanges(int rewrittenZnodes) {
         long bytes = diskSpace.stateBytes() / 2 + freeBytes / 2;
         return liveBytes() <= bytes ? Long.MAX_VALUE : bytes / (2L * env.pageBytes());
     }

@@ -392,10 +392,13 @@ public final class TableStore implements Store {
     }
 
     @Override
-    public long maxChanges() {
+    public long maxChanges(int rewrittenZnodes) {
         long bytes = diskSpace.requestBytesMax();
         BlockSizes blocks = versions.blockSizes();
-        return blocks.tableBytes() <= bytes ? Long.MAX_VALUE : blocks.countWithin(bytes, MARK_BYTES_PER_CHANGE);
+        if (blocks.tableBytes() <= bytes) {
+            return Long.MAX_VALUE;
+        }
+        return Math.max(0, bytes - blocks.sumOfLargest(rewrittenZnodes)) / MARK_BYTES_PER_CHANGE;
     }
 
     @Override

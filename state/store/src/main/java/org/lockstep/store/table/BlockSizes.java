@@ -73,19 +73,4 @@ public final class BlockSizes {
         }
         return bytes;
     }
-
-    /** How many of the largest blocks fit into {@code bytes}, if each needs {@code extraBytes} beside it. */
-    public long countWithin(long bytes, int extraBytes) {
-        long count = 0;
-        long left = bytes;
-        for (int bucket = first; bucket < Integer.SIZE; bucket++) {
-            long bucketBytes = totals[bucket] + counts[bucket] * extraBytes;
-            if (bucketBytes > left) {
-                return count + left / (largest[bucket] + extraBytes);
-            }
-            count += counts[bucket];
-            left -= bucketBytes;
-        }
-        return count + left / extraBytes;
-    }
 }
