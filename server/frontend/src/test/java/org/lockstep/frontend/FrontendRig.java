@@ -120,6 +120,7 @@ final class FrontendRig implements AutoCloseable {
         private boolean lagging;
         private boolean full;
         private boolean shortOfMemory;
+        private boolean overDiskBudget;
         volatile long removalShareBytes = 100 << 20;
         private int incarnation;
         private int cursor;
@@ -360,7 +361,19 @@ final class FrontendRig implements AutoCloseable {
 
         @Override
         public boolean isShortOfMemory() {
-            return shortOfMemory;
+            return shortOfMemory || overDiskBudget;
+        }
+
+        void overDiskBudget(boolean value) {
+            run(() -> {
+                overDiskBudget = value;
+                roomMade.run();
+            });
+        }
+
+        @Override
+        public boolean isOverDiskBudget() {
+            return overDiskBudget;
         }
 
         @Override

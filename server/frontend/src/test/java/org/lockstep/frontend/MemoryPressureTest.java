@@ -119,6 +119,20 @@ class MemoryPressureTest {
     }
 
     @Test
+    void evenASingleDeleteWaitsWhileTheDiskBudgetIsUsedUp() throws Exception {
+        RawClient client = connect();
+        rig.server(1).overDiskBudget(true);
+        int before = rig.orderedCount();
+        client.ask(OpCode.DELETE, new JuteWriter().writeString("/none").writeInt(-1));
+        rig.server(1).awaitQueued(client, 1);
+        assertEquals(before, rig.orderedCount());
+        assertEquals(ErrorCode.OK, connect().ping());
+
+        rig.server(1).overDiskBudget(false);
+        assertEquals(ErrorCode.NO_NODE, client.answer().err());
+    }
+
+    @Test
     void clientsThatReadSlowlyStayConnectedWhileOthersWait() throws Exception {
         RawClient waiting = connect();
         assertEquals(ErrorCode.OK, waiting.call(OpCode.SET_DATA, set(LARGE_BYTES)));

@@ -109,11 +109,10 @@ final class Backlog {
     }
 
     /** Whether this server's requests may need a whole budget. Every member applies them, even if it is behind. */
-    boolean isOverBudget(int outstandingCount, long outstandingBytes) {
+    boolean isOverDiskBudget(int outstandingCount, long outstandingBytes) {
         int operations = outstandingCount + (int) (Math.min(multiBytes, outstandingBytes) / MIN_OPERATION_BYTES);
         long budgetBytes =
                 Math.min(diskBudgetBytes(), anyDiskIsLow.getAsBoolean() ? LOW_DISK_BUDGET_BYTES : Long.MAX_VALUE);
-        return outstandingBytes >= outstandingBytesMax
-                || outstandingBytes + store.copiedBytes(operations) >= budgetBytes;
+        return outstandingBytes + store.copiedBytes(operations) >= budgetBytes;
     }
 }

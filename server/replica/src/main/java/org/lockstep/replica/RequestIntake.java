@@ -153,7 +153,12 @@ final class RequestIntake implements RequestOrder {
 
     @Override
     public boolean isShortOfMemory() {
-        return backlog.isBehind() || backlog.isOverBudget(own.outstandingCount(), own.outstandingBytes());
+        return own.outstandingBytes() >= backlog.outstandingBytesMax() || backlog.isBehind() || isOverDiskBudget();
+    }
+
+    @Override
+    public boolean isOverDiskBudget() {
+        return backlog.isOverDiskBudget(own.outstandingCount(), own.outstandingBytes());
     }
 
     /**

@@ -61,6 +61,11 @@ public interface RequestOrder {
         return false;
     }
 
+    /** True when the requests in flight may need all the disk space that they can have. It is then short of memory too. */
+    default boolean isOverDiskBudget() {
+        return false;
+    }
+
     /** How much of every server's heap the recursive removals that this server has in flight may take. */
     default long removalShareBytes() {
         return Long.MAX_VALUE;

@@ -52,7 +52,7 @@ public final class Admission {
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);
-        this.backlog = new WriteBacklog(order::isShortOfMemory, tasks);
+        this.backlog = new WriteBacklog(order::isShortOfMemory, order::isOverDiskBudget, tasks);
         this.quotas = new QuotaCreations(tasks, clock);
         this.removals = new RecursiveRemovals(order::removalShareBytes, order::isShortOfMemory, tasks);
     }
