@@ -52,6 +52,8 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private String diskId;
     private volatile boolean stateOpen;
     private volatile int featureLevel = SharedSettings.LEVEL_MIN;
+    /** Until the first {@link #markFeatureLevel}, a new directory may have no state. */
+    private volatile boolean levelKnown;
 
     private DataDirectory(DirectoryLock lock, DirectoryLock logLock, String bootId) {
         this.lock = lock;
@@ -161,7 +163,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
                 throw MetaPages.damaged(logFile(), "it is an older copy and has lost its Paxos promises");
             }
             if (member && (!StateFiles.exists(this) || Files.exists(directory.resolve(CONDEMNED_MARK)))) {
-                replaceState(options, "it is missing, or was found damaged when it was read");
+                replaceState("it is missing, or was found damaged when it was read");
             }
             MetaPages.requirePresent(StateFiles.mainFile(this));
             StateFiles.removeLeftovers(this);
@@ -191,13 +193,13 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
      * For a member of an ensemble: sets the damaged state aside and makes an empty one. The disk stays the same, and what it has
      * promised counts; the state is copied from another member. Not while the state is open.
      */
-    public void replaceState(StorageOptions options, String why) {
+    public void replaceState(String why) {
         requireStateClosed();
         Path damaged = StateFiles.mainFile(this);
         try {
             Path folder = SetAside.move(held, StateFiles.list(this).toArray(new Path[0]));
             DurableFiles.syncDirectory(directory);
-            StateFiles.createBlank(directory, diskId, options);
+            StateFiles.createBlank(this);
             Files.deleteIfExists(directory.resolve(CONDEMNED_MARK));
             DurableFiles.syncDirectory(directory);
             LOG.error("{} is damaged and was moved to {}; this server will copy the state of another server: {}", damaged, folder,
@@ -305,6 +307,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
 
     private void format(StorageOptions options) throws IOException {
         featureLevel = SharedSettings.LEVEL_MIN;
+        levelKnown = false;
         new DirectoryMaker(held, logLock.directory(), bootId, options).make(Founding.blank());
     }
 
@@ -349,7 +352,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
 
     @Override
     public void markFeatureLevel(int level) {
-        if (level > featureLevel) {
+        if (level > featureLevel || !levelKnown) {
             writeMark(level);
         }
     }
@@ -363,6 +366,8 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         try {
             FeatureLevelMark.write(held, level);
             featureLevel = Math.max(featureLevel, level);
+            StateFiles.createDeferred(this);
+            levelKnown = true;
         } catch (IOException e) {
             throw unusable("cannot record the new format in " + held, e);
         }

@@ -63,7 +63,7 @@ final class DirectoryMaker {
             fillLog(draft, founding);
         }
         if (founding.content() == null) {
-            StateFiles.createBlank(draft, id, options);
+            StateFiles.defer(draft);
         } else {
             try (StateBuild build = StateFiles.build(draft, id, founding.featureLevel(), options)) {
                 founding.content().writeTo(build);

@@ -74,7 +74,10 @@ public final class Fixtures {
         return found;
     }
 
+    /** A new directory gets a {@code state.mdb}. */
     public static DataDirectory openDirectory(Path dataDir) {
-        return DataDirectory.open(dataDir, SMALL);
+        DataDirectory directory = DataDirectory.open(dataDir, SMALL);
+        directory.markFeatureLevel(1);
+        return directory;
     }
 }

@@ -228,7 +228,8 @@ public final class LmdbLog implements MemberLog {
 
     @Override
     public void store(AcceptorRecord value) {
-        directory.markFeatureLevel(value.featureLevel());
+        mark(value.accepted()); // the newer view first, because the first mark decides the format of the state
+        mark(value.previous());
         synchronized (disk) {
             disk.change("store a promise in", disk.member().changes().promise(value), txn -> { });
         }

@@ -61,7 +61,7 @@ final class LmdbStorage implements Storage {
 
     private void afterStateClosed() throws IOException {
         if (discardsState) {
-            StateFiles.discard(directory, OPTIONS);
+            StateFiles.discard(directory);
         }
     }
 
@@ -156,7 +156,7 @@ final class LmdbStorage implements Storage {
 
     @Override
     public void replaceState(String reason) {
-        directory.replaceState(OPTIONS, reason);
+        directory.replaceState(reason);
     }
 
     @Override

@@ -28,6 +28,7 @@ final class LmdbStoredState implements StoredState {
     private final MetricRegistry metrics;
     private final Closer closer;
     private volatile @Nullable DiskRoom room;
+    private volatile @Nullable StateMachine loaded;
 
     LmdbStoredState(
             StateStore store,
@@ -67,6 +68,7 @@ final class LmdbStoredState implements StoredState {
                 machine::ephemeralCount,
                 () -> config.get().ensemble().size(),
                 metrics));
+        loaded = machine;
         return machine;
     }
 
@@ -91,7 +93,9 @@ final class LmdbStoredState implements StoredState {
 
     @Override
     public CheckpointStore checkpoints() {
-        return new StoredCheckpoints(store, room()::measure);
+        // The checkpoint thread reads the level without synchronization, but sees at least that of its checkpoint.
+        StateMachine machine = Objects.requireNonNull(loaded);
+        return new StoredCheckpoints(store, () -> directory.markFeatureLevel(machine.featureLevel()), room()::measure);
     }
 
     @Override

@@ -69,7 +69,10 @@ final class SettingsWatch {
     /** To be called every {@link #INTERVAL_MILLIS}. */
     void check() {
         configure();
-        levelReached.accept(replica.state().featureLevel());
+        int level = replica.state().featureLevel();
+        if (level > SharedSettings.LEVEL_MIN) { // a blank state has the lowest level, whatever its ensemble has
+            levelReached.accept(level);
+        }
         if (replica.status().decided() == null) {
             return;
         }

@@ -7,13 +7,20 @@ import org.lockstep.store.StateStore;
 /**
  * The state on the disk, as the replica writes to it.
  *
+ * @param markLevel marks the directory with the applied feature level, because an observer stores no view that would
  * @param measure measures the free space, which checkpoints and merges change faster than it is polled
  */
-record StoredCheckpoints(StateStore state, Runnable measure) implements CheckpointStore {
+record StoredCheckpoints(StateStore state, Runnable markLevel, Runnable measure) implements CheckpointStore {
     @Override
     public void write(Checkpoint checkpoint) {
+        markLevel.run();
         state.writeWithoutMerging(checkpoint);
         measure.run();
+    }
+
+    @Override
+    public boolean awaitsFeatureLevel() {
+        return state.awaitsFeatureLevel();
     }
 
     @Override

@@ -21,6 +21,15 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyThreeClassesUseTheOldStateEngine() {
+        JavaClasses all = new ClassFileImporter().withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("-tests.jar")).importPackages("org.lockstep");
+        noClasses().that().resideOutsideOfPackage("org.lockstep.store.lmdb")
+                .and().haveNameNotMatching("org\\.lockstep\\.store\\.(StateFiles|StateStore|Migration)")
+                .should().dependOnClassesThat().resideInAPackage("org.lockstep.store.lmdb").check(all);
+    }
+
+    @Test
     void theConfigurationKnowsNoRoom() {
         noClasses().that().resideInAPackage("org.lockstep.server.config..").should().dependOnClassesThat()
                 .resideInAnyPackage("org.lockstep.replica..", "org.lockstep.log..", "org.lockstep.store..", "org.lockstep.files..", "org.lockstep.state..").check(classes);

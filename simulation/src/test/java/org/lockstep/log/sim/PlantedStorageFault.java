@@ -74,14 +74,24 @@ enum PlantedStorageFault {
             "state.manifest is damaged.*missing",
             edit(
                     "store/StateFiles",
-                    "createBlank(directory.path(),",
-                    "Files.deleteIfExists(directory.manifestFile()); createBlank(directory.path(),")),
+                    "directory.requireStateClosed();",
+                    "Files.deleteIfExists(directory.manifestFile()); TableFiles.writeBlankManifest(directory);")),
+    PLACEHOLDER_DELETED_BEFORE_THE_STATE_EXISTS(
+            TABLES,
+            "state.manifest is damaged.*missing",
+            edit(
+                    "store/StateFiles",
+                    "createBlank(directory);",
+                    "deletePlaceholder(directory); createBlank(directory);")),
+    FIRST_STATE_CREATED_IN_PLACE(
+            "state.mdb (is damaged|belongs to a different)",
+            edit("store/StateFiles", "Path.of(directory.stateFile() + \".new\")", "directory.stateFile()")),
     MIGRATION_SKIPS_CHECKPOINTS(
             MIGRATED,
             "the state is at|znode .* is wrong",
             edit("store/Migration", "running.store().writeWithoutMerging(checkpoint);", "")),
     OLD_STATE_DELETED_BEFORE_THE_MANIFEST_IS_DURABLE(
-            TABLES,
+            MIGRATED,
             "state.manifest is damaged.*missing",
             edit(
                     "store/lsm/TableStore",

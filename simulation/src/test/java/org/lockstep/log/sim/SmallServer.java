@@ -170,7 +170,7 @@ final class SmallServer implements AutoCloseable {
         attach();
         state.close();
         try {
-            StateFiles.discard(directory, OPTIONS);
+            StateFiles.discard(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -49,6 +49,12 @@ final class StateThreads implements AutoCloseable {
 
     void recover(DataFiles opened) {
         directory = opened;
+        boolean hasState = Files.exists(directory.stateFile()) || Files.exists(directory.manifestFile());
+        Violation.require(hasState || history.view == null, "an older release would miss the state of a view");
+        Violation.require(hasState != Files.exists(directory.blankFile()), "the placeholder would hide a lost state");
+        Violation.require(
+                workload.format() != StateFormat.TABLES || Files.notExists(directory.stateFile()),
+                "a directory of a current ensemble has a state.mdb");
         takeReceivedState();
         if (history.isDiscarding) {
             copyIfBlank();
@@ -75,7 +81,7 @@ final class StateThreads implements AutoCloseable {
         close();
         history.isDiscarding = true;
         try {
-            StateFiles.discard(directory, workload.options());
+            StateFiles.discard(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

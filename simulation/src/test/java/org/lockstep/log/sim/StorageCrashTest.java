@@ -23,15 +23,18 @@ class StorageCrashTest {
     private static final long MAX_SEEDS_PER_FAULT = 1000;
     private static final long MIN_RECOVERIES_PER_SEED = 8;
     /** Where the search for a rare fault starts. It wraps around, so an outdated value only costs time. */
-    private static final Map<PlantedStorageFault, Long> FIRST_SEEDS = Map.of(
-            PlantedStorageFault.SEGMENT_IGNORES_THE_CURRENT_BATCH, 125L,
-            PlantedStorageFault.RECOVERED_SLOTS_NOT_FSYNCED, 35L,
-            PlantedStorageFault.REFERENCE_FOLDED_BEFORE_ITS_FSYNC, 50L,
-            PlantedStorageFault.DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK, 65L,
-            PlantedStorageFault.MANIFEST_RENAMED_BEFORE_NEW_NAMES_ARE_DURABLE, 134L,
-            PlantedStorageFault.COMBINED_RUN_LOSES_DELETIONS, 38L,
-            PlantedStorageFault.MOVING_VALUES_LOSES_THE_POSITION, 29L,
-            PlantedStorageFault.MIGRATION_SKIPS_CHECKPOINTS, 66L);
+    private static final Map<PlantedStorageFault, Long> FIRST_SEEDS = Map.ofEntries(
+            Map.entry(PlantedStorageFault.TAIL_IGNORES_THE_CURRENT_BATCH, 195L),
+            Map.entry(PlantedStorageFault.SEGMENT_IGNORES_THE_CURRENT_BATCH, 125L),
+            Map.entry(PlantedStorageFault.RECOVERED_SLOTS_NOT_FSYNCED, 60L),
+            Map.entry(PlantedStorageFault.REFERENCE_FOLDED_BEFORE_ITS_FSYNC, 50L),
+            Map.entry(PlantedStorageFault.DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK, 75L),
+            Map.entry(PlantedStorageFault.MANIFEST_RENAMED_BEFORE_NEW_NAMES_ARE_DURABLE, 153L),
+            Map.entry(PlantedStorageFault.COMBINED_RUN_LOSES_DELETIONS, 203L),
+            Map.entry(PlantedStorageFault.MOVING_VALUES_LOSES_THE_POSITION, 29L),
+            Map.entry(PlantedStorageFault.FIRST_STATE_CREATED_IN_PLACE, 235L),
+            Map.entry(PlantedStorageFault.MIGRATION_SKIPS_CHECKPOINTS, 131L),
+            Map.entry(PlantedStorageFault.OLD_STATE_DELETED_BEFORE_THE_MANIFEST_IS_DURABLE, 101L));
 
     /** Shared, because freshly loaded classes run slowly. */
     private static LongUnaryOperator withoutFault;

@@ -132,6 +132,10 @@ final class Workload {
         };
     }
 
+    StateFormat format() {
+        return format;
+    }
+
     /** Whether a promise raises the feature level to 3 now, ahead of the next view. */
     boolean risesNow() {
         boolean rises = format == StateFormat.MIGRATED && level < LEVEL_TABLES && random.nextInt(4) == 0;

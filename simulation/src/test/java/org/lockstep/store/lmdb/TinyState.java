@@ -2,6 +2,7 @@ package org.lockstep.store.lmdb;
 
 import com.codahale.metrics.MetricRegistry;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.store.StateFiles;
@@ -15,9 +16,9 @@ public final class TinyState {
     private TinyState() {}
 
     public static StateStore open(DataFiles directory, StorageOptions options, TableLimits limits, LongSupplier clock) {
-        Store opened = StateFiles.mainFile(directory).equals(directory.stateFile())
+        Supplier<Store> opener = () -> StateFiles.mainFile(directory).equals(directory.stateFile())
                 ? LmdbState.open(directory, options, new DeltaLimits(1, 2, 8, 32, 2))
                 : TableStore.open(directory, limits, clock);
-        return new StateStore(directory, opened, limits, clock, new MetricRegistry());
+        return new StateStore(directory, opener, limits, clock, new MetricRegistry());
     }
 }

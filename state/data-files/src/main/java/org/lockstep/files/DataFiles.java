@@ -10,6 +10,7 @@ public interface DataFiles {
     String LOG_FILE = "log.mdb";
     String STATE_FILE = "state.mdb";
     String MANIFEST_FILE = "state.manifest";
+    String BLANK_FILE = "state.blank";
 
     /** The random name of this disk, made when the directory was. */
     String diskId();
@@ -32,7 +33,10 @@ public interface DataFiles {
     /** Throws while the state is open: two environments of one name in a process would share a lock file. */
     void requireStateClosed();
 
-    /** Makes older releases refuse this directory if they cannot read data of this feature level. Comes before such data. */
+    /**
+     * Makes older releases refuse this directory if they cannot read data of this feature level. Comes before such data.
+     * The first call also decides the format of a new directory's state.
+     */
     void markFeatureLevel(int level);
 
     /** The highest feature level that this directory is marked with. Only formats up to that level may be written. */
@@ -68,6 +72,11 @@ public interface DataFiles {
     /** Lists the tables that replace {@link #stateFile}. The names of the two have the same suffix, if any. */
     default Path manifestFile() {
         return stateFile().resolveSibling(stateFile().getFileName().toString().replace(STATE_FILE, MANIFEST_FILE));
+    }
+
+    /** Stands in for the state until the feature level, and with it the format, is known. It has the same suffix too. */
+    default Path blankFile() {
+        return stateFile().resolveSibling(stateFile().getFileName().toString().replace(STATE_FILE, BLANK_FILE));
     }
 
     /** What the log and the state share. Offline tools have no log to yield to. */

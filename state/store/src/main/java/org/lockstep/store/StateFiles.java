@@ -35,9 +35,49 @@ public final class StateFiles {
         return TableLimits.forHeap(Runtime.getRuntime().maxMemory());
     }
 
-    /** Creates a blank state in {@code directory}. It is a {@code state.mdb}, because no level is known yet. */
-    public static void createBlank(Path directory, String diskId, StorageOptions options) {
-        LmdbState.format(directory.resolve(DataFiles.STATE_FILE), diskId, options);
+    /** Leaves a new directory without a state, because a server learns its feature level only from its first view. */
+    public static void defer(Path directory) throws IOException {
+        DurableFiles.write(
+                directory.resolve(DataFiles.BLANK_FILE),
+                "This server has no state yet. It creates one when it knows the feature level.\n");
+    }
+
+    /** An older release ignores the placeholder, so a state beside it takes precedence. */
+    static boolean isDeferred(DataFiles directory) {
+        return Files.exists(directory.blankFile())
+                && Files.notExists(directory.stateFile())
+                && Files.notExists(directory.manifestFile());
+    }
+
+    /** Creates the state that {@link #defer} has left out, if it is still missing. The feature level must be known. */
+    public static void createDeferred(DataFiles directory) throws IOException {
+        if (isDeferred(directory)) {
+            createBlank(directory);
+        }
+        deletePlaceholder(directory);
+    }
+
+    /** A placeholder that outlives a crash would hide the loss of the state. */
+    private static void deletePlaceholder(DataFiles directory) throws IOException {
+        if (Files.deleteIfExists(directory.blankFile())) {
+            DurableFiles.syncDirectory(directory.path());
+        }
+    }
+
+    /** Creates a blank state atomically and durably, in the format of the directory's feature level. */
+    public static void createBlank(DataFiles directory) throws IOException {
+        Path draft = Path.of(directory.stateFile() + ".new");
+        Path draftLock = Path.of(draft + "-lock");
+        Files.deleteIfExists(draft);
+        Files.deleteIfExists(draftLock);
+        if (usesTables(directory.featureLevel())) {
+            TableFiles.writeBlankManifest(directory);
+        } else {
+            LmdbState.format(draft, directory.diskId(), StorageOptions.DEFAULT);
+            Files.deleteIfExists(draftLock);
+            Files.move(draft, directory.stateFile(), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncDirectory(directory.path());
+        }
     }
 
     /** Creates a state in {@code directory} that the caller fills. */
@@ -53,8 +93,14 @@ public final class StateFiles {
         return Files.exists(mainFile(directory));
     }
 
-    /** The manifest or {@code state.mdb}, whichever holds the state or is missing. A manifest takes precedence. */
+    /**
+     * The manifest or {@code state.mdb}, whichever holds the state or is missing, or else the placeholder of a new
+     * directory. A manifest takes precedence.
+     */
     public static Path mainFile(DataFiles directory) {
+        if (isDeferred(directory)) {
+            return directory.blankFile();
+        }
         boolean isLmdb = Files.exists(directory.stateFile()) || !usesTables(directory.featureLevel());
         return isLmdb && !Files.exists(directory.manifestFile()) ? directory.stateFile() : directory.manifestFile();
     }
@@ -71,27 +117,26 @@ public final class StateFiles {
     /** Deletes the files that a crash has left. The state must be closed. */
     public static void removeLeftovers(DataFiles directory) throws IOException {
         TableFiles.removeLeftovers(directory);
+        if (!isDeferred(directory)) {
+            deletePlaceholder(directory);
+        }
     }
 
-    /**
-     * Replaces a state in tables with a blank one, and frees its space. The state must be closed. A crash leaves one of
-     * the two, because the manifest takes precedence for as long as it exists.
-     */
-    public static void discard(DataFiles directory, StorageOptions options) throws IOException {
+    /** Atomically replaces a state in tables with a blank one, and frees its space. The state must be closed. */
+    public static void discard(DataFiles directory) throws IOException {
         directory.requireStateClosed();
         if (Files.notExists(directory.manifestFile())) {
             throw new IllegalStateException(directory.path() + " has no state in tables");
         }
-        TableFiles.deleteLmdbState(directory);
-        createBlank(directory.path(), directory.diskId(), options);
-        DurableFiles.syncDirectory(directory.path());
-        Files.deleteIfExists(directory.manifestFile());
+        TableFiles.writeBlankManifest(directory);
         removeLeftovers(directory);
     }
 
     /** Replaces the blank state of {@code target} with these files of a closed state. Not atomic. */
     public static void moveInto(DataFiles target, List<Path> files) throws IOException {
-        TableFiles.deleteLmdbState(target);
+        for (Path blank : list(target)) {
+            Files.delete(blank);
+        }
         for (Path file : files) {
             Files.move(file, target.path().resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class StateStore implements Store {
     private static final long MAX_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DataFiles directory;
+    private final Supplier<Store> opener;
     private final TableLimits limits;
     private final LongSupplier nanoTime;
     private final Timer checkpointTime;
@@ -63,14 +65,23 @@ public final class StateStore implements Store {
     private Consumer<Throwable> suspicionListener = symptom -> {};
     private long lastCheckpointNanos;
 
-    /** Takes over {@code opened}, which is the state of {@code directory}. */
+    /** Whether {@link #current} only stands in for a state that did not exist yet, until the first checkpoint. */
+    private boolean deferred;
+
+    /** @param opener opens the state of {@code directory}, once that exists */
     public StateStore(
-            DataFiles directory, Store opened, TableLimits limits, LongSupplier nanoTime, MetricRegistry registry) {
+            DataFiles directory,
+            Supplier<Store> opener,
+            TableLimits limits,
+            LongSupplier nanoTime,
+            MetricRegistry registry) {
         this.directory = directory;
+        this.opener = opener;
         this.limits = limits;
         this.nanoTime = nanoTime;
-        current = opened;
-        migration = opened instanceof LmdbState source ? new Migration(directory, source, limits, nanoTime) : null;
+        deferred = StateFiles.isDeferred(directory);
+        current = deferred ? TableStore.blank(directory, limits, nanoTime) : opener.get();
+        migration = migrationFrom(current);
         checkpointTime = Meters.timer(registry, "state.checkpoint");
         checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
         Meters.gauge(registry, "state.used.bytes", this::usedBytes);
@@ -91,14 +102,33 @@ public final class StateStore implements Store {
      */
     public static StateStore open(DataFiles directory, StorageOptions options, MetricRegistry registry) {
         TableLimits limits = StateFiles.limits();
-        Store opened = StateFiles.mainFile(directory).equals(directory.stateFile())
+        Supplier<Store> opener = () -> StateFiles.mainFile(directory).equals(directory.stateFile())
                 ? LmdbState.open(directory, options)
                 : TableStore.open(directory, limits, System::nanoTime);
-        return new StateStore(directory, opened, limits, System::nanoTime, registry);
+        return new StateStore(directory, opener, limits, System::nanoTime, registry);
+    }
+
+    private @Nullable Migration migrationFrom(Store store) {
+        return store instanceof LmdbState source ? new Migration(directory, source, limits, nanoTime) : null;
+    }
+
+    private void switchTo(Store next) {
+        synchronized (switchLock) {
+            next.onDamage(damageListener);
+            next.onSuspicion(suspicionListener);
+            current = next;
+            migration = migrationFrom(next);
+        }
+        next.setDiskSpace(diskSpace);
     }
 
     private long ofTables(ToLongFunction<TableStore> figure) {
         return current instanceof TableStore tables ? figure.applyAsLong(tables) : 0;
+    }
+
+    /** Whether the directory is new, and has no state until it is marked with a feature level. Any thread. */
+    public boolean awaitsFeatureLevel() {
+        return StateFiles.isDeferred(directory);
     }
 
     /** Whether the feature level allows tables, but the state is not in tables yet. */
@@ -143,7 +173,11 @@ public final class StateStore implements Store {
 
     @Override
     public void writeWithoutMerging(Checkpoint checkpoint) {
-        migrateIfBlank();
+        if (deferred) {
+            directory.markFeatureLevel(directory.featureLevel()); // creates the state if no view has done so
+            switchTo(opener.get()); // the stand-in holds no files, and its readers may finish
+            deferred = false;
+        }
         long start = nanoTime.getAsLong();
         current.writeWithoutMerging(checkpoint);
         Migration pending = migration;
@@ -154,16 +188,6 @@ public final class StateStore implements Store {
         lastCheckpointNanos = nanoTime.getAsLong() - start;
         checkpointTime.update(lastCheckpointNanos, TimeUnit.NANOSECONDS);
         checkpointNodes.update(checkpoint.nodeCount());
-    }
-
-    /** New data goes to tables at once, because a migration under load takes a while. */
-    private void migrateIfBlank() {
-        Migration pending = migration;
-        if (pending != null && isMigrationPending() && current.mark() == null) {
-            do {
-                migrate(pending);
-            } while (pending.isRunning());
-        }
     }
 
     @Override
@@ -192,13 +216,8 @@ public final class StateStore implements Store {
             tables = pending.step();
         } while (tables == null && pending.isRunning() && nanoTime.getAsLong() - end < 0);
         if (tables != null) {
-            synchronized (switchLock) {
-                tables.onDamage(damageListener);
-                tables.onSuspicion(suspicionListener);
-                replaced = current;
-                current = tables;
-                migration = null;
-            }
+            replaced = current;
+            switchTo(tables);
         }
     }
 

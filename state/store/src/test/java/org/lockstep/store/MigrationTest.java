@@ -70,10 +70,10 @@ class MigrationTest {
     }
 
     @Test
-    void aBlankStateWritesItsFirstCheckpointToTables() throws IOException {
+    void aBlankStateMigratesToo() throws IOException {
         try (TinyStore blank = new TinyStore(temp.resolve("blank"), SharedSettings.LEVEL_MIN)) {
             blank.directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
-            blank.store.writeWithoutMerging(new ModelState().change(random, 10, 0));
+            blank.settle();
             assertTrue(blank.hasTables());
         }
     }

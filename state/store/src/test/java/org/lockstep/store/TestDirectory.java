@@ -24,10 +24,10 @@ public final class TestDirectory implements DataFiles, AutoCloseable {
         if (Files.notExists(directory.path)) {
             try {
                 Files.createDirectories(directory.path);
+                StateFiles.createBlank(directory);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            StateFiles.createBlank(directory.path, directory.diskId(), options);
         }
         return directory;
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.store.common.ReceivedState;
@@ -36,9 +37,10 @@ final class TinyStore implements AutoCloseable {
 
     void open() throws IOException {
         StateFiles.removeLeftovers(directory);
-        Store opened = hasTables() ? TableStore.open(directory, LIMITS, clock::get) : LmdbState.open(directory, SMALL);
+        Supplier<Store> opener =
+                () -> hasTables() ? TableStore.open(directory, LIMITS, clock::get) : LmdbState.open(directory, SMALL);
         metrics = new MetricRegistry();
-        store = new StateStore(directory, opened, LIMITS, clock::get, metrics);
+        store = new StateStore(directory, opener, LIMITS, clock::get, metrics);
     }
 
     void reopen() throws IOException {

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 final class StateTables {
     private StateTables() {}
 
-    /** A new server starts with a state.mdb, and replaces it once it knows the feature level. */
+    /** A new server creates its state once it knows the feature level. */
     static void await(EmbeddedEnsemble ensemble, int id) throws Exception {
         Path directory = ensemble.dataDir(id).resolve("lockstep-3");
         ensemble.await(

@@ -71,7 +71,7 @@ public final class Checkpointer {
      * the log is flushed up to there; {@code flushed} is how far it is now.
      */
     public void begin(Position applied, Position flushed) {
-        if (current != null || ending) {
+        if (current != null || ending || isPremature(applied)) {
             return;
         }
         currentBytes = bytesSinceLast;
@@ -85,6 +85,11 @@ public final class Checkpointer {
         early.began();
         currentPosition = applied;
         onFlushed(flushed);
+    }
+
+    /** A new server has only the system znodes, and writing those would fix the format before the feature level is known. */
+    private boolean isPremature(Position applied) {
+        return applied.equals(Position.START) && store.awaitsFeatureLevel();
     }
 
     /**
@@ -169,7 +174,7 @@ public final class Checkpointer {
      * With the log flushed to its end and the threads ended: writes what is left, so that the next start has nothing to apply.
      */
     public void writeLast(Position applied) {
-        Checkpoint last = current == null ? state.freeze(Positions.toMark(applied)) : null;
+        Checkpoint last = current == null && !isPremature(applied) ? state.freeze(Positions.toMark(applied)) : null;
         if (last != null) {
             store.write(last);
             state.checkpointDone(last);

@@ -37,6 +37,12 @@ public final class TableFiles {
         }
     }
 
+    /** Atomically and durably makes the directory's state one without tables. */
+    public static void writeBlankManifest(DataFiles directory) throws IOException {
+        TableNames names = new TableNames(parentOf(directory), TableNames.FIRST_GENERATION);
+        Manifest.write(directory.manifestFile(), directory.diskId(), names, 1, Version.EMPTY);
+    }
+
     /** The state's tables and value files, even if its manifest is damaged, but not those of a complete import. */
     public static List<Path> list(DataFiles directory) throws IOException {
         List<Path> files = new ArrayList<>(TableNames.list(parentOf(directory)));

@@ -108,6 +108,13 @@ public final class TableStore implements Store {
         return new TableStore(directory, new Versions(directory.diskId(), names, limits), nanoTime);
     }
 
+    /** An empty state without files, for reading only. */
+    public static Store blank(DataFiles directory, TableLimits limits, LongSupplier nanoTime) {
+        TableStore blank = create(directory, limits, nanoTime);
+        blank.checked = true;
+        return blank;
+    }
+
     private void checkAtStart() {
         if (unchecked.isSuspect()) {
             check();

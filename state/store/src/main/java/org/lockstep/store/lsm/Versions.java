@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
@@ -186,7 +185,9 @@ final class Versions implements AutoCloseable {
     /** Throws if the stored manifest is damaged. Any thread. */
     void verifyManifest() {
         synchronized (manifestLock) {
-            Manifest.read(Objects.requireNonNull(manifest));
+            if (manifest != null) {
+                Manifest.read(manifest);
+            }
         }
     }
 
