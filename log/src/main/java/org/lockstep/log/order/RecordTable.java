@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.zip.CRC32C;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
+import org.lockstep.files.Checksums;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.MetaPages;
 
@@ -43,7 +43,7 @@ final class RecordTable {
                     throw MetaPages.damaged(env.file(), "its record \"" + text + "\" is truncated");
                 }
                 byte[] value = bytes(cursor.val(), CRC_BYTES);
-                if (checksum(name, value) != cursor.val().getInt(0)) {
+                if (Checksums.of(name, value) != cursor.val().getInt(0)) {
                     throw MetaPages.damaged(env.file(), "the checksum of its record \"" + text + "\" is wrong");
                 }
                 known.put(text, value);
@@ -71,7 +71,7 @@ final class RecordTable {
         if (val.capacity() < CRC_BYTES + value.length) {
             val = ByteBuffer.allocateDirect(CRC_BYTES + value.length);
         }
-        val.clear().putInt(checksum(nameBytes, value)).put(value).flip();
+        val.clear().putInt(Checksums.of(nameBytes, value)).put(value).flip();
         table.put(txn, key, val);
     }
 
@@ -111,12 +111,5 @@ final class RecordTable {
 
     long pages(Txn<ByteBuffer> txn) {
         return LmdbEnv.pages(table.stat(txn));
-    }
-
-    private static int checksum(byte[] name, byte[] value) {
-        CRC32C crc = new CRC32C();
-        crc.update(name);
-        crc.update(value);
-        return (int) crc.getValue();
     }
 }

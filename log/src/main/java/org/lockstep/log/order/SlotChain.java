@@ -42,11 +42,6 @@ final class SlotChain {
         viewId = floor.position().viewId();
     }
 
-    /** The newest view of which a slot was seen. */
-    long viewId() {
-        return viewId;
-    }
-
     /** True when a slot at {@code position} would be new: of a newer view, or behind the last one of its sender. */
     boolean isNew(Position position) {
         return position.viewId() > viewId

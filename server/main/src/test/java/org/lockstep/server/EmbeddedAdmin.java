@@ -23,7 +23,7 @@ public final class EmbeddedAdmin implements Facts {
     public static String open(EmbeddedEnsemble ensemble, int id) {
         int port = FreePorts.next();
         AdminServer.open(
-                new AdminConfig(true, null, true, "127.0.0.1", port, "/commands", 60_000, false, "", 0, false),
+                new AdminConfig(true, null, true, "127.0.0.1", port, "/commands", 60_000, false, "", 0, false, null),
                 new EmbeddedAdmin(ensemble, id),
                 "");
         return "127.0.0.1:" + port;

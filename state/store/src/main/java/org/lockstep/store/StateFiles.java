@@ -156,6 +156,11 @@ public final class StateFiles {
             DataFiles directory, StorageOptions options, TableLimits limits, byte[] header) {
         StateChunks.Header.decode(header);
         discardReceived(directory);
+        return openImport(directory, options, limits, header);
+    }
+
+    /** No other import may exist. */
+    static ReceivedState openImport(DataFiles directory, StorageOptions options, TableLimits limits, byte[] header) {
         return usesTables(directory.featureLevel())
                 ? TableImport.open(directory, limits, header)
                 : StateImport.open(directory, options, header);

@@ -163,7 +163,7 @@ public final class StateStore implements Store {
                 header,
                 diskSpace.transferMarginBytes(),
                 ownBytes,
-                () -> StateFiles.receive(directory, options, limits, header));
+                () -> StateFiles.openImport(directory, options, limits, header));
     }
 
     /** Whether checkpoints are costly for now, because a reader keeps {@code state.mdb} from reusing its pages. */

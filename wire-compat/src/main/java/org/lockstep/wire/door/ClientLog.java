@@ -26,10 +26,6 @@ public final class ClientLog {
         return new ClientLog(LoggerFactory.getLogger(owner));
     }
 
-    public void info(String format, Object... arguments) {
-        write(Level.INFO, format, arguments);
-    }
-
     public void warn(String format, Object... arguments) {
         write(Level.WARN, format, arguments);
     }
@@ -54,10 +50,6 @@ public final class ClientLog {
     }
 
     /** As with any logger, a last argument without a place in {@code format} may be a {@link Throwable}. */
-    public void error(String format, Object... arguments) {
-        write(Level.ERROR, format, arguments);
-    }
-
     private void write(Level level, String format, Object... arguments) {
         long leftOut = limiter.admit(format, System.nanoTime());
         if (leftOut == 0) {

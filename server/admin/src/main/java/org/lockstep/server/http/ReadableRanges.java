@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.KeptOrder;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.files.Checksums;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,9 +85,7 @@ final class ReadableRanges {
 
     private static String lineOf(String key, Range range) {
         String text = key + " " + KeptOrder.text(range.from()) + " " + KeptOrder.text(range.to());
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-        return text + " " + Long.toHexString(crc.getValue());
+        return text + " " + Integer.toHexString(Checksums.of(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     private void save(Path directory) {

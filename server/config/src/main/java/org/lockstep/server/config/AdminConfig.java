@@ -27,13 +27,6 @@ public record AdminConfig(boolean enabled, TlsConfig tls, boolean takesPlainText
     /** A port that speaks TLS. */
     public record Https(int port, TlsConfig tls) {}
 
-    /** Without HTTPS for {@code /metrics}. */
-    public AdminConfig(boolean enabled, TlsConfig tls, boolean takesPlainText, String address, int port, String commandUrl,
-            int idleTimeoutMillis, boolean metricsEnabled, String metricsAddress, int metricsPort, boolean jvmMetrics) {
-        this(enabled, tls, takesPlainText, address, port, commandUrl, idleTimeoutMillis, metricsEnabled, metricsAddress,
-            metricsPort, jvmMetrics, null);
-    }
-
     /** How {@code /metrics} speaks TLS; null when it does not. */
     public TlsConfig metricsTls() {
         return metricsHttps == null ? null : metricsHttps.tls();

@@ -327,12 +327,6 @@ final class ConfigSource {
         return toLong(key, digits, (min >> shift) + (min % (1L << shift) == 0 ? 0 : 1), max >> shift) << shift;
     }
 
-    /** As {@link Form.Kind#EITHER} with {@code true} and {@code false}, for a key that is no setting of this server. */
-    boolean isSet(String key) {
-        String text = text(key);
-        return text != null && attempt(() -> either(key, text, "true", "false"), false);
-    }
-
     private boolean either(String key, String text, String yes, String no) throws ConfigException {
         if (!text.equalsIgnoreCase(yes) && !text.equalsIgnoreCase(no)) {
             throw bad(key, text, "is neither " + yes + " nor " + no, "write " + key + "=" + yes + " or " + key + "=" + no);

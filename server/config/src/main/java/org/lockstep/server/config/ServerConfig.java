@@ -25,9 +25,6 @@ import org.lockstep.fsync.FsyncPolicy;
  * Keys, defaults and meanings are ZooKeeper's where ZooKeeper has them; docs/settings.md lists them all.
  */
 public final class ServerConfig {
-    /** Largest request frame in bytes unless told otherwise: ZooKeeper's default of {@code jute.maxbuffer}. */
-    public static final int JUTE_MAX_BUFFER_DEFAULT = 0xfffff;
-
     /** Stands for a port that is not opened. */
     public static final int NO_PORT = -1;
 

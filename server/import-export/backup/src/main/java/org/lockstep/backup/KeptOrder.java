@@ -11,6 +11,7 @@ import org.lockstep.ensemble.codec.WireWriter;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.files.Checksums;
 
 /**
  * A part of the order as it is sent and kept: length (4), CRC32C of the rest (4), time (8), zxid (8), digest (8), the source and, in the
@@ -44,7 +45,8 @@ public record KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole
         ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + FIELD_BYTES + feed.length());
         out.position(HEAD_BYTES).putLong(timeMillis).putLong(zxid).putLong(digest).put((byte) (source << 1 | (isWhole ? 1 : 0)))
                 .put(feed.array(), 0, feed.length());
-        return out.putInt(0, out.capacity() - HEAD_BYTES).putInt(Integer.BYTES, checksum(out.array(), HEAD_BYTES)).array();
+        int bodyBytes = out.capacity() - HEAD_BYTES;
+        return out.putInt(0, bodyBytes).putInt(Integer.BYTES, Checksums.of(out.array(), HEAD_BYTES, bodyBytes)).array();
     }
 
     static boolean isValidLength(int length) {
@@ -82,12 +84,6 @@ public record KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole
         return (int) crc.getValue() == bytes.getInt(at + Integer.BYTES);
     }
 
-    static int checksum(byte[] bytes, int from) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, bytes.length - from);
-        return (int) crc.getValue();
-    }
-
     /** The next part; null at the end, also where the last one is cut off. */
     public static KeptOrder read(DataInputStream in) throws IOException {
         byte[] rest;
@@ -103,7 +99,7 @@ public record KeptOrder(long timeMillis, long zxid, long digest, boolean isWhole
         } catch (EOFException e) {
             return null;
         }
-        if (checksum(rest, 0) != sum) {
+        if (Checksums.of(rest) != sum) {
             throw new IOException("the transaction backup is damaged: checksum mismatch in a segment");
         }
         return decode(rest);

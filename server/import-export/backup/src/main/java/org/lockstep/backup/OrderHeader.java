@@ -2,9 +2,9 @@ package org.lockstep.backup;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.Checksums;
 
 /**
  * The start of a file {@code order.ZXID} of version 2: the format name, the three fields, and a CRC32C. Segments
@@ -41,8 +41,6 @@ record OrderHeader(long stateChecksum, long length, long nextZxid) {
     }
 
     private static int checksum(byte[] header) {
-        CRC32C crc = new CRC32C();
-        crc.update(header, 0, BYTES - Integer.BYTES);
-        return (int) crc.getValue();
+        return Checksums.of(header, 0, BYTES - Integer.BYTES);
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.Checksums;
 
 /**
  * Reads the segments of a file {@code order.ZXID} of either version, and tells damage from an unfinished last append.
@@ -75,7 +76,7 @@ final class OrderReader implements AutoCloseable {
             return wrongLength ? invalid("invalid segment length " + length) : endsEarly();
         }
         byte[] body = read(offset + KeptOrder.HEAD_BYTES, length);
-        if (KeptOrder.checksum(body, 0) != checksum) {
+        if (Checksums.of(body) != checksum) {
             return invalid("checksum mismatch");
         }
         offset += KeptOrder.HEAD_BYTES + length;

@@ -23,7 +23,6 @@ record QuorumPacket(int type, long zxid, byte[] data) {
     static final int NEW_LEADER = 10;
     static final int UP_TO_DATE = 12;
     static final int DIFF = 13;
-    static final int TRUNC = 14;
     static final int SNAP = 15;
     static final int OBSERVER_INFO = 16;
     static final int LEADER_INFO = 17;

@@ -40,7 +40,6 @@ public final class Importer {
 
     private final ZooKeeperData data;
     private final SharedSettings settings;
-    private int ownerless;
     private long epoch;
 
     /** @param settings those of the first view; their feature level decides the format of the files */
@@ -88,7 +87,7 @@ public final class Importer {
 
     private void write(StateBuild build, ViewRecord view) {
         ZooKeeperTree tree = data.tree();
-        ownerless = tree.dropOwnerless(data.lastZxid());
+        tree.dropOwnerless(data.lastZxid());
         List<Long> unusable = tree.unusableSessions();
         if (!unusable.isEmpty()) {
             LOG.warn("{} sessions, such as {}, will expire: their ids cannot be told from the TTL of a znode", unusable.size(),
@@ -153,10 +152,5 @@ public final class Importer {
         });
         sums.forEach((path, sum) -> tree.change(WholeState.statisticsPathOf(path),
                 node -> tree.nodes.setData(node, WholeState.statistics(sum[0], sum[1]))));
-    }
-
-    /** How many ephemeral nodes were left out, since their sessions are unknown. */
-    public int ownerless() {
-        return ownerless;
     }
 }

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.Checksums;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
 
@@ -181,9 +181,7 @@ public final class ZooKeeperFilesRecord {
             byte[] tail = new byte[(int) Math.min(TAIL_BYTES, in.length())];
             in.seek(in.length() - tail.length);
             in.readFully(tail);
-            CRC32C crc = new CRC32C();
-            crc.update(tail);
-            return in.length() + ":" + Long.toHexString(crc.getValue());
+            return in.length() + ":" + Integer.toHexString(Checksums.of(tail));
         } catch (IOException e) {
             return UNKNOWN; // the server does not need to read it
         }

@@ -231,16 +231,14 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
         return id;
     }
 
-    /** Deletes ephemeral nodes of sessions that nobody knows, as ZooKeeper does when it starts; returns how many. */
-    int dropOwnerless(long zxid) {
-        long before = nodes.count();
+    /** Deletes ephemeral nodes of sessions that nobody knows, as ZooKeeper does when it starts. */
+    void dropOwnerless(long zxid) {
         nodes.forEachOwned((path, owner) -> {
             if (Node.isSessionOwner(owner) && !sessions.containsKey(owner)) {
                 change(Paths.parentOf(path), parent -> parent.childCount--);
                 delete(path, zxid);
             }
         });
-        return (int) (before - nodes.count());
     }
 
     /** The digest of the whole tree as ZooKeeper 3.6 and later keep it: a sum over all nodes but those of the system. */

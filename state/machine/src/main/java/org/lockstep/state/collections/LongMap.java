@@ -1,7 +1,6 @@
 package org.lockstep.state.collections;
 
 import java.util.Arrays;
-import java.util.function.BiConsumer;
 
 /** A hash map with primitive long keys: open addressing, linear probing, backward-shift deletion. Not thread-safe. */
 public final class LongMap<V> {
@@ -61,15 +60,6 @@ public final class LongMap<V> {
 
     public int size() {
         return size;
-    }
-
-    @SuppressWarnings("unchecked")
-    void forEach(BiConsumer<Long, V> visitor) {
-        for (int i = 0; i < keys.length; i++) {
-            if (values[i] != null) {
-                visitor.accept(keys[i], (V) values[i]);
-            }
-        }
     }
 
     /** The keys in ascending order. */

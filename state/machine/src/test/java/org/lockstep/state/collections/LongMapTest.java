@@ -29,9 +29,7 @@ class LongMapTest {
                 assertEquals(model.size(), map.size());
             }
             assertArrayEquals(model.keySet().stream().mapToLong(Long::longValue).toArray(), map.sortedKeys());
-            TreeMap<Long, String> seen = new TreeMap<>();
-            map.forEach(seen::put);
-            assertEquals(model, seen);
+            model.forEach((key, value) -> assertEquals(value, map.get(key)));
         }
     }
 }

@@ -2,7 +2,7 @@ package org.lockstep.store.common;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
+import org.lockstep.files.Checksums;
 
 /**
  * How a state travels: a header, chunks of entries, an end. Each is led by a format, a kind and a number, and followed by a
@@ -80,9 +80,7 @@ public final class StateChunks {
     }
 
     private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - CRC_BYTES);
-        return (int) crc.getValue();
+        return Checksums.of(bytes, 0, bytes.length - CRC_BYTES);
     }
 
     /** The kind of a chunk that is whole; 0 when it is too short to have one. */

@@ -1,10 +1,10 @@
 package org.lockstep.store.lmdb;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
+import org.lockstep.files.Checksums;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.MetaPages;
 import org.lockstep.state.StateBase.EntryVisitor;
@@ -44,7 +44,7 @@ final class EntryTable {
         if (valueBuffer.capacity() < CRC_BYTES + value.length) {
             valueBuffer = ByteBuffer.allocateDirect(Math.max(CRC_BYTES + value.length, 2 * valueBuffer.capacity()));
         }
-        valueBuffer.clear().putInt(checksum(key, value)).put(value).flip();
+        valueBuffer.clear().putInt(Checksums.of(key, value)).put(value).flip();
         table.put(txn, keyBuffer, valueBuffer);
     }
 
@@ -68,17 +68,10 @@ final class EntryTable {
         if (found.remaining() >= CRC_BYTES) {
             byte[] value = new byte[found.remaining() - CRC_BYTES];
             found.get(CRC_BYTES, value);
-            if (checksum(key, value) == found.getInt(0)) {
+            if (Checksums.of(key, value) == found.getInt(0)) {
                 return value;
             }
         }
         throw MetaPages.damaged(env.file(), "the checksum of an entry of its table " + name + " is wrong");
-    }
-
-    private static int checksum(byte[] key, byte[] value) {
-        CRC32C crc = new CRC32C();
-        crc.update(key);
-        crc.update(value);
-        return (int) crc.getValue();
     }
 }

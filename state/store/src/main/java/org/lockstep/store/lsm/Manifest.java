@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.Checksums;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
@@ -72,7 +73,7 @@ record Manifest(
             out.writeLong(each.file().number()).writeLong(each.file().bytes());
             out.writeInt(each.file().checksum()).writeLong(each.liveBytes());
         }
-        out.writeInt(Table.checksum(out.array(), 0, out.length()));
+        out.writeInt(Checksums.of(out.array(), 0, out.length()));
         DurableFiles.syncDirectory(names.directory()); // the names of new files
         DurableFiles.write(file, out.toByteArray());
     }
@@ -95,7 +96,7 @@ record Manifest(
         }
         int length = bytes.length - Integer.BYTES;
         if (length < Long.BYTES
-                || Table.checksum(bytes, 0, length) != ByteBuffer.wrap(bytes).getInt(length)) {
+                || Checksums.of(bytes, 0, length) != ByteBuffer.wrap(bytes).getInt(length)) {
             throw MetaPages.damaged(file, "its checksum is wrong");
         }
         try {

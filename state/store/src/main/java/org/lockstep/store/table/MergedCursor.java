@@ -14,7 +14,6 @@ public final class MergedCursor {
     private final byte[] lastKey = new byte[Table.MAX_KEY_BYTES];
     private int size;
     private boolean started;
-    private long entriesRead;
     private long bytesRead;
 
     private static final class Source {
@@ -90,7 +89,6 @@ public final class MergedCursor {
         int length = heap[0].block.keyLength;
         System.arraycopy(heap[0].block.key, 0, lastKey, 0, length);
         do {
-            entriesRead++;
             bytesRead += heap[0].block.entryBytes();
             if (!heap[0].next()) {
                 heap[0] = heap[--size];
@@ -113,11 +111,6 @@ public final class MergedCursor {
             at = child;
         }
         heap[at] = moving;
-    }
-
-    /** The entries that were passed so far, including those that newer ones hide. */
-    public long entriesRead() {
-        return entriesRead;
     }
 
     public long bytesRead() {

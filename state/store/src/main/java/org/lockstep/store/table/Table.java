@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.files.Checksums;
 import org.lockstep.files.MetaPages;
 
 /**
@@ -39,17 +40,10 @@ public final class Table implements StoredFile {
     private byte[] readIndex() {
         byte[] bytes = new byte[id.indexBytes()];
         FileInput.read(path, id.bytes() - bytes.length, bytes, bytes.length, null);
-        if (checksum(bytes, 0, bytes.length) != id.indexChecksum()) {
+        if (Checksums.of(bytes) != id.indexChecksum()) {
             throw MetaPages.damaged(path, "the checksum of its index is wrong");
         }
         return bytes;
-    }
-
-    /** The CRC32C of these bytes. */
-    public static int checksum(byte[] bytes, int offset, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, offset, length);
-        return (int) crc.getValue();
     }
 
     /** Copies one block, which must then be {@linkplain #verifyBlock verified}. */
@@ -63,7 +57,7 @@ public final class Table implements StoredFile {
      * Only copies are verified: the file could change afterwards, and a failed read in a checksum would crash the JVM.
      */
     void verifyBlock(int block, byte[] copy, int offset) {
-        if (checksum(copy, offset, index.blockBytes(block)) != index.checksums()[block]) {
+        if (Checksums.of(copy, offset, index.blockBytes(block)) != index.checksums()[block]) {
             throw MetaPages.damaged(path, "the checksum of the block at byte " + index.blockStart(block) + " is wrong");
         }
     }

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.Checksums;
 
 /** Writes a new {@link Table}. Keys must come in ascending order. Closing it unfinished deletes the file. */
 @NullMarked
@@ -135,7 +136,7 @@ public final class TableWriter implements AutoCloseable {
         }
         out.write(block, 0, blockLength);
         blockEnds.add(out.size());
-        checksums.add(Table.checksum(block, 0, blockLength));
+        checksums.add(Checksums.of(block, 0, blockLength));
         blockLength = 0;
     }
 
@@ -163,7 +164,7 @@ public final class TableWriter implements AutoCloseable {
                 .encode();
         out.write(index, 0, index.length);
         out.finish();
-        return new Table(path, new Table.Id(number, out.size(), index.length, Table.checksum(index, 0, index.length)));
+        return new Table(path, new Table.Id(number, out.size(), index.length, Checksums.of(index)));
     }
 
     @Override
