@@ -24,15 +24,14 @@ import javax.tools.ToolProvider;
 public record SourceEdit(Path file, String original, String replacement) {
     /** The sources of a package such as {@code replica}, as seen from a module at the top of the repository. */
     public static Path sourcesOf(String topPackage) {
-        String module =
-                switch (topPackage) {
-                    case "state" -> "state/machine";
-                    case "store" -> "state/store";
-                    case "files" -> "state/data-files";
-                    case "frontend", "replica", "node" -> "server/" + topPackage;
-                    case "server" -> "server/main";
-                    default -> topPackage;
-                };
+        String module = switch (topPackage) {
+            case "state" -> "state/machine";
+            case "store" -> "state/store";
+            case "files" -> "state/data-files";
+            case "frontend", "replica", "node" -> "server/" + topPackage;
+            case "server" -> "server/main";
+            default -> topPackage;
+        };
         return Path.of("..", module, "src/main/java/org/lockstep", topPackage);
     }
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Keeps docs/troubleshooting.md in step with the server's messages and exit codes. */
 class TroubleshootingPageTest {
     private static final Path ROOT = Path.of("../..");
-    private static final List<String> MODULES = List.of("server", "state/store", "state/data-files", "log", "ensemble", "rdma", "wire-compat");
+    private static final List<String> MODULES =
+            List.of("server", "state/store", "state/data-files", "log", "ensemble", "rdma", "wire-compat");
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
@@ -35,7 +36,8 @@ class TroubleshootingPageTest {
         page = Files.readAllLines(ROOT.resolve("docs/troubleshooting.md"));
         for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
-                for (Path file : files.filter(each -> each.toString().matches(".*/src/main/java/.*\\.java")).toList()) {
+                for (Path file : files.filter(each -> each.toString().matches(".*/src/main/java/.*\\.java"))
+                        .toList()) {
                     LITERALS.add(literalsOf(Files.readString(file)));
                 }
             }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.lockstep.frontend.SimFrontends;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.EventType;
 import org.lockstep.wire.JuteReader;

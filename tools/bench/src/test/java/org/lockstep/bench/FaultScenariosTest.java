@@ -14,8 +14,10 @@ class FaultScenariosTest {
     /** Apache ZooKeeper's leader is the sick one. Only lower bounds are checked, which hold on any machine. */
     @Test
     void theScenariosInflictTheirFaults(@TempDir Path directory) throws Exception {
-        ShortComparison result = ShortComparison.run(directory, "--servers 3 --sides apache --turns 3 --server-heap 128 --cold-seconds 0.2"
-                + " --only single-writer,sick-pause,sick-distant,hot-read,failover-kill");
+        ShortComparison result = ShortComparison.run(
+                directory,
+                "--servers 3 --sides apache --turns 3 --server-heap 128 --cold-seconds 0.2"
+                        + " --only single-writer,sick-pause,sick-distant,hot-read,failover-kill");
         String table = result.output();
         assertTrue(result.candidate("single writer warm, beside two busy loops: p50") > 0, table);
         assertTrue(result.candidate("hot znode, 5 ms apart: p99 of writes") >= 15, table);

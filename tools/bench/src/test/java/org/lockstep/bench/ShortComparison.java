@@ -52,7 +52,8 @@ record ShortComparison(String output) {
         return output.lines()
                 .filter(line -> line.matches("\\| .* \\| (met|MISSED|-) \\|"))
                 .map(Table::cells)
-                .map(cells -> new Row(cells.get(0).replaceFirst(", [^,]*$", ""), cells.get(1), cells.get(2), cells.get(3)))
+                .map(cells ->
+                        new Row(cells.get(0).replaceFirst(", [^,]*$", ""), cells.get(1), cells.get(2), cells.get(3)))
                 .toList();
     }
 

@@ -111,7 +111,8 @@ public final class Availability {
         };
         try (Service service = start(settings)) {
             BusyReturn result = BusyReturn.measure(trio(service));
-            contender.log("%s: %.0f writes a second, %.0f before", trial.word(), result.rateMeanwhile(), result.rateBefore());
+            contender.log(
+                    "%s: %.0f writes a second, %.0f before", trial.word(), result.rateMeanwhile(), result.rateBefore());
             add("time until it is back", "s", Target.valueAtMost(MAX_RETURN_SECONDS), result.seconds());
             double percent = 100 * result.rateMeanwhile() / result.rateBefore();
             add("write rate meanwhile", "% of before", Target.valueAtLeast(MIN_RATE_PERCENT), percent);
@@ -163,6 +164,9 @@ public final class Availability {
     }
 
     private void countRun(String incident, boolean hasHappened) {
-        contender.board().never(trial.word() + ": " + incident, "runs").count(contender.isBaseline(), hasHappened ? 1 : 0);
+        contender
+                .board()
+                .never(trial.word() + ": " + incident, "runs")
+                .count(contender.isBaseline(), hasHappened ? 1 : 0);
     }
 }

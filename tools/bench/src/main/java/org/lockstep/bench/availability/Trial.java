@@ -37,7 +37,9 @@ public enum Trial implements Choice {
 
     /** What {@link #ALL} stands for. */
     public static List<String> shortWords() {
-        return words().stream().filter(word -> !word.equals(CLOUD_VOLUMES.word())).toList();
+        return words().stream()
+                .filter(word -> !word.equals(CLOUD_VOLUMES.word()))
+                .toList();
     }
 
     public String description() {

@@ -68,7 +68,9 @@ public final class KeeperComparison {
     }
 
     private static Service start(Contender contender) throws IOException {
-        return hasExtensions(contender) ? contender.start(server -> server.set("keeperExtensions", "true")) : contender.start();
+        return hasExtensions(contender)
+                ? contender.start(server -> server.set("keeperExtensions", "true"))
+                : contender.start();
     }
 
     private void measure(List<Service> services) throws IOException {
@@ -92,7 +94,8 @@ public final class KeeperComparison {
     }
 
     private static double rate(Service service, Op op, double warmupSeconds, double seconds) throws IOException {
-        BenchOptions load = BenchOptions.of(service.addresses(), op).withReadPercent(50).withTimes(seconds, warmupSeconds);
+        BenchOptions load =
+                BenchOptions.of(service.addresses(), op).withReadPercent(50).withTimes(seconds, warmupSeconds);
         return Bench.run(load).requireNoErrors(service.contender().name()).operationsPerSecond();
     }
 
@@ -160,8 +163,10 @@ public final class KeeperComparison {
         int znodes = options.scenarios().scaled(REMOVED_ZNODES);
         SubtreeRemoval.Result result = SubtreeRemoval.measure(service.address(0), znodes, hasExtensions(contender));
         contender.add(String.format(Locale.ROOT, "removing %,d znodes", znodes), "ms", result.millis());
-        contender.add("p99 of unrelated reads meanwhile", "ms", result.readNanos().getValueAtPercentile(99) / 1e6);
-        contender.add("the same at a constant rate", "ms", result.atConstantRate().getValueAtPercentile(99) / 1e6);
+        contender.add(
+                "p99 of unrelated reads meanwhile", "ms", result.readNanos().getValueAtPercentile(99) / 1e6);
+        contender.add(
+                "the same at a constant rate", "ms", result.atConstantRate().getValueAtPercentile(99) / 1e6);
     }
 
     private void print(Machine machine, PrintStream out) {

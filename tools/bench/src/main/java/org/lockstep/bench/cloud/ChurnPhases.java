@@ -60,7 +60,8 @@ final class ChurnPhases implements Closeable {
     /** The tree is loaded with multis, and a fixed rate would take minutes to get the other requests compiled. */
     void warmUp() throws IOException {
         if (includes(Phase.WARM_UP)) {
-            new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED).run(0, contender.plan().seconds(Phase.WARM_UP));
+            new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED)
+                    .run(0, contender.plan().seconds(Phase.WARM_UP));
         }
     }
 

@@ -37,7 +37,8 @@ public final class ChurnTopics {
     /** One server on a cloud volume: latency, throughput, a cold restart and the space that it takes. */
     public static void oneServer(Contender contender) throws IOException {
         try (CloudVolumes volumes = volumes(contender);
-                Service service = contender.start(forRestart(contender, contender.jvm(), Phase.KILL), volumes::attach)) {
+                Service service =
+                        contender.start(forRestart(contender, contender.jvm(), Phase.KILL), volumes::attach)) {
             ChurnPhases phases = new ChurnPhases(contender, service);
             try (phases) {
                 phases.growTo(contender.plan().znodes());
@@ -79,7 +80,8 @@ public final class ChurnTopics {
                 ChurnPhases phases = new ChurnPhases(contender, service)) {
             phases.growTo(contender.plan().znodes());
             phases.warmUp();
-            for (int znodes : List.of(contender.plan().znodes(), contender.plan().largeZnodes())) {
+            for (int znodes :
+                    List.of(contender.plan().znodes(), contender.plan().largeZnodes())) {
                 String size = String.format(Locale.ROOT, "%,d znodes", znodes);
                 phases.growTo(znodes);
                 phases.settle();
@@ -126,7 +128,10 @@ public final class ChurnTopics {
     }
 
     private static CloudVolumes volumes(Contender contender) throws IOException {
-        return new CloudVolumes(contender.directory(), contender.options().servers(), contender.plan().volumeGibibytes());
+        return new CloudVolumes(
+                contender.directory(),
+                contender.options().servers(),
+                contender.plan().volumeGibibytes());
     }
 
     /** A class archive takes a trial start, so it is made only if the phase that restarts the server will contender. */
@@ -162,7 +167,8 @@ public final class ChurnTopics {
         Periodic sampler = sampler(volumes, sizes);
         try (sampler) {
             if (phases.includes(Phase.SATURATED)) {
-                contender.add("saturated", "ops/s", phases.measure(Phase.SATURATED).requestsPerSecond());
+                contender.add(
+                        "saturated", "ops/s", phases.measure(Phase.SATURATED).requestsPerSecond());
             }
             if (phases.includes(Phase.SETS)) {
                 Churn sets = phases.measure(Phase.SETS);

@@ -51,8 +51,7 @@ public final class JournalCost {
         if (side != Side.LOCKSTEP) {
             throw new IOException(side.title() + " cannot be measured here: this topic compares Lockstep with itself");
         }
-        try (Service off =
-                        contender.start(server -> server.heedingHangup().set(SETTING, "0"));
+        try (Service off = contender.start(server -> server.heedingHangup().set(SETTING, "0"));
                 Service on = contender.start(ServerOptions::heedingHangup)) {
             JournalCost cost = new JournalCost(contender, off, on);
             double warmupSeconds = contender.options().warmupSeconds();

@@ -43,7 +43,8 @@ public final class MissedEvents {
             MissedEvents trial = new MissedEvents(new ZooKeeper(connectString, SESSION_TIMEOUT_MILLIS, event -> {}));
             try {
                 trial.watch(connectString);
-                trial.report(contender, trial.disturb(service, (int) (contender.options().seconds() * 1000)));
+                trial.report(contender, trial.disturb(service, (int)
+                        (contender.options().seconds() * 1000)));
             } finally {
                 trial.close();
             }
@@ -125,9 +126,11 @@ public final class MissedEvents {
         contender.add("reconnections", "times", sum(Listener::reconnections));
         contender.add("events due", "events", sum(listener -> created));
         contender.add("events missed", "events", sum(listener -> created - listener.distinctEvents()));
-        contender.add("clients that missed any", "sessions", sum(listener -> listener.distinctEvents() < created ? 1 : 0));
+        contender.add(
+                "clients that missed any", "sessions", sum(listener -> listener.distinctEvents() < created ? 1 : 0));
         contender.add("events repeated after a planned stop", "events", sum(Listener::repeatsAfterStops));
-        contender.add("events repeated after a cut, to clients that read", "events", sum(true, Listener::repeatsAfterCuts));
+        contender.add(
+                "events repeated after a cut, to clients that read", "events", sum(true, Listener::repeatsAfterCuts));
         contender.add("the same, to clients that only listen", "events", sum(false, Listener::repeatsAfterCuts));
     }
 

@@ -28,7 +28,9 @@ public final class GreedyTable {
             }
             List<Score> tails = List.of(reads.get(), writes.get());
             if (kind == kinds.get(0)) {
-                table.add("(no greedy clients)", cells(tails, (row, isBaseline) -> PAGE.number(row.medianBefore(isBaseline))));
+                table.add(
+                        "(no greedy clients)",
+                        cells(tails, (row, isBaseline) -> PAGE.number(row.medianBefore(isBaseline))));
             }
             table.add("`" + kind.word() + "`: " + kind.description(), cells(tails, PAGE::cell));
         }
@@ -41,7 +43,9 @@ public final class GreedyTable {
     }
 
     private static List<String> cells(List<Score> rows, BiFunction<Score, Boolean, String> cell) {
-        return rows.stream().flatMap(row -> Stream.of(cell.apply(row, true), cell.apply(row, false))).toList();
+        return rows.stream()
+                .flatMap(row -> Stream.of(cell.apply(row, true), cell.apply(row, false)))
+                .toList();
     }
 
     private static Optional<Score> find(List<Score> rows, String label) {

@@ -55,11 +55,15 @@ final class ColumnTable {
     }
 
     String markdown() {
-        Table table = new Table(PAGE, "", columns.keySet().stream().map(topic::title).toList());
+        Table table =
+                new Table(PAGE, "", columns.keySet().stream().map(topic::title).toList());
         // The fullest column gives the rows their order.
         columns.entrySet().stream()
-                .sorted(Comparator.comparingInt(column -> -column.getValue().cells().size()))
-                .forEach(column -> column.getValue().cells().forEach((title, cell) -> table.put(title, topic.title(column.getKey()), cell)));
+                .sorted(Comparator.comparingInt(
+                        column -> -column.getValue().cells().size()))
+                .forEach(column -> column.getValue()
+                        .cells()
+                        .forEach((title, cell) -> table.put(title, topic.title(column.getKey()), cell)));
         Map<String, List<String>> titlesByConditions = new LinkedHashMap<>();
         columns.forEach((column, results) -> titlesByConditions
                 .computeIfAbsent(results.conditions(), key -> new ArrayList<>())

@@ -41,7 +41,8 @@ final class Conditions {
     }
 
     static String rounds(ComparisonOptions options, double warmupSeconds) {
-        return "Rounds: %s of %s s. Warm-up: %s s.".formatted(options.rounds(), seconds(options.seconds()), seconds(warmupSeconds));
+        return "Rounds: %s of %s s. Warm-up: %s s."
+                .formatted(options.rounds(), seconds(options.seconds()), seconds(warmupSeconds));
     }
 
     static String seconds(double value) {

@@ -87,7 +87,9 @@ final class Headlines {
         for (Headline headline : headlines) {
             if (headline.inTable()) {
                 String verdict = headline.advantage() >= 1 ? "better" : "**worse**";
-                table.add(headline.label() + " (" + headline.unit() + ")", List.of(headline.zooKeeper(), headline.lockstep(), verdict));
+                table.add(
+                        headline.label() + " (" + headline.unit() + ")",
+                        List.of(headline.zooKeeper(), headline.lockstep(), verdict));
             }
         }
         return table.markdown();

@@ -22,7 +22,12 @@ import org.lockstep.bench.servers.ComparisonOptions;
  * @param files null if the tables are only printed
  */
 @NullMarked
-public record Report(ComparisonOptions options, Machine machine, @Nullable ReportFiles files, PrintStream out, PrintStream progress) {
+public record Report(
+        ComparisonOptions options,
+        Machine machine,
+        @Nullable ReportFiles files,
+        PrintStream out,
+        PrintStream progress) {
     /** For {@code --only}: selects no topic, so that the run only copies the headline results. */
     public static final String HEADLINES = "headlines";
 

@@ -70,7 +70,8 @@ public enum ReportTopic implements Choice {
         switch (this) {
             case ONE_SERVER -> Throughput.runOneServer(runner);
             case MEMORY -> new AtRest(runner, true, true).withoutArchivedStart().run();
-            case THREE_SERVERS -> Throughput.runShared(ensembles, Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_CREATE_DURABLE);
+            case THREE_SERVERS ->
+                Throughput.runShared(ensembles, Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_CREATE_DURABLE);
             case FSYNC_POLICIES -> FsyncPolicies.run(ensembles);
             case SICK_SERVER -> Scenarios.run(runner.with(forSickServer(options)));
             case SIZES -> Sizes.run(runner.with(options.withOnly(Set.copyOf(SizeLoad.words()))));
@@ -122,7 +123,9 @@ public enum ReportTopic implements Choice {
                                 seconds(options.scenarios().coldSeconds()));
             case GREEDY ->
                 "One round of %s s. Warm-up: %s s."
-                        .formatted(seconds(forStalls(options).seconds()), seconds(forStalls(options).warmupSeconds()));
+                        .formatted(
+                                seconds(forStalls(options).seconds()),
+                                seconds(forStalls(options).warmupSeconds()));
         };
         int heap = this == GROWTH ? Growth.HEAP_MEGABYTES : options.heapMegabytes();
         return Conditions.describe(options, machine, heap, timing);
@@ -136,6 +139,7 @@ public enum ReportTopic implements Choice {
 
     /** These benchmarks take too long to repeat. */
     private static ComparisonOptions forStalls(ComparisonOptions options) {
-        return options.withTiming(1, options.seconds() * STALL_SECONDS_FACTOR, options.warmupSeconds() * STALL_WARMUP_SHARE);
+        return options.withTiming(
+                1, options.seconds() * STALL_SECONDS_FACTOR, options.warmupSeconds() * STALL_WARMUP_SHARE);
     }
 }

@@ -49,7 +49,9 @@ public final class PlainClients implements Closeable {
         for (int i = 0; i < count; i++) {
             clients.add(new ZooKeeper(connectString, SESSION_MILLIS, this::onEvent));
         }
-        await(() -> clients.stream().allMatch(client -> client.getState().isConnected()), "not all clients could connect");
+        await(
+                () -> clients.stream().allMatch(client -> client.getState().isConnected()),
+                "not all clients could connect");
         sender = new Periodic("plain-clients", PAUSE_MILLIS, this::sendSome);
     }
 

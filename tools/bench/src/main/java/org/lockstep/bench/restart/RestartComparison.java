@@ -94,7 +94,9 @@ public final class RestartComparison {
                 contender.add("ClickHouse: failed inserts", COUNT, clickHouse.failedInserts());
                 contender.add("ClickHouse: table turned read-only", COUNT, clickHouse.readOnlyPeriods());
             } else {
-                contender.board().row("ClickHouse: `" + ClickHouse.PROGRAM + "` is not installed", COUNT, Target.none());
+                contender
+                        .board()
+                        .row("ClickHouse: `" + ClickHouse.PROGRAM + "` is not installed", COUNT, Target.none());
             }
             contender.add("longest wait of a request", "ms", plain.longestWaitNanos() / 1e6);
             contender.add("time to restart all three", "s", restartNanos / 1e9 / options.rounds());

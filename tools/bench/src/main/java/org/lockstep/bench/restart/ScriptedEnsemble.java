@@ -77,7 +77,8 @@ final class ScriptedEnsemble implements Restartable {
     }
 
     private static boolean isServing(InetSocketAddress server) throws IOException {
-        return FourLetterWord.ask(server.getHostString(), server.getPort(), "srvr", TIMEOUT_MILLIS).contains("Mode: ");
+        return FourLetterWord.ask(server.getHostString(), server.getPort(), "srvr", TIMEOUT_MILLIS)
+                .contains("Mode: ");
     }
 
     @Override

@@ -21,7 +21,9 @@ public final class Tables {
         Table table = new Table(CONSOLE, "", List.of(baseline, candidate, "ratio", "target", ""));
         for (Score row : rows) {
             String ratio = row.ratioText("%.2f", CONSOLE.none());
-            table.add(CONSOLE.title(row), List.of(withBefore(row, true), withBefore(row, false), ratio, row.targetText(), row.verdict()));
+            table.add(
+                    CONSOLE.title(row),
+                    List.of(withBefore(row, true), withBefore(row, false), ratio, row.targetText(), row.verdict()));
         }
         return table.markdown();
     }

@@ -24,7 +24,12 @@ import org.lockstep.bench.support.Directories;
  * @param columns the results of the contenders from {@link #column}, by title
  */
 @NullMarked
-public record Runner(ComparisonOptions options, Path directory, Scoreboard board, Map<String, Scoreboard> columns, PrintStream progress)
+public record Runner(
+        ComparisonOptions options,
+        Path directory,
+        Scoreboard board,
+        Map<String, Scoreboard> columns,
+        PrintStream progress)
         implements Closeable {
     /** Unmeasured load before a round on servers that are already warm. */
     public static final double SETTLE_SECONDS = 0.5;
@@ -96,7 +101,8 @@ public record Runner(ComparisonOptions options, Path directory, Scoreboard board
     }
 
     /** Starts the servers of all these contenders, runs the benchmark, stops the servers and deletes their data. */
-    public void together(List<Contender> contenders, Launcher launcher, Step<List<Service>> benchmark) throws IOException {
+    public void together(List<Contender> contenders, Launcher launcher, Step<List<Service>> benchmark)
+            throws IOException {
         startRest(contenders, launcher, new ArrayList<>(), benchmark);
         Directories.clear(directory);
     }
@@ -140,7 +146,9 @@ public record Runner(ComparisonOptions options, Path directory, Scoreboard board
     }
 
     /** Recurses, so that every service is closed even if another fails to start or to close. */
-    private static void startRest(List<Contender> contenders, Launcher launcher, List<Service> started, Step<List<Service>> benchmark) throws IOException {
+    private static void startRest(
+            List<Contender> contenders, Launcher launcher, List<Service> started, Step<List<Service>> benchmark)
+            throws IOException {
         if (started.size() == contenders.size()) {
             benchmark.run(started);
             return;

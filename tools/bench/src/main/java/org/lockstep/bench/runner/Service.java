@@ -76,7 +76,9 @@ public final class Service implements Closeable {
     }
 
     public List<InetSocketAddress> addresses() {
-        return servers.stream().map(server -> new InetSocketAddress(server.host(), server.port())).toList();
+        return servers.stream()
+                .map(server -> new InetSocketAddress(server.host(), server.port()))
+                .toList();
     }
 
     /** The client address of a server. The numbers wrap around. */
@@ -112,7 +114,8 @@ public final class Service implements Closeable {
         long startNanos = System.nanoTime();
         ensemble().awaitServing(ServerProcess.PATIENCE);
         if (!Sleep.until(ServerProcess.PATIENCE, HEALTH_POLL_MILLIS, this::isViewComplete)) {
-            throw new IOException("a healthy server did not return to the view:\n" + ensemble().logTails());
+            throw new IOException("a healthy server did not return to the view:\n"
+                    + ensemble().logTails());
         }
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         if (seconds > 1) {
@@ -123,7 +126,8 @@ public final class Service implements Closeable {
     /** Checks a server that has restarted, because a fast start is worthless if znodes are missing. */
     public void requireZnodes(int index, int expected) throws IOException {
         ServerProcess server = servers.get(index);
-        String count = FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_znode_count");
+        String count = FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS)
+                .get("zk_znode_count");
         if (count == null || Long.parseLong(count) < expected) {
             throw new IOException(server.name() + " has only " + count + " of " + expected + " znodes after its start");
         }

@@ -110,7 +110,8 @@ record Outage(
         long failedNanos = System.nanoTime();
         Sleep.Condition resumed = () -> survivors.stream().allMatch(writer -> writer.lastBegunNanos() > failedNanos);
         if (!Sleep.until(MAX_OUTAGE, POLL_MILLIS, resumed)) {
-            throw new IOException("writes did not resume within a minute after a server failed:\n" + ensemble.logTails());
+            throw new IOException(
+                    "writes did not resume within a minute after a server failed:\n" + ensemble.logTails());
         }
     }
 }

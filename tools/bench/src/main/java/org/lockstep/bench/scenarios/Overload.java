@@ -67,8 +67,7 @@ final class Overload {
 
     /** Returns how often the load had to be started again. */
     private static int saturate(Service service, double seconds) throws IOException {
-        BenchOptions load = BenchOptions.of(service.addresses(), Op.SET)
-                .withShape(CONNECTIONS, DEPTH);
+        BenchOptions load = BenchOptions.of(service.addresses(), Op.SET).withShape(CONNECTIONS, DEPTH);
         long endNanos = System.nanoTime() + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
         BusyLoops others =
                 new BusyLoops(BUSY_LOOPS_PER_CORE * Runtime.getRuntime().availableProcessors());

@@ -59,7 +59,8 @@ final class SingleWriter {
     private static double medianMillis(Service service, BenchOptions load, int busyLoops) throws IOException {
         BusyLoops others = new BusyLoops(busyLoops);
         try {
-            BenchResult result = Bench.run(load).requireNoErrors(service.contender().name());
+            BenchResult result =
+                    Bench.run(load).requireNoErrors(service.contender().name());
             Histogram latencies = result.latencies();
             // A write that outlasts the window took at least that long.
             return latencies.getTotalCount() == 0 ? result.seconds() * 1000 : result.percentileMicros(50) / 1000;

@@ -78,11 +78,17 @@ public final class Growth {
     }
 
     private void grow(Contender contender) throws IOException {
-        Jvm jvm = contender.side().startingFast(runner.directory(), contender.jvm().withHeap(HEAP_MEGABYTES));
+        Jvm jvm = contender
+                .side()
+                .startingFast(runner.directory(), contender.jvm().withHeap(HEAP_MEGABYTES));
         try (Service service = contender.start(jvm)) {
             KeySpace space = new KeySpace(service.address(0), BenchOptions.VALUE_BYTES);
             for (int size : SIZES) {
-                measure(contender, service.servers().get(0), space, options.scenarios().scaled(size));
+                measure(
+                        contender,
+                        service.servers().get(0),
+                        space,
+                        options.scenarios().scaled(size));
             }
         }
     }
@@ -103,7 +109,8 @@ public final class Growth {
         contender.add(row(Figure.WRITTEN, size), written / result.requests() / BenchOptions.VALUE_BYTES);
         contender.add(row(Figure.DIRECTORY, size), bytesBelow(server.dataDir()) / 1e6);
         killUnderLoad(server, sets);
-        contender.add(row(Figure.RESTART, size), AtRest.secondsToServe(server, space.firstPath(), BenchOptions.VALUE_BYTES));
+        contender.add(
+                row(Figure.RESTART, size), AtRest.secondsToServe(server, space.firstPath(), BenchOptions.VALUE_BYTES));
     }
 
     private void killUnderLoad(ServerProcess server, BenchOptions sets) throws IOException {
@@ -146,17 +153,22 @@ public final class Growth {
     /** The results as a Markdown table with a column for each size. */
     public String table() {
         List<Integer> sizes = SIZES.stream().map(options.scenarios()::scaled).toList();
-        List<String> columns = sizes.stream().map(size -> String.format(Locale.ROOT, "%,d", size)).toList();
+        List<String> columns = sizes.stream()
+                .map(size -> String.format(Locale.ROOT, "%,d", size))
+                .toList();
         Table table = new Table(TableStyle.PAGE, "Znodes", columns);
         for (Figure figure : Figure.values()) {
             String title = figure == Figure.WRITTEN ? figure.title : figure.title + " (" + figure.unit + ")";
-            List<String> cells = sizes.stream().map(size -> TableStyle.PAGE.number(row(figure, size).candidateMedian())).toList();
+            List<String> cells = sizes.stream()
+                    .map(size -> TableStyle.PAGE.number(row(figure, size).candidateMedian()))
+                    .toList();
             table.add(title, cells);
         }
         return table.markdown();
     }
 
     private Score row(Figure figure, int size) {
-        return runner.board().row(String.format(Locale.ROOT, "%s, %,d znodes", figure.title, size), figure.unit, Target.none());
+        return runner.board()
+                .row(String.format(Locale.ROOT, "%s, %,d znodes", figure.title, size), figure.unit, Target.none());
     }
 }

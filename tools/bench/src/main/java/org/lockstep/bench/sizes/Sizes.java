@@ -44,7 +44,8 @@ public final class Sizes {
                     .filter(load -> load.group == group && runner.isSelected(load.word()))
                     .toList();
             if (!loads.isEmpty()) {
-                Map<String, String> environment = group == Group.SLOW_DISK ? SlowFsync.environment(runner.directory()) : Map.of();
+                Map<String, String> environment =
+                        group == Group.SLOW_DISK ? SlowFsync.environment(runner.directory()) : Map.of();
                 runner.together(
                         contender -> contender.start(server -> server.environment(environment)),
                         services -> new Sizes(runner).runLoads(loads, services));
@@ -59,7 +60,8 @@ public final class Sizes {
         }
         for (SizeLoad load : loads) {
             runner.alternate(services, (service, round) -> {
-                double warmup = round == 0 ? options.warmupSeconds() * Runner.WORKLOAD_WARMUP_SHARE : Runner.SETTLE_SECONDS;
+                double warmup =
+                        round == 0 ? options.warmupSeconds() * Runner.WORKLOAD_WARMUP_SHARE : Runner.SETTLE_SECONDS;
                 BenchOptions requests = requests(load, service).withTimes(options.seconds(), warmup);
                 // The other side may still be writing a snapshot or compiling.
                 Processors.awaitIdle(options.warmupSeconds() * IDLE_WAIT_SHARE);
@@ -86,13 +88,17 @@ public final class Sizes {
         switch (load) {
             case FAN_OUT -> {
                 String path = space(service, load.valueBytes).firstPath();
-                double millis = FanOut.medianMillis(service.address(0), path, requests.connections(), options.seconds());
+                double millis =
+                        FanOut.medianMillis(service.address(0), path, requests.connections(), options.seconds());
                 service.contender().add(runner.board().millis(load.title), millis);
             }
             case SMALL_BESIDE_LARGE -> smallBesideLarge(load, service, requests);
             default -> {
                 BenchResult result = KeySpace.run(requests);
-                service.contender().add(runner.board().row(load.title, "ops/s", load.target()), result.requests() / result.seconds());
+                service.contender()
+                        .add(
+                                runner.board().row(load.title, "ops/s", load.target()),
+                                result.requests() / result.seconds());
             }
         }
     }

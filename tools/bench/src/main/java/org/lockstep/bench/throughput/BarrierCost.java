@@ -38,7 +38,9 @@ public final class BarrierCost {
     private BarrierCost() {}
 
     public static void run(Runner runner) throws IOException {
-        runner.together(contender -> contender.withPolicy(POLICY).start(), services -> runner.alternate(services, BarrierCost::measure));
+        runner.together(
+                contender -> contender.withPolicy(POLICY).start(),
+                services -> runner.alternate(services, BarrierCost::measure));
     }
 
     /** The saturating set load, without times. */

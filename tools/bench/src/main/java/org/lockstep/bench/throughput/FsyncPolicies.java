@@ -67,7 +67,8 @@ public final class FsyncPolicies {
 
         if (contender.side() == Side.BARRIERS) {
             BarrierCost.Result result = BarrierCost.runLoad(sets);
-            contender.add("set outside a barrier path", "ops/s", result.outside().operationsPerSecond());
+            contender.add(
+                    "set outside a barrier path", "ops/s", result.outside().operationsPerSecond());
             contender.add("set inside it, p50", "us", result.inside().percentileMicros(50));
         }
     }

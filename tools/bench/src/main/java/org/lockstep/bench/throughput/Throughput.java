@@ -99,7 +99,8 @@ public final class Throughput {
 
     /** The connections begin at another server in each round. */
     private static BenchOptions load(Service service, Contest contest, Op op, int round) {
-        List<InetSocketAddress> addresses = new ArrayList<>(contest.isOverTls() ? service.tlsAddresses() : service.addresses());
+        List<InetSocketAddress> addresses =
+                new ArrayList<>(contest.isOverTls() ? service.tlsAddresses() : service.addresses());
         Collections.rotate(addresses, -round);
         return BenchOptions.of(addresses, op).withTls(contest.isOverTls());
     }
@@ -107,12 +108,15 @@ public final class Throughput {
     private static void warmUp(List<Service> services, Contest contest, Op op, double seconds) throws IOException {
         if (seconds > 0) {
             for (Service service : services) {
-                Bench.run(load(service, contest, op, 0).withReadPercent(WARMUP_READ_PERCENT).withTimes(seconds, 0));
+                Bench.run(load(service, contest, op, 0)
+                        .withReadPercent(WARMUP_READ_PERCENT)
+                        .withTimes(seconds, 0));
             }
         }
     }
 
-    private static void measure(Contest contest, List<Score> rows, Service service, int round, double warmup) throws IOException {
+    private static void measure(Contest contest, List<Score> rows, Service service, int round, double warmup)
+            throws IOException {
         BenchResult result = Bench.run(load(service, contest, contest.op(), round)
                 .withShape(contest.connections(), contest.depth())
                 .withReadPercent(KeySpace.READ_PERCENT)
@@ -127,7 +131,8 @@ public final class Throughput {
                 result.generatorMicrosPerRequest());
         result.requireNoErrors(service.contender().name());
         for (int i = 0; i < rows.size(); i++) {
-            rows.get(i).add(service.isBaseline(), contest.figures().get(i).value().applyAsDouble(result));
+            rows.get(i)
+                    .add(service.isBaseline(), contest.figures().get(i).value().applyAsDouble(result));
         }
     }
 }

@@ -39,12 +39,14 @@ class RunnerTest {
     @Test
     void aFailureIsLoggedAndKeepsWhatWasMeasured() throws Exception {
         try (Runner runner = open()) {
-            assertFalse(runner.attempt("gets", unused -> runner.inTurn(contender -> {
-                if (!contender.isBaseline()) {
-                    throw new IOException("no server");
-                }
-                contender.add("get", "ops/s", 7);
-            })));
+            assertFalse(runner.attempt(
+                    "gets",
+                    unused -> runner.inTurn(contender -> {
+                        if (!contender.isBaseline()) {
+                            throw new IOException("no server");
+                        }
+                        contender.add("get", "ops/s", 7);
+                    })));
             assertTrue(Tables.withRatios(runner.board().rows()).endsWith("| get (ops/s) | 7.00 | – | – |"));
         }
         assertTrue(progress.toString(StandardCharsets.UTF_8).contains("gets failed: java.io.IOException: no server"));
