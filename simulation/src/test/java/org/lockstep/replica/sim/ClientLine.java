@@ -1,6 +1,7 @@
 package org.lockstep.replica.sim;
 
 import java.nio.ByteBuffer;
+import org.lockstep.frontend.SimFrontends;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
