@@ -2,7 +2,7 @@
 # Sourced by `.ci/lint --self-test`, whose functions and variables it shares. It builds a small repository with old,
 # moved and new files, and lints it twice: first with clean new files only, then with violations planted.
 
-readonly MAIN=group/app/src/main/java/demo TESTS=group/app/src/test/java/demo
+readonly MAIN=app/core/src/main/java/demo TESTS=app/core/src/test/java/demo
 
 test_failed() {
     echo "lint self-test FAILED: $*" >&2
