@@ -10,7 +10,6 @@ import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Command;
 import org.lockstep.state.Turn;
-import org.lockstep.state.machine.BatchPreview;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.wire.MalformedRecordException;
@@ -24,7 +23,6 @@ final class Applier implements AppliedRequest {
 
     private final StateMachine state;
     private final BatchReader batch = new BatchReader();
-    private final BatchPreview preview;
     private final Command command = new Command();
     private final Reply reply = new Reply();
     private Position applied;
@@ -52,7 +50,6 @@ final class Applier implements AppliedRequest {
     Applier(StateMachine state, Position applied, LostWrites lostWrites, Runnable lossesFound, ObjLongConsumer<Position> slotApplied,
             IntConsumer ownApplied, DeadlyRequests deadly) {
         this.state = state;
-        this.preview = new BatchPreview(state::prefetch);
         this.applied = applied;
         this.lostWrites = lostWrites;
         this.lossesFound = lossesFound;
@@ -113,7 +110,6 @@ final class Applier implements AppliedRequest {
         deadly.slotBegins(applied, again);
         try {
             batch.wrap(slot.payload(), 0, slot.payload().length);
-            preview.begin(slot.payload(), state.wantsPrefetch());
         } catch (MalformedRecordException e) {
             throw noBatch(e);
         }
@@ -188,7 +184,6 @@ final class Applier implements AppliedRequest {
         while (ownSlot != null && ownSlot.isLocalRead(ownPlaces)) {
             ownSlot.pending(ownPlaces++).onPlace(null);
         }
-        preview.advance();
         boolean more = batch.next(command);
         if (ownSlot != null && more != ownPlaces < ownSlot.pendingCount()) {
             throw new IllegalStateException("slot " + applied + " does not hold the number of requests that were sent in it");
