@@ -198,6 +198,7 @@ class CostlyRequestsTest {
         }
     }
 
+    @Tag("release")
     @Test
     void readsBelowParentsWithLargeNames() throws Exception {
         RawClient client = session();
@@ -208,6 +209,7 @@ class CostlyRequestsTest {
     }
 
     /** Together the names are nearly as large as the server's memory. */
+    @Tag("release")
     @Test
     void aListingAsLargeAsTheHeap() throws Exception {
         RawClient client = session();
@@ -268,6 +270,7 @@ class CostlyRequestsTest {
     }
 
     /** Where they stayed where they were made, no room in one piece was left between them, with half of the heap free. */
+    @Tag("release")
     @Test
     void largeListingsBetweenLargeNamesThatStay() throws Exception {
         RawClient lister = session();
@@ -295,6 +298,7 @@ class CostlyRequestsTest {
     }
 
     /** These names are in memory for good, and again after each start: together they are larger than it. */
+    @Tag("release")
     @Test
     void ephemeralsAndContainersWithLargeNames() throws Exception {
         String end = "x".repeat(LARGE_BYTES);

@@ -49,6 +49,7 @@ class DifferentialTest {
         runAll(0, QUICK_PROGRAMS);
     }
 
+    @Tag("release")
     @Test
     void soDoTheRemainingPrograms() throws IOException {
         runAll(QUICK_PROGRAMS, PROGRAMS - QUICK_PROGRAMS);

@@ -41,6 +41,7 @@ import org.lockstep.wire.door.FreePorts;
  * mistake and its remedy, a rolling restart, and back to ZooKeeper.
  */
 @Tag("slow")
+@Tag("release")
 class OperatorsDayTest {
     private static final int CLIENTS = 3;
     private static final int SERVERS = 3;

@@ -53,6 +53,7 @@ class ComparisonTest {
     }
 
     /** At each size, sets are sent for ten times --seconds. */
+    @Tag("release")
     @Test
     void growthIsMeasuredAtThreeSizes() throws Exception {
         ShortComparison result = ShortComparison.run(directory, "--sides lockstep --only growth --scale 0.002 --seconds 0.1");

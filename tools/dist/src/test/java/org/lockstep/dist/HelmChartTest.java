@@ -177,6 +177,7 @@ class HelmChartTest {
     }
 
     /** -Dchart.dnsDelay=SECONDS makes names resolve that late; -Dchart.scenarios selects scenarios. */
+    @Tag("release")
     @Test
     void scalingAndRollingUpdatesKeepEverySessionAndWrite() throws Exception {
         Map<String, String> releases = Map.of(

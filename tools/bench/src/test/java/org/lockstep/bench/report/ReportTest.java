@@ -167,6 +167,7 @@ class ReportTest {
     }
 
     /** Standalone servers take the place of the report's five ensembles. */
+    @Tag("release")
     @Test
     @Tag("slow")
     void everyFsyncPolicyIsMeasured() throws Exception {
@@ -189,6 +190,7 @@ class ReportTest {
     }
 
     /** jcmd cannot attach to Apache ZooKeeper, so the memory topic fails between two that succeed. */
+    @Tag("release")
     @Test
     @Tag("slow")
     void aFailedTopicLosesNeitherEarlierNorLaterResults() throws Exception {
