@@ -371,6 +371,11 @@ final class FrontendRig implements AutoCloseable {
             });
         }
 
+        /** As in the moment between a delivery and the gate's turn. */
+        void freeDiskBudgetSilently() {
+            run(() -> overDiskBudget = false);
+        }
+
         @Override
         public boolean isOverDiskBudget() {
             return overDiskBudget;

@@ -119,17 +119,20 @@ class MemoryPressureTest {
     }
 
     @Test
-    void evenASingleDeleteWaitsWhileTheDiskBudgetIsUsedUp() throws Exception {
+    void aSingleDeleteWaitsForTheDiskBudgetAndIsNotOvertaken() throws Exception {
         RawClient client = connect();
         rig.server(1).overDiskBudget(true);
         int before = rig.orderedCount();
         client.ask(OpCode.DELETE, new JuteWriter().writeString("/none").writeInt(-1));
         rig.server(1).awaitQueued(client, 1);
         assertEquals(before, rig.orderedCount());
-        assertEquals(ErrorCode.OK, connect().ping());
+        RawClient later = connect();
+        assertEquals(ErrorCode.OK, later.ping());
 
+        rig.server(1).freeDiskBudgetSilently();
+        later.ask(OpCode.DELETE, new JuteWriter().writeString("/none").writeInt(-1));
         rig.server(1).overDiskBudget(false);
-        assertEquals(ErrorCode.NO_NODE, client.answer().err());
+        assertTrue(client.answer().zxid() < later.answer().zxid());
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class Admission {
     private final LargeRequests largeRequests;
     private final RequestThrottle throttle;
     private final LargeWrites largeWrites;
+    private final DiskBudget diskBudget;
     private final WriteBacklog backlog;
     private final QuotaCreations quotas;
     private final RecursiveRemovals removals;
@@ -52,7 +53,8 @@ public final class Admission {
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);
-        this.backlog = new WriteBacklog(order::isShortOfMemory, order::isOverDiskBudget, tasks);
+        this.diskBudget = new DiskBudget(order::isOverDiskBudget, tasks);
+        this.backlog = new WriteBacklog(order::isShortOfMemory, tasks);
         this.quotas = new QuotaCreations(tasks, clock);
         this.removals = new RecursiveRemovals(order::removalShareBytes, order::isShortOfMemory, tasks);
     }
@@ -64,7 +66,7 @@ public final class Admission {
 
     /** The stages that an ordered request passes, in order. */
     public List<Stage> writeStages() {
-        return List.of(largeRequests, throttle, largeWrites, backlog, this::validate, removals);
+        return List.of(largeRequests, throttle, largeWrites, diskBudget, backlog, this::validate, removals);
     }
 
     private Outcome validate(Request request) {
@@ -135,6 +137,7 @@ public final class Admission {
             connection.channel.refused(Refusal.STALE);
         }
         largeWrites.remove(connection);
+        diskBudget.remove(connection);
         backlog.remove(connection);
         quotas.remove(connection);
         removals.remove(connection);
@@ -150,6 +153,7 @@ public final class Admission {
     /** The replica may have freed memory. */
     public void roomMade() {
         backlog.signal();
+        diskBudget.signal();
         removals.signal();
     }
 

@@ -7,25 +7,21 @@ import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.state.Turn;
 import org.lockstep.wire.OpCode;
-import org.lockstep.wire.WriteOperation;
 
 /**
  * Holds writes back while the replica is short of memory. Pausing a connection after its write is not enough, because
  * thousands of connections could then each add one more. Small writes pass, except for multis: even a small one can
- * make a checkpoint rewrite megabytes of parents. So can thousands of single writes, which therefore wait too while
- * the disk has no space for more.
+ * make a checkpoint rewrite megabytes of parents.
  */
 @NullMarked
 final class WriteBacklog extends Gate implements Stage {
     private static final int BYTES_MIN = 2 << 10;
 
     private final BooleanSupplier isShortOfMemory;
-    private final BooleanSupplier isOverDiskBudget;
 
-    WriteBacklog(BooleanSupplier isShortOfMemory, BooleanSupplier isOverDiskBudget, BackgroundTasks tasks) {
+    WriteBacklog(BooleanSupplier isShortOfMemory, BackgroundTasks tasks) {
         super(tasks, BYTES_MIN / Turn.BYTES_PER_STEP);
         this.isShortOfMemory = isShortOfMemory;
-        this.isOverDiskBudget = isOverDiskBudget;
     }
 
     @Override
@@ -35,9 +31,7 @@ final class WriteBacklog extends Gate implements Stage {
 
     @Override
     public Outcome process(Request request) {
-        boolean isCostly = request.length() >= BYTES_MIN
-                || request.opcode() == OpCode.MULTI
-                || WriteOperation.of(request.opcode()) != null && isOverDiskBudget.getAsBoolean();
+        boolean isCostly = request.length() >= BYTES_MIN || request.opcode() == OpCode.MULTI;
         return !isCostly || tryPass(request.connection) ? Outcome.NEXT : Outcome.NOT_YET;
     }
 }

@@ -10,7 +10,7 @@ import org.lockstep.wire.WriteOperation.Effect;
 
 /**
  * Counts the znodes that a multi makes a checkpoint write again with their old data: the parents of what it creates or
- * deletes, and the znodes whose ACL it sets. Their size does not show in the request.
+ * deletes. Their size does not show in the request.
  */
 @NullMarked
 final class RewrittenZnodes {
@@ -25,8 +25,6 @@ final class RewrittenZnodes {
                 String path = record.decodePath();
                 if (path != null && effect.changesParent()) {
                     paths.add(path.substring(0, Math.max(0, path.lastIndexOf('/'))));
-                } else if (path != null && effect == Effect.SET_ACL) {
-                    paths.add(path);
                 }
             }
         } catch (MalformedRecordException e) {
