@@ -58,6 +58,8 @@ readonly BUGS=(
     "OLD_VOTERS_NOT_ASKED         voters successors"
     "GUEST_VOTES                  voters uncovered"
     "LEASE_NOT_INHERITED          changes stale"
+    "GRANTS_AFTER_ACCEPTANCE      changes stale"
+    "GRANTS_TO_OLD_MAJORITY       changes stale"
     "STANDBY_IGNORED              standby dropped -DBALLOTS=1"
     "LATE_PROMISE_IGNORED         standby dropped -DBALLOTS=1"
     "ONLY_LIVE_MEMBER_HEARD       standby dropped -DBALLOTS=1"

@@ -1,6 +1,6 @@
 /*
  * Changes of the voters, among four servers: adding, removing and replacing one, a new voter that has not caught up, a replaced
- * disk, and a read lease that outlives the voters that granted it. lockstep.pml covers the slots; here a view is only its sets of
+ * disk, and read leases that are granted during elections or outlive their voters. lockstep.pml covers the slots; here a view is only its sets of
  * servers, each a bit mask. As there, a message may be received at any later time, or never.
  */
 
@@ -13,7 +13,7 @@
 #ifndef WIPES      /* disks that may be replaced by blank ones */
 #define WIPES 0
 #endif
-#ifndef LEASE      /* 1: a read lease is running at first */
+#ifndef LEASE      /* 1: a server asks for read leases */
 #define LEASE 0
 #endif
 
@@ -29,7 +29,7 @@
 #define GROWN 15      /* 0, 1, 2, 3 */
 #define REPLACED 13   /* 0, 2, 3 */
 #define SHRUNK 12     /* 2, 3 */
-#define HOLDER 0      /* has a lease from itself and server 1 */
+#define HOLDER 0      /* asks for the leases */
 
 /* Value 0 is the first view. Every other one has the index of the ballot that made it. */
 #define VALUES (VIEWS * BALLOTS + 1)
@@ -50,7 +50,9 @@ byte oldVotes[VALUES];         /* who has accepted, as a voter of the last view 
 byte newVotes[VALUES];         /* and as a voter of the proposed one */
 
 byte wipes;
-byte bound = LEASE * 3;        /* who will not leave HOLDER out; 0 once its lease has ended */
+byte bound;                    /* who will not leave HOLDER out; 0 once its lease has ended */
+byte granted;                  /* who has granted that lease */
+byte askedIn;                  /* the view that HOLDER knew when it asked */
 
 hidden byte i, stuck, uncovered, stale, goal;
 
@@ -70,6 +72,19 @@ hidden byte i, stuck, uncovered, stale, goal;
 inline checkTolerance(x) {
     stuck = (listed[x] & FOUNDERS) == FOUNDERS && SIZE(intact[x]) < MAJORITY(x);
     assert(stuck == 0)
+}
+
+/* No view without HOLDER is decided while a majority of the voters that it knows has granted it a lease. */
+#define LEFT_OUT(v) (askedIn < (v) && decided[v] != 0 && !IN(HOLDER, members[decided[v]]))
+inline checkLease() {
+    stale = SIZE(granted & listed[decided[askedIn]]) >= MAJORITY(decided[askedIn]) && (LEFT_OUT(1) || LEFT_OUT(VIEWS));
+    assert(stale == 0)
+}
+
+inline grant(s) {
+    granted = granted | BIT(s);
+    bound = bound | BIT(s);
+    checkLease()
 }
 
 inline promise(v, b, s) {
@@ -119,8 +134,7 @@ inline decide(v, b) {
     i = value[VB(v, b)];
     assert(decided[v + 1] == 0 || value[decided[v + 1]] == value[i]); /* no two successors */
     decided[v + 1] = i;
-    stale = bound != 0 && !IN(HOLDER, members[i]);
-    assert(stale == 0);
+    checkLease();
     checkTolerance(i);
 #ifdef GOAL_LATE_VOTER
     goal = v > 0 && IN(3, roster[decided[v]]) && !IN(3, listed[decided[v]]) && IN(3, listed[i]);
@@ -178,13 +192,29 @@ inline wipe(s) {
     VOTER_STEPS(v, b, 0) VOTER_STEPS(v, b, 1) VOTER_STEPS(v, b, 2) VOTER_STEPS(v, b, 3) \
     :: d_step { GATHERED(v, b) && highest[VB(v, b)] != 0 -> propose(v, b, value[VB(v, highest[VB(v, b)])]); skip } \
     CHOICE(v, b, FOUNDERS, FOUNDERS) \
+    CHOICE(v, b, FOUNDERS, WITHOUT(HOLDER, FOUNDERS)) \
     CHOICE(v, b, GROWN, GROWN) \
     CHOICE(v, b, GROWN, FOUNDERS) \
     CHOICE(v, b, REPLACED, REPLACED) \
     CHOICE(v, b, REPLACED, WITHOUT(HOLDER, REPLACED)) \
     CHOICE(v, b, SHRUNK, SHRUNK)
 
+/* A promise does not stop a voter's grants. Accepting a view without HOLDER does, and so does one with other voters. */
+#define ACCEPTED(s) value[VB(at[s], accepted[VS(at[s], s)])]
+#ifdef BUG_GRANTS_AFTER_ACCEPTANCE
+#define KEEPS_LEASE(s) (listed[ACCEPTED(s)] == listed[decided[at[s]]])
+#else
+#ifdef BUG_GRANTS_TO_OLD_MAJORITY
+#define KEEPS_LEASE(s) IN(HOLDER, members[ACCEPTED(s)])
+#else
+#define KEEPS_LEASE(s) (IN(HOLDER, members[ACCEPTED(s)]) && listed[ACCEPTED(s)] == listed[decided[at[s]]])
+#endif
+#endif
+#define MAY_GRANT(s) (LEASE && MAY_VOTE(s, decided[at[s]]) && IN(HOLDER, members[decided[at[s]]]) \
+    && (accepted[VS(at[s], s)] == 0 || KEEPS_LEASE(s)))
+
 #define SERVER_STEPS(s) \
+    :: d_step { granted != 0 && !IN(s, granted) && MAY_GRANT(s) -> grant(s); skip } \
     :: d_step { at[s] < VIEWS - 1 && IS_DECIDED(at[s] + 1) -> learn(s); skip } \
     :: d_step { wipes < WIPES -> wipe(s); skip }
 
@@ -211,6 +241,7 @@ end:
     SERVER_STEPS(1)
     SERVER_STEPS(2)
     SERVER_STEPS(3)
-    :: bound != 0 -> bound = 0
+    :: d_step { granted == 0 && MAY_GRANT(HOLDER) -> askedIn = at[HOLDER]; grant(HOLDER); skip }
+    :: d_step { bound != 0 -> bound = 0; granted = 0; askedIn = 0 }
     od
 }

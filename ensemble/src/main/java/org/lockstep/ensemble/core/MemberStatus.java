@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param isVoterFarBehind whether it is a voter that follows a member, and is too far behind to ask for admission
  * @param countedVoterIds the voters among which majorities are counted; before the first view, the configured ones
  * @param exclusions the next incarnation's {@link Input.EarlierExclusions}, if the driver ends this one
- * @param tickMillis how often it needs a tick
  */
 @NullMarked
 public record MemberStatus(
@@ -24,8 +23,7 @@ public record MemberStatus(
         boolean isChangingView,
         boolean isVoterFarBehind,
         List<Integer> countedVoterIds,
-        int exclusions,
-        int tickMillis) {
+        int exclusions) {
     /** Whether the role serves clients. */
     public boolean serves() {
         return role.servesClients();

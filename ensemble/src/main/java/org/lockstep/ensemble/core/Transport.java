@@ -49,6 +49,11 @@ public interface Transport extends AutoCloseable {
      */
     default void beginView(ViewRecord view) {}
 
+    /** See {@link Input.SteadyHeartbeat}. */
+    default boolean needsSteadyHeartbeat() {
+        return false;
+    }
+
     /**
      * Begins a stream of bulk data to a server, on a connection of its own, so that slots and rows do not wait behind it.
      *

@@ -29,8 +29,8 @@ class InvariantsTest {
         REPORT_IS_FROZEN("the report changes", "election/Acceptor", "if (record.report() != null)", "if (false)"),
         ELECTIONS_ADVANCE(
                 "is decided during", "member/Lifecycle", "view.viewId() <= decided", "view.viewId() < decided"),
-        PROMISE_ENDS_LEASES("renewed after a promise", "context/Leases", "= unpromised &&", "="),
-        LEASE_IS_BOUNDED("a lease lasts", "context/Leases", "time() + holdNanos", "time() + 10 * holdNanos"),
+        ACCEPTANCE_ENDS_LEASES("gets a lease, but", "context/Leases", "&& keepsLease(accepted, member)", ""),
+        LEASE_IS_BOUNDED("a lease lasts", "context/Leases", "lastAsked, time() + nanos)", "lastAsked, time() + 20 * nanos)"),
         INSTALLS_ADVANCE(
                 "is installed over",
                 "member/Lifecycle",

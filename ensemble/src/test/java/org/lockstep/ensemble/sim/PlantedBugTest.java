@@ -40,6 +40,7 @@ class PlantedBugTest {
             case CUT_IGNORES_STANDBY, SOURCE_PASSES_CUT, CUT_IGNORES_RETURN -> throw new IllegalArgumentException("StandbyRecoveryTest finds " + bug);
             case DEMOTIONS_ALWAYS_GAIN -> throw new IllegalArgumentException("StandbyTest finds " + bug);
             case VIEW_CHANGES_ARE_FREE, FIXED_DEADLINES, SLOW_SPARE_REFUSED -> throw new IllegalArgumentException("LivenessTest finds " + bug);
+            case SLEEPS_WHILE_SLOT_WAITS, GRANT_COUNTED_FROM_TICK -> throw new IllegalArgumentException("IdleTest finds " + bug);
             case LAGGING_SPARE_COUNTED -> throw new IllegalArgumentException("SpareSimulationTest finds " + bug);
             case OUTDATED_DISK_BELIEVED, OWN_PROGRESS_NOT_AWAITED ->
                 throw new IllegalArgumentException("OutdatedDiskSimulationTest finds " + bug);
@@ -64,6 +65,7 @@ class PlantedBugTest {
             case READS_DO_NOT_WAIT -> new Expected(STALE_READ, 3);
             case READS_WITHOUT_LEASE -> new Expected(STALE_READ, 129);
             case LEASES_NOT_AWAITED -> new Expected(STALE_READ, 2);
+            case GRANTS_AFTER_ACCEPTANCE -> new Expected(STALE_READ, 1);
             case DISCONNECT_ENDS_LEASE -> new Expected(STALE_READ, 3);
             case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 130);
             case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 112);
@@ -93,7 +95,7 @@ class PlantedBugTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "CUT_IGNORES_STANDBY", "SOURCE_PASSES_CUT", "CUT_IGNORES_RETURN",
         "DEMOTIONS_ALWAYS_GAIN", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES", "SLOW_SPARE_REFUSED", "LAGGING_SPARE_COUNTED",
-        "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
+        "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED", "SLEEPS_WHILE_SLOT_WAITS", "GRANT_COUNTED_FROM_TICK"})
     void theSimulatorFinds(PlantedBug bug) {
         Expected expected = expected(bug);
         Pattern violation = Pattern.compile(expected.violation());

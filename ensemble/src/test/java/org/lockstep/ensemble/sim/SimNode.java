@@ -44,6 +44,9 @@ final class SimNode {
     private boolean dead;
     private boolean servesOutside;
     private long clockOffset;
+    private long tickAt;
+    private long ticks;
+    private boolean hasTicked;
     private long startedAt;
     private long clock;
     private long pausedUntil;
@@ -144,8 +147,9 @@ final class SimNode {
         simulation.network().started(serverId);
         clock = simulation.now() + clockOffset;
         startedAt = clock;
-        long mine = process;
-        simulation.after(1, () -> tick(mine));
+        tickAt = Long.MAX_VALUE;
+        hasTicked = false;
+        scheduleTick(1);
     }
 
     /** The newest of the order that the state has. */
@@ -156,17 +160,39 @@ final class SimNode {
         }
     }
 
-    private void tick(long ofProcess) {
-        if (ofProcess != process || core == null) {
+    /** Like a server, this ticks the core only when it asks for that. */
+    private void scheduleTick(long nanos) {
+        long at = simulation.now() + nanos;
+        long mine = process;
+        if (at < tickAt) {
+            tickAt = at;
+            simulation.after(nanos, () -> tick(mine, at));
+        }
+    }
+
+    private void tick(long ofProcess, long at) {
+        if (ofProcess != process || at != tickAt) {
             return;
         }
         whenAwake(() -> {
-            clock = Math.max(clock, simulation.now() + clockOffset);
-            long interval = core.status().tickMillis() * SimConfig.MILLI;
-            core.tick(simulation.now() + clockOffset);
+            tickAt = Long.MAX_VALUE;
+            if (!hasTicked || simulation.now() + clockOffset >= core.nextTickAt()) {
+                hasTicked = true;
+                ticks++;
+                core.tick(simulation.now() + clockOffset);
+            }
             perform();
-            simulation.after(interval, () -> tick(ofProcess));
         });
+    }
+
+    /** How often the processes of this server have ticked. */
+    long ticks() {
+        return ticks;
+    }
+
+    private void advance() {
+        clock = Math.max(clock, simulation.now() + clockOffset);
+        core.advance(simulation.now() + clockOffset);
     }
 
     /** Runs now, or when the pause is over; not at all once the process is dead. */
@@ -178,6 +204,7 @@ final class SimNode {
             deferred.add(action);
             return;
         }
+        advance();
         action.run();
     }
 
@@ -192,6 +219,7 @@ final class SimNode {
 
     private void runDeferred(long ofProcess) {
         while (ofProcess == process && core != null && !deferred.isEmpty()) {
+            advance();
             deferred.poll().run();
         }
     }
@@ -258,7 +286,7 @@ final class SimNode {
 
     void planViewChange() {
         if (core != null) {
-            core.handle(new Input.PlanViewChange());
+            input(process, mine -> mine.handle(new Input.PlanViewChange()));
         }
     }
 
@@ -329,8 +357,12 @@ final class SimNode {
         return core != null && (core.status().view() != null || core.status().serves()) && simulation.now() >= pausedUntil;
     }
 
-    /** Whether its clients' reads may be answered now. */
+    /** Whether its clients' reads may be answered now. Asks for a lease if one is needed. */
     boolean mayRead() {
+        if (core != null && core.wantLease(simulation.now() + clockOffset)) {
+            long mine = process;
+            simulation.after(1, () -> input(mine, unchanged -> { }));
+        }
         return core != null && core.mayRead(simulation.now() + clockOffset);
     }
 
@@ -355,6 +387,9 @@ final class SimNode {
 
     void request(long request) {
         inbox.add(request);
+        if (core != null && simulation.now() >= pausedUntil) {
+            advance();
+        }
         pump();
     }
 
@@ -452,6 +487,9 @@ final class SimNode {
         }
         mine.effects().clear();
         reads.look();
+        if (core == mine && hasTicked) {
+            scheduleTick(Math.max(1, mine.nextTickAt() - simulation.now() - clockOffset));
+        }
     }
 
     private void perform(Effect effect) {

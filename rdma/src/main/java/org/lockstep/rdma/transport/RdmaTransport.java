@@ -200,6 +200,11 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
     }
 
     @Override
+    public boolean needsSteadyHeartbeat() {
+        return true; // see SilenceTimer
+    }
+
+    @Override
     public void beginView(ViewRecord next) {
         if (view != null && view.viewId() == next.viewId()) {
             return;

@@ -436,7 +436,6 @@ public final class Frontend implements ViewListener {
 
     private void afterDelivery() {
         requests.afterDelivery();
-        sessions.expiryGuard().retry();
         if (drain.hasBegun()) {
             drain.closeAnswered();
         }

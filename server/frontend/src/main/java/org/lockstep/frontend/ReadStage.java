@@ -28,6 +28,7 @@ import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.RecordTooLargeException;
+import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.Refusal;
 
 /**
@@ -106,6 +107,9 @@ final class ReadStage implements Stage {
     /** Returns null if the read need not wait, and {@code earlier} if that covers it too. */
     private FreshReads.@Nullable Wait waitFor(Request read, FreshReads.@Nullable Wait earlier) {
         Connection connection = read.connection;
+        if (!RequestType.of(read.opcode()).readsNodes()) {
+            return null; // a ping must not ask for a lease
+        }
         long awaited = fresh.awaitedBy(
                 read.opcode(), read.buffer(), read.offset(), read.length(), arrivedUnderLease(connection));
         if (awaited == FreshReads.NOTHING || connection.session().isReadOnly()) {

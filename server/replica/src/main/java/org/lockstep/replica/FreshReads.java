@@ -3,7 +3,6 @@ package org.lockstep.replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Order;
@@ -33,6 +32,17 @@ public final class FreshReads {
 
         /** A wait has lasted too long. */
         void timedOut();
+    }
+
+    /** Whether this server is certainly in the view. Times are those of the reads' clock. */
+    interface Lease {
+        /** Also asks for a lease, if there is none or it ends soon. */
+        boolean test(long nowNanos);
+
+        /** How long ago it was last certain. Asks for nothing. */
+        default long uncertainNanos(long nowNanos) {
+            return test(nowNanos) ? 0 : Long.MAX_VALUE / 2;
+        }
     }
 
     /** What one or more reads of a client wait for. */
@@ -71,7 +81,7 @@ public final class FreshReads {
 
     private final LongSupplier clock;
     private final boolean local;
-    private final LongPredicate lease;
+    private final Lease lease;
     private final TouchedPaths paths = new TouchedPaths();
     private final UnappliedWrites writes = new UnappliedWrites(payload -> paths.ofBatch(payload, this.ofWrites));
     private final TouchedPaths.Visitor ofWrites = new TouchedPaths.Visitor() {
@@ -131,15 +141,15 @@ public final class FreshReads {
     private boolean markerIsUnsent;
     /** Whether this server has left the view since the last look. No lease will come for the reads that waited in it. */
     private boolean leftView;
+    private Runnable onLease;
 
     /**
      * @param clock monotonic, in nanoseconds
      * @param local reads are answered from whatever is applied
-     * @param lease whether this server is certainly in the view at this time of {@code clock}
      * @param marker orders a request that does nothing, and runs what it is given when that is applied
      * @param hangsOnSessions whether the end of a session could change the answer to a read
      */
-    FreshReads(LongSupplier clock, boolean local, LongPredicate lease, Consumer<Runnable> marker,
+    FreshReads(LongSupplier clock, boolean local, Lease lease, Consumer<Runnable> marker,
             ReadTest hangsOnSessions) {
         this.hangsOnSessions = hangsOnSessions;
         this.clock = clock;
@@ -185,6 +195,16 @@ public final class FreshReads {
     /** Whether no view without this server can have been decided by now. Unlike {@link #isLeased}, whatever reads need. */
     public boolean isCertainlyMember() {
         return lease.test(clock.getAsLong());
+    }
+
+    /** How long ago that was last so; 0 if it is now. Unlike {@link #isCertainlyMember}, this asks for no lease. */
+    public long uncertainNanos() {
+        return lease.uncertainNanos(clock.getAsLong());
+    }
+
+    /** Keeps asking for a lease, and runs {@code task} once there is one. It replaces an earlier task. */
+    public void whenLeased(Runnable task) {
+        onLease = task;
     }
 
     /** The state can say whether they matter to a read only if nothing else is about to change what that looks at. */
@@ -297,6 +317,11 @@ public final class FreshReads {
         }
         if (!waiting.isEmpty()) {
             endWaits();
+        }
+        if (onLease != null && isCertainlyMember()) {
+            Runnable task = onLease;
+            onLease = null;
+            task.run();
         }
         markerIsUnsent = false;
     }

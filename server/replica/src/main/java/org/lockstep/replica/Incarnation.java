@@ -58,7 +58,8 @@ final class Incarnation implements TransportListener, Effect.Families {
     private final Runnable payTask = this::payRows;
     private final Runnable wakeTask = this::wake;
     private final Supplier<Turn> turns;
-    private Runnable endTicks;
+    private final Alarm alarm;
+
     private boolean turnScheduled;
     private boolean turnDue;
     private boolean inTurn;
@@ -90,13 +91,16 @@ final class Incarnation implements TransportListener, Effect.Families {
         this.clocks = new ClockExchange(clock, skewLog, core.self().serverId(), () -> core.status().countedVoterIds(),
                 network::sendClockMessage);
         this.fatal = fatal;
+        this.alarm = new Alarm(loop, () -> core.isRunning() ? core.nextTickAt() : Alarm.NEVER, this::tick);
     }
 
     /** Begins with its connections, which report to this object already; null when nobody else is there. */
     void start(Transport connections, BaseTransfers transfers) {
         network.start(connections, transfers);
+        if (connections != null && connections.needsSteadyHeartbeat()) {
+            core.handle(new Input.SteadyHeartbeat());
+        }
         loop.execute(this::tick);
-        endTicks = loop.repeat(this::tick, core.status().tickMillis());
     }
 
     EnsembleMember core() {
@@ -126,6 +130,14 @@ final class Incarnation implements TransportListener, Effect.Families {
         return over;
     }
 
+    /** Whether a read may be answered at this time. If the lease is missing or ends soon, this asks for the next. */
+    boolean mayRead(long nowNanos) {
+        if (!over && core.wantLease(nowNanos)) {
+            scheduleTurn();
+        }
+        return core.mayRead(nowNanos) && !isInTransition();
+    }
+
     /** Payload bytes that are stable and not applied. */
     long stableBytes() {
         return stableBytes;
@@ -139,9 +151,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     /** Ends at once: nothing more is sent, taken or applied. */
     void end() {
         over = true;
-        if (endTicks != null) {
-            endTicks.run();
-        }
+        alarm.stop();
         network.end();
         logEffects.clear();
         later.clear();
@@ -229,6 +239,7 @@ final class Incarnation implements TransportListener, Effect.Families {
                 if (up) {
                     clocks.query(serverId);
                 }
+                core.advance(loop.nanoTime());
                 core.handle(new Input.Connection(serverId, up));
                 if (up && network.transfers() != null) {
                     network.transfers().connected(serverId);
@@ -322,6 +333,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         }
         inTurn = true;
         try {
+            core.advance(loop.nanoTime());
             do {
                 requests.offerBatches();
                 performAll();
@@ -329,6 +341,7 @@ final class Incarnation implements TransportListener, Effect.Families {
                 applyLater();
             } while (!over && (!core.effects().list().isEmpty() || canApply()));
             flushPeers();
+            alarm.update();
         } finally {
             inTurn = false;
         }

@@ -79,12 +79,13 @@ public final class Replica {
         FlushWatch flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
         log = new LogSide(loop, memberLog, resources::openLog, options.policy().isLazy(), flushWatch, fatal);
         barriers = new Barriers(state.barrierPaths(), loop::nanoTime, millis -> loop.schedule(this::startPostponedBarrier, millis));
-        settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()));
+        settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()),
+                current::scheduleTurn);
         OwnBatches own = new OwnBatches(loop, clock, metrics);
         applier = new Applier(state, applied, lostWrites, () -> log.storeLosses(lostWrites), this::sampleDigest, own::applied,
                 resources.deadlyRequests());
-        FreshReads freshReads = new FreshReads(loop::nanoTime, options.localReads(),
-                now -> current.core().mayRead(now) && !current.get().isInTransition(), this::submitMarker, state::hangsOnSessions);
+        FreshReads freshReads = new FreshReads(loop::nanoTime, options.localReads(), new CurrentLease(current), this::submitMarker,
+                state::hangsOnSessions);
         view = new CurrentView(state, applier, barriers, freshReads, options.zxidsPerView());
 
         // Checkpoints

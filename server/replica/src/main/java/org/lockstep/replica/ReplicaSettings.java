@@ -18,6 +18,7 @@ import org.lockstep.fsync.FsyncPolicy;
 public final class ReplicaSettings {
     private final FsyncPolicy policyAtStart;
     private final Consumer<SharedSettings> listener;
+    private final Runnable scheduleTurn;
     private final Map<String, String> details = new TreeMap<>();
     private SharedSettings wanted;
     private Activation activation = Activation.WAITING;
@@ -27,8 +28,12 @@ public final class ReplicaSettings {
     private @Nullable SharedSettings replicated;
     private @Nullable EnsembleMember core;
 
-    /** @param listener receives the settings in force whenever they may have changed */
-    ReplicaSettings(FsyncPolicy policyAtStart, Consumer<SharedSettings> listener) {
+    /**
+     * @param listener receives the settings in force whenever they may have changed
+     * @param scheduleTurn lets the core send what has changed
+     */
+    ReplicaSettings(FsyncPolicy policyAtStart, Consumer<SharedSettings> listener, Runnable scheduleTurn) {
+        this.scheduleTurn = scheduleTurn;
         this.listener = listener;
         this.policyAtStart = policyAtStart;
         this.wanted = SharedSettings.of(SharedSettings.LEVEL_MIN, policyAtStart);
@@ -64,6 +69,9 @@ public final class ReplicaSettings {
     private void publish() {
         if (core != null) {
             core.handle(new Input.Configure(new ServerSettings(wanted, activation, details)));
+            if (core.isRunning()) {
+                scheduleTurn.run();
+            }
         }
     }
 

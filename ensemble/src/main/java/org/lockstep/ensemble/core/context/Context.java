@@ -7,7 +7,7 @@ import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 
-/** What the parts of one member share: who it is, what it may do, where its effects go, and the time of the last tick. */
+/** What the parts of one member share: who it is, what it may do, where its effects go, and the time. */
 public final class Context {
     public final MemberId self;
     public final EnsembleOptions options;
@@ -16,6 +16,7 @@ public final class Context {
     public final JoinHorizon joinHorizon;
     public final Peers peers;
     public final Clones clones;
+    public final Schedule schedule;
     public final Leases leases;
     public final SettingsExchange settings;
     public final LagMeter lagMeter;
@@ -30,6 +31,7 @@ public final class Context {
         this.clones = new Clones(this);
         this.joinHorizon = new JoinHorizon(options.windowBytes());
         this.peers = new Peers(self, options, electorate, clones, joinHorizon);
+        this.schedule = new Schedule(this);
         this.leases = new Leases(this);
         this.settings = new SettingsExchange(this);
         this.lagMeter = new LagMeter(this);

@@ -15,21 +15,24 @@ import org.lockstep.ensemble.core.ViewRecord;
  * Measures how long each voter has been silent, how far away it is, and what delays are usual. From these it derives
  * the lag timeout. It affects only speed: a wrong measurement costs a view change.
  *
- * <p>Its clock leaves out the time in which this process did not run, because nobody could be heard then.
+ * <p>Its clock leaves out the time in which this process did not run, because nobody could be heard then. Silence counts
+ * only while this process is {@linkplain Schedule watchful}, because only then does it ping the servers that are quiet.
  */
 @NullMarked
 public final class LagMeter {
     private static final long MILLI = 1_000_000;
     private static final long TIMEOUT_NANOS_MIN = 50 * MILLI;
 
-    /** No tick advances the clock by more. */
-    private static final long STEP_NANOS_MAX = 25 * MILLI;
+    /** This process counts as paused once a tick is later than this. */
+    private static final long TOLERANCE_NANOS = 15 * MILLI;
 
-    /** A healthy voter sends something at least this often: a lease request, or the answer to a ping. */
+    /** A healthy voter answers pings at least this often. */
     private static final long USUAL_SILENCE_NANOS = 30 * MILLI;
 
-    private static final long OUTSIDER_PING_NANOS = 15 * MILLI;
-    private static final long MEMBER_PING_NANOS = 100 * MILLI;
+    private static final long URGENT_PING_NANOS = 15 * MILLI;
+    private static final long ROUTINE_PING_NANOS = 100 * MILLI;
+    /** A watchful process pings a member that has been silent for this long. */
+    private static final long QUIET_NANOS = 5 * MILLI;
 
     /** The usual delay is the third longest among the longest delays of each of the last eight seconds. */
     private static final int DELAY_PERIODS = 8;
@@ -60,12 +63,14 @@ public final class LagMeter {
     private final VainDemotions vainDemotions;
     private Server own;
     private long clock;
+    private long tickedAt;
 
     private static final class Server {
         final RecentValues delays;
         final RecentValues roundTrips = new RecentValues(ROUND_TRIP_PERIODS, 250 * MILLI, UNKNOWN, UNKNOWN, Math::min);
         final RecentValues hiccups = new RecentValues(HICCUP_PERIODS, HICCUP_PERIOD_NANOS, 0, 0, Math::max);
         long messages;
+        long unheard;
         long silence;
         long pingedAt;
 
@@ -122,14 +127,23 @@ public final class LagMeter {
         return clock;
     }
 
-    /** {@code view}: the one that this process is a member of, if any. */
-    public void tick(long gapNanos, @Nullable ViewRecord view) {
-        long step = Math.max(0, Math.min(gapNanos, STEP_NANOS_MAX));
-        clock += step;
+    /** To be called before {@link Context#now} moves on to {@code nowNanos}. */
+    public void advance(long nowNanos) {
+        long expectedBy = Math.max(context.now, context.schedule.nextTickAt()) + TOLERANCE_NANOS;
+        clock += Math.max(0, Math.min(nowNanos, expectedBy) - context.now);
+    }
+
+    /**
+     * @param lateNanos how long after its deadline this tick comes
+     * @param view the one that this process is a member of, if any
+     */
+    public void tick(long lateNanos, @Nullable ViewRecord view) {
+        long step = clock - tickedAt;
+        tickedAt = clock;
         if (!context.options.lag().isEnabled()) {
             return;
         }
-        own.addDelay(gapNanos - step);
+        own.addDelay(lateNanos - TOLERANCE_NANOS);
         own.advance(clock);
         servers.keySet().removeIf(serverId -> context.peers.of(serverId) == null);
         for (int serverId : context.peers.serverIds()) {
@@ -141,9 +155,13 @@ public final class LagMeter {
 
     private void measure(int serverId, long step, @Nullable ViewRecord view) {
         Server server = server(serverId);
-        long messages = context.peers.of(serverId).messages;
-        server.silence = messages == server.messages && isEnabledIn(view) ? server.silence + step : 0;
-        server.messages = messages;
+        Peers.Peer peer = context.peers.of(serverId);
+        server.unheard = peer.messages == server.messages ? server.unheard + step : Math.min(step, context.now - peer.heardAt);
+        server.messages = peer.messages;
+        long quiet = isEnabledIn(view) ? Math.min(server.unheard, context.schedule.watchfulNanos()) : 0;
+        // The answer to the first ping needs a round trip.
+        long firstAnswer = server.roundTrips.smallest() == UNKNOWN ? 0 : server.roundTrips.smallest();
+        server.silence = Math.max(0, Math.min(quiet, context.schedule.watchfulNanos() - firstAnswer));
         server.advance(clock);
         if (view == null || !isEnabledIn(view)) {
             return;
@@ -153,7 +171,7 @@ public final class LagMeter {
         if (!context.peers.hears(serverId, context.now)) {
             return;
         }
-        if (clock - server.pingedAt >= (isMember ? MEMBER_PING_NANOS : OUTSIDER_PING_NANOS)) {
+        if (clock - server.pingedAt >= (isMember && quiet < QUIET_NANOS ? ROUTINE_PING_NANOS : URGENT_PING_NANOS)) {
             server.pingedAt = clock;
             context.out.send(serverId, new Message.Ping(context.now, false));
         }
@@ -167,11 +185,11 @@ public final class LagMeter {
     }
 
     /** Answers a ping, or measures the round trip of an answer. */
-    public void onPing(MemberId from, Message.Ping ping, long arrivalNanos) {
+    public void onPing(MemberId from, Message.Ping ping) {
         if (!ping.isAnswer()) {
             context.out.send(from.serverId(), new Message.Ping(ping.sentAt(), true));
-        } else if (arrivalNanos >= ping.sentAt()) {
-            server(from.serverId()).roundTrips.add(arrivalNanos - ping.sentAt());
+        } else if (context.now >= ping.sentAt()) {
+            server(from.serverId()).roundTrips.add(context.now - ping.sentAt());
         }
     }
 
@@ -224,7 +242,7 @@ public final class LagMeter {
         return serverId == context.self.serverId() ? ofOthers : Math.max(ofOthers, delay.applyAsLong(own));
     }
 
-    /** How long nothing has come from this server. */
+    /** How long nothing has come from this server, although something should have. */
     public long silenceOf(int serverId) {
         return server(serverId).silence;
     }

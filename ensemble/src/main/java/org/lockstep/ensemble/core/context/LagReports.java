@@ -50,6 +50,11 @@ public final class LagReports {
         }
     }
 
+    /** Whether this server neither reports anybody nor wants to leave. */
+    public boolean isQuiet() {
+        return own.reasons().isEmpty() && ownWish() == null;
+    }
+
     public void onReport(int serverId, Message.Lag report) {
         Peers.Peer peer = context.peers.of(serverId);
         peer.lag = report;

@@ -1,8 +1,6 @@
 package org.lockstep.ensemble.core.context;
 
-import java.util.Arrays;
 import java.util.List;
-import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -12,16 +10,20 @@ import org.lockstep.ensemble.core.ViewRecord;
  * Who may answer reads: only a member that certainly is in the view still, since whoever was voted out without knowing it would
  * answer from the past.
  *
- * <p>A member regularly asks the voters for a lease and states how long it will rely on it. A voter grants it as long as it has
- * not promised to elect another view. The member is a voter, too: it asks for no more once it has promised. With a majority,
- * itself included, it may read until the lease ends. A voter accepts a view that leaves out a member only when the stated time,
- * plus an eighth, has passed since its last grant. The majority that a view needs has a voter in common with the one that
- * granted, so no view without the member is decided while the member may read. Clocks need not agree, but their rates must
- * differ by less than an eighth.
+ * <p>A member asks the voters for a lease when reads need one, and states how long it will rely on it. The member is a voter, too.
+ * With grants from a majority, itself included, it may read until the lease ends. A voter accepts a view that leaves out a member
+ * only when the stated time, plus an eighth, has passed since its last grant, and it grants that member nothing while it holds or has
+ * accepted such a view. The majority that a view needs has a voter in common with the one that granted, so no view without the
+ * member is decided while the member may read. Clocks need not agree, but their rates must differ by less than an eighth.
+ *
+ * <p>A view with other voters ends all grants in the same way, because its majorities need not overlap with the old ones.
+ *
+ * <p>Without reads, a member asks for a lease of no length with its idle heartbeat. That delays no failover, and proves afterwards
+ * that it was still a member, which is all that sessions need.
  *
  * <p>A voter skips the wait in two cases only: the member has returned its lease, or another process has taken over its data
- * directory, which is locked while the first one lives. Leases are therefore short, because a fail-over waits for one. They grow
- * when grants arrive late. A restarted voter does not know what it granted before, and assumes the longest possible lease until
+ * directory, which is locked while the first one lives. Leases are therefore short, because a fail-over waits for one
+ * ({@link LeaseLength}). A restarted voter does not know what it granted before, and assumes the longest possible lease until
  * the member states its own.
  *
  * <p>A closed connection does not end a lease, because a proxy can close it while the process still reads. Nor does a demotion,
@@ -29,38 +31,40 @@ import org.lockstep.ensemble.core.ViewRecord;
  */
 public final class Leases {
     private static final long NEVER = Long.MIN_VALUE / 2;
-    /** No setting may raise this: a restarted voter relies on it, whatever the settings were before. */
-    private static final long HOLD_NANOS_MAX = 800_000_000;
-    private static final int REQUESTS_PER_LEASE = 4;
-    /** The shortest lease where members move to standby: a paused member cannot return its lease, so its demotion waits for it. */
-    private static final long SHORT_HOLD_NANOS = 80_000_000;
+    /** How soon a request is repeated while reads wait for it. */
+    private static final long RETRY_NANOS = 16_000_000;
 
     private final Context context;
+    private final LeaseLength length;
     private List<Integer> voterIds;
     private Other[] others = {};
     private boolean started;
     private long startedAt;
-    private long lastTick;
+    private long advancedAt;
+    private boolean clockRanBack;
     private ViewRecord decided;
-    private boolean mayGrant;
-    /** The last view in whose election this process has promised. Only for checking {@link #mayGrant}. */
-    private long promisedViewId;
+    private boolean hasVote;
+    /** The successor of {@link #decided} that this voter has accepted last, or null. */
+    private ViewRecord accepted;
+    /** One that it will accept as soon as the leases have ended, or null. */
+    private ViewRecord held;
     /** Time as it passed here for certain: a clock that leaps, or a process that slept, counts for one long tick. */
     private long passed;
     private long sentAt = NEVER;
-    private long holdNanos;
+    private long renewAt = NEVER;
     private long lastAsked;
     private long ignoredUpTo;
     private long readsUntil = NEVER;
+    /** The request whose round trip is being measured; 0: none. */
+    private long timedRequest;
+    private long timedSince;
 
     /** Another voter. */
     private static final class Other {
         final int serverId;
         MemberId member;
-        /** What it asked last, not answered yet; 0: nothing. */
-        long asked;
-        /** How long it relies on what it asked for last. */
-        long askedNanos;
+        /** The newest of its requests that this voter has granted. */
+        long answered;
         /** Until when, by {@link #passed}, it may read by a grant of this voter or an earlier incarnation of it. */
         long boundUntil;
         /** What it granted last, by the own clock. */
@@ -73,7 +77,7 @@ public final class Leases {
 
     Leases(Context context) {
         this.context = context;
-        holdNanos = holdNanosMin(context.options);
+        length = new LeaseLength(context);
         followElectorate();
     }
 
@@ -95,35 +99,13 @@ public final class Leases {
         }
     }
 
-    /** How long a member may read after it has asked, as long as grants arrive promptly. */
-    static long holdNanosMin(EnsembleOptions options) {
-        long nanos = Math.max(options.failureTimeoutNanos() / 4, REQUESTS_PER_LEASE * options.heartbeatNanos());
-        return Math.min(nanos, holdNanosMax(options));
-    }
-
-    /** Voters that speak protocol version 2 wait for 0.9 failure timeouts, whatever is stated. */
-    static long holdNanosMax(EnsembleOptions options) {
-        return Math.min(HOLD_NANOS_MAX, options.failureTimeoutNanos() * 8 / 10);
-    }
-
     /** The longest that a member may rely on a lease whose duration is not known here. */
     private long unstatedNanos() {
-        return Math.max(HOLD_NANOS_MAX, context.options.failureTimeoutNanos() * 8 / 10);
+        return Math.max(LeaseLength.NANOS_MAX, context.options.failureTimeoutNanos() * 8 / 10);
     }
 
     private static long withMargin(long nanos) {
         return nanos + nanos / 8;
-    }
-
-    private long shortestNanos() {
-        long nanos = holdNanosMin(context.options);
-        return context.lagMeter.isEnabledIn(decided)
-                ? Math.min(nanos, Math.max(SHORT_HOLD_NANOS, context.options.lag().timeoutNanos())) : nanos;
-    }
-
-    private long intervalNanos() {
-        long nanos = Math.min(context.options.heartbeatNanos(), HOLD_NANOS_MAX / (2 * REQUESTS_PER_LEASE));
-        return context.lagMeter.isEnabledIn(decided) ? Math.min(nanos, SHORT_HOLD_NANOS / (REQUESTS_PER_LEASE + 1)) : nanos;
     }
 
     private Other of(int serverId) {
@@ -136,66 +118,106 @@ public final class Leases {
     }
 
     /**
-     * Time has passed.
+     * The state of this process's vote has changed.
      *
      * @param newest the newest view known to be decided; null without one
-     * @param unpromised this process has a vote on its successor, and has not promised it to anybody
+     * @param mayVote whether this process has a vote on its successor
+     * @param acceptedNext the successor that it has accepted last, or null
+     * @param heldNext the successor that it will accept when the leases have ended, or null
      */
-    public void tick(ViewRecord newest, boolean unpromised) {
+    public void followVote(ViewRecord newest, boolean mayVote, ViewRecord acceptedNext, ViewRecord heldNext) {
+        decided = newest;
+        hasVote = mayVote && newest != null;
+        accepted = acceptedNext;
+        held = heldNext;
+    }
+
+    /** The clock reads {@code nowNanos}, which is before {@link Context#now} if it has run back. */
+    public void advance(long nowNanos) {
         if (!started) {
             started = true;
             startedAt = context.now - 1;
-            lastTick = startedAt;
+            advancedAt = startedAt;
         }
-        boolean frozen = context.now == lastTick;
-        if (frozen) {
-            forget(); // the clock ran back: what was asked from here on until it has caught up says nothing
+        clockRanBack = nowNanos < context.now;
+        if (clockRanBack) {
+            forget(); // what was asked from here on until it has caught up says nothing
         }
-        passed += Math.min(context.now - lastTick, context.options.failureTimeoutNanos() / 4);
-        lastTick = context.now;
-        decided = newest;
-        mayGrant = unpromised && newest != null;
-        if (!frozen && context.now - sentAt >= intervalNanos()) {
-            beat();
+        passed += Math.min(context.now - advancedAt, context.options.failureTimeoutNanos() / 4);
+        advancedAt = context.now;
+    }
+
+    /** Sends the requests that no read triggers. {@code isIdle}: nobody has written for a while. */
+    public void tick(boolean isIdle) {
+        long heartbeatNanos = context.schedule.idleHeartbeatNanos();
+        if (length.isFar() && !isIdle) {
+            renewIfDue();
+            context.schedule.tickBy(Math.max(renewAt, context.now + RETRY_NANOS));
+        } else if (context.now - sentAt >= heartbeatNanos / 2) {
+            ask(length.isFar() ? Math.min(heartbeatNanos + length.nanosIn(decided), length.longestNanos()) : 1);
         }
     }
 
-    /** This voter has promised in the election of that view, so it must grant no more leases in the view before. */
-    public void promised(long viewId) {
-        promisedViewId = viewId;
+    /** Whether a read at this time would ask for a lease. */
+    public boolean isRenewalDue(long nowNanos) {
+        return others.length > 0 && (nowNanos >= renewAt || nowNanos >= readsUntil && nowNanos - sentAt >= RETRY_NANOS);
     }
 
-    private boolean isMember() {
-        return decided != null && decided.rankOf(context.self) >= 0;
-    }
-
-    /** Asks and grants. The end of the requested lease never moves back, so each request covers all earlier ones. */
-    private void beat() {
+    /** A read needs a lease now, so others probably will soon. */
+    public void renewIfDue() {
+        if (!isRenewalDue(context.now)) {
+            return;
+        }
         sentAt = context.now;
-        boolean asks = isMember() && mayGrant;
-        lastAsked = asks ? Math.max(lastAsked, time() + holdNanos) : lastAsked;
-        long viewId = mayGrant ? decided.viewId() : promisedViewId;
-        Invariants.check(viewId >= promisedViewId, "leases of view %s are renewed after a promise for view %s", viewId, promisedViewId);
-        Invariants.check(lastAsked - time() <= HOLD_NANOS_MAX, "a lease lasts %s ns, but a restarted voter waits only for %s ns",
-                lastAsked - time(), HOLD_NANOS_MAX);
-        for (Other other : others) {
-            boolean grants = mayGrant && other.asked > 0 && decided.rankOf(other.member) >= 0;
-            if (other.asked > 0) {
-                long until = passed + withMargin(other.askedNanos);
-                other.boundUntil = grants ? until : Math.min(other.boundUntil, until);
-            }
-            if (asks || grants) {
-                context.out.send(other.serverId, new Message.Lease(asks ? lastAsked : 0, grants ? other.asked : 0,
-                        grants ? other.member.incarnation() : 0, asks ? lastAsked - time() : 0));
-            }
-            other.asked = 0;
+        renewAt = context.now + RETRY_NANOS;
+        ask(length.nanosIn(decided));
+        if (!mayRead(context.now)) {
+            context.schedule.tickBy(context.now + RETRY_NANOS); // the waiting reads then ask again
         }
+    }
+
+    /** The end of the requested lease never moves back, so each request covers all earlier ones. */
+    private void ask(long nanos) {
+        if (!mayAsk()) {
+            return;
+        }
+        if (timedRequest == 0 && time() + nanos > lastAsked) {
+            timedRequest = time() + nanos;
+            timedSince = context.now;
+        }
+        lastAsked = Math.max(lastAsked, time() + nanos);
+        Invariants.check(lastAsked - time() <= LeaseLength.NANOS_MAX, "a lease lasts %s ns, but a restarted voter waits only for %s ns",
+                lastAsked - time(), LeaseLength.NANOS_MAX);
+        sentAt = context.now;
+        renewAt = startedAt + lastAsked - length.reserveNanos(length.nanosIn(decided));
+        Message request = new Message.Lease(lastAsked, 0, 0, remainingNanos());
+        for (Other other : others) {
+            context.out.send(other.serverId, request);
+        }
+    }
+
+    private boolean mayAsk() {
+        return !clockRanBack && mayGrant(context.self);
+    }
+
+    private boolean mayGrant(MemberId member) {
+        return hasVote && decided.rankOf(member) >= 0 && keepsLease(accepted, member) && keepsLease(held, member);
+    }
+
+    private boolean keepsLease(ViewRecord next, MemberId member) {
+        return next == null
+                || next.rankOf(member) >= 0 && next.voters().equals(decided.voters()) && next.majority() == decided.majority();
     }
 
     private long time() {
         return context.now - startedAt;
     }
 
+    private long remainingNanos() {
+        return Math.max(1, lastAsked - time());
+    }
+
+    /** The clock must have been advanced to the message's arrival, or a grant would end too early. */
     public void onLease(MemberId from, Message.Lease lease) {
         Other other = of(from.serverId());
         if (other == null) {
@@ -204,36 +226,68 @@ public final class Leases {
         if (!from.equals(other.member)) {
             other.member = from;
             other.granted = 0;
+            other.answered = 0;
         }
-        other.asked = 0;
         if (decided != null && decided.rankOf(from) >= 0) { // another process on that server says nothing about the member's lease
-            other.asked = lease.asked();
-            // The holder's stated duration counts, because this voter's own timeouts may be shorter.
-            other.askedNanos = lease.nanos() == 0 ? unstatedNanos() : lease.nanos();
-            other.boundUntil = lease.asked() == 0 && lease.granted() == 0 ? NEVER : other.boundUntil;
+            if (lease.asked() > 0) {
+                onRequest(other, lease);
+            } else if (lease.granted() == 0) {
+                other.boundUntil = NEVER;
+            }
         }
         boolean forThis = lease.granted() > ignoredUpTo && lease.grantedTo() == context.self.incarnation();
         if (forThis && decided != null && decided.listsDisk(from.serverId(), from.diskId())) {
             other.granted = Math.max(other.granted, lease.granted());
-            renew(context.electorate.majority() - 1);
+            renew(other.granted);
         }
     }
 
-    /** {@code needed}: how many others make a majority. */
-    private void renew(int needed) {
-        long[] granted = Arrays.stream(others).mapToLong(other -> other.granted).sorted().toArray();
-        long asked = needed > granted.length || needed == 0 ? 0 : granted[granted.length - needed];
-        if (asked > 0 && startedAt + asked > readsUntil) {
-            readsUntil = startedAt + asked;
-            boolean late = readsUntil - context.now < 2 * intervalNanos();
-            holdNanos = late ? Math.min(holdNanos + holdNanos / 4, holdNanosMax(context.options))
-                : Math.max(holdNanos - holdNanos / 128, shortestNanos());
+    private void onRequest(Other other, Message.Lease lease) {
+        // The holder's stated duration counts, because this voter's own timeouts may be shorter.
+        long until = passed + withMargin(lease.nanos() == 0 ? unstatedNanos() : lease.nanos());
+        boolean isRepeatedWithGrant = lease.granted() > 0 && lease.asked() <= other.answered;
+        if (isRepeatedWithGrant || clockRanBack || !mayGrant(other.member)) {
+            other.boundUntil = Math.min(other.boundUntil, until);
+            return;
+        }
+        Invariants.check(accepted == null || accepted.rankOf(other.member) >= 0,
+                "server %s gets a lease, but the accepted view %s leaves it out", other.serverId, decided.viewId() + 1);
+        other.boundUntil = until;
+        other.answered = lease.asked();
+        // Before protocol version 5, a voter forgets a request if the next message does not repeat it.
+        boolean repeats = mayAsk() && lastAsked > ignoredUpTo;
+        context.out.send(other.serverId, new Message.Lease(repeats ? lastAsked : 0, lease.asked(), other.member.incarnation(),
+                repeats ? remainingNanos() : 0));
+    }
+
+    /** Extends the lease as far as a majority has granted it, which is {@code newest} at most. */
+    private void renew(long newest) {
+        if (startedAt + newest <= readsUntil) {
+            return;
+        }
+        for (Other candidate : others) {
+            int grants = 1;
+            for (Other other : others) {
+                grants += other.granted >= candidate.granted ? 1 : 0;
+            }
+            if (candidate.granted > 0 && grants >= context.electorate.majority()) {
+                readsUntil = Math.max(readsUntil, startedAt + candidate.granted);
+            }
+        }
+        if (timedRequest != 0 && readsUntil >= startedAt + timedRequest) {
+            timedRequest = 0;
+            length.addRoundTrip(context.now - timedSince);
         }
     }
 
     /** Whether reads may be answered at this time, by the clock of {@code EnsembleMember.tick}. */
     public boolean mayRead(long nowNanos) {
-        return others.length == 0 || nowNanos < readsUntil && nowNanos >= lastTick;
+        return others.length == 0 || nowNanos < readsUntil && nowNanos >= advancedAt;
+    }
+
+    /** How long before {@code nowNanos} this process was last certain to be a member; 0 under a lease. */
+    public long uncertainNanos(long nowNanos) {
+        return mayRead(nowNanos) ? 0 : nowNanos - (nowNanos < advancedAt ? NEVER : readsUntil);
     }
 
     /** A view is proposed that leaves this member out: it reads no more, unless it is granted another lease, and says so. */
@@ -247,6 +301,7 @@ public final class Leases {
     private void forget() {
         ignoredUpTo = lastAsked;
         readsUntil = NEVER;
+        timedRequest = 0;
         for (Other other : others) {
             other.granted = 0;
         }

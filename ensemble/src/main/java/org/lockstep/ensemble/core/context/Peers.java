@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Transport;
+import org.lockstep.ensemble.core.ViewRecord;
 
 /**
  * What this process knows of the other configured servers, in a view or not: for liveness only, never for safety. Observers are
@@ -175,6 +176,16 @@ public final class Peers {
     public boolean hears(int serverId, long now) {
         Peer peer = of(serverId);
         return serverId == self.serverId() || peer != null && isFresh(peer.heardAt, now);
+    }
+
+    /** Whether a server that votes, or is to, was heard from recently although it is not a member of this view. */
+    public boolean hearsVoterOutside(ViewRecord view, long now) {
+        for (Peer peer : peers) {
+            if (isFresh(peer.heardAt, now) && view.rankOf(peer.member) < 0 && electorate.isToVote(peer.serverId)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether this very process was heard from recently. */

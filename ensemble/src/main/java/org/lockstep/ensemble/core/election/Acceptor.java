@@ -54,6 +54,7 @@ public final class Acceptor {
                 disk.acceptedCut(record.viewId()); // the record shows only the last acceptance
             }
         }
+        updateLeases();
     }
 
     /** The successor being voted on. */
@@ -74,6 +75,11 @@ public final class Acceptor {
         awaitsFlush = null;
         flushToken = 0;
         awaitsLeases = null;
+        updateLeases();
+    }
+
+    private void updateLeases() {
+        context.leases.followVote(record.previous(), mayVote(), record.accepted(), awaitsLeases == null ? null : awaitsLeases.value());
     }
 
     /** This disk is to tell {@code report} of the last view, whatever its next process finds there; unless it has told something. */
@@ -84,19 +90,17 @@ public final class Acceptor {
         }
     }
 
-    void tick() {
-        boolean unpromised = mayVote() && record.promised().equals(Ballot.NONE) && awaitsFlush == null;
-        context.leases.tick(record.previous(), unpromised);
-        retryAccept();
-    }
-
     /** A lease may have ended that an acceptance waits for. */
     void retryAccept() {
         Message.Accept held = awaitsLeases;
+        if (held == null) {
+            return;
+        }
         awaitsLeases = null;
-        if (held != null && held.ballot().equals(record.promised())) {
+        if (held.ballot().equals(record.promised())) {
             accept(acceptFrom, held);
         }
+        updateLeases();
     }
 
     private boolean mayVote() {
@@ -156,7 +160,6 @@ public final class Acceptor {
 
     private void promise(int from, Ballot ballot, Report report) {
         store(record.promise(ballot, report));
-        context.leases.promised(record.viewId());
         answer(from);
     }
 
@@ -213,6 +216,7 @@ public final class Acceptor {
             context.out.send(from, new Message.Refused(record.viewId(), record.promised()));
         } else if (ballot.equals(record.promised()) || isNewcomer(accept.value())) {
             accept(from, accept);
+            updateLeases();
         } else if (mayVote()) {
             // Whoever accepts has sealed the view before: the accept is repeated until it is answered.
             onPrepare(from, new Message.Prepare(accept.viewId(), ballot, record.previous()), active);

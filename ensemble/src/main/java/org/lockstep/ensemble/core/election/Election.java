@@ -52,9 +52,10 @@ public final class Election {
     }
 
     public void tick() {
-        acceptor.tick();
+        acceptor.retryAccept();
         if (coordinator != null) {
             coordinator.tick();
+            context.schedule.unsettle();
         }
     }
 

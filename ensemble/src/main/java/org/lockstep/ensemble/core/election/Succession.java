@@ -47,6 +47,11 @@ public final class Succession {
         activityAt = context.now;
     }
 
+    /** Whether a view change was wanted at the last {@link #isDue}, or the view is too young to tell. */
+    public boolean isWanted() {
+        return wantedSince != NEVER || context.now - beganAt <= context.options.patienceNanos();
+    }
+
     public boolean isDue() {
         long patience = context.options.patienceNanos();
         boolean wanted = planned || suspicion.any() || view.isWedged()

@@ -64,6 +64,16 @@ public final class Suspicion {
         return suspected != 0;
     }
 
+    /** Whether every other member is unsuspected, hears this one, and has missed no idle heartbeat. */
+    public boolean isCalm() {
+        for (int k = 0; k < ranks; k++) {
+            if (k != view.me() && (context.now - beatAt[k] > context.schedule.idleHeartbeatNanos() * 3 / 2 || !view.table().hears(k, view.me()))) {
+                return false;
+            }
+        }
+        return (suspected | gone) == 0;
+    }
+
     public boolean isSuspected(int rank) {
         return (suspected >> rank & 1) != 0;
     }

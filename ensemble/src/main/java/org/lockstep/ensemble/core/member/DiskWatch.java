@@ -50,6 +50,9 @@ final class DiskWatch {
             restart();
         }
         waiting = waits;
+        if (waits) {
+            context.schedule.unsettle();
+        }
     }
 
     boolean isStuck() {

@@ -92,6 +92,21 @@ public final class EnsembleMember {
         return lifecycle.active() != null && context.leases.mayRead(nowNanos);
     }
 
+    /** How long before {@code nowNanos} this process was last certain to be in the newest view: 0 while it may read, huge if never. */
+    public long uncertainNanos(long nowNanos) {
+        return lifecycle.active() == null ? Long.MAX_VALUE / 2 : context.leases.uncertainNanos(nowNanos);
+    }
+
+    /** False before the first tick, and after an exclusion. */
+    public boolean isRunning() {
+        return lifecycle.isRunning();
+    }
+
+    /** When {@link #tick} is due. Each turn may bring that forward. Ticking earlier or more often does no harm. */
+    public long nextTickAt() {
+        return context.schedule.nextTickAt();
+    }
+
     /** Whether a slot given now would go out at once: else the driver gathers a larger batch meanwhile. */
     public boolean mayTakeMore() {
         return !lifecycle.isInstalling() && lifecycle.handler().mayTakeMore();
@@ -133,25 +148,52 @@ public final class EnsembleMember {
         lifecycle.handler().submit(payload);
     }
 
-    /** Time passes; {@code nowNanos} is monotonic as far as the machine can do it, what runs backwards is ignored. */
+    /** A read needs a lease at this time. Returns whether that has caused effects, or an earlier tick. */
+    public boolean wantLease(long nowNanos) {
+        if (lifecycle.active() == null || !context.leases.isRenewalDue(nowNanos)) {
+            return false;
+        }
+        advance(nowNanos);
+        context.leases.renewIfDue();
+        return true;
+    }
+
+    /**
+     * Time passes; {@code nowNanos} is monotonic as far as the machine can do it, what runs backwards is ignored. Ticks can be far
+     * apart, so the driver calls this before other inputs.
+     */
+    public void advance(long nowNanos) {
+        if (!lifecycle.isRunning()) {
+            return;
+        }
+        long gap = nowNanos - context.now;
+        context.lagMeter.advance(nowNanos);
+        context.now = Math.max(context.now, nowNanos);
+        context.leases.advance(nowNanos);
+        if (gap > context.options.failureTimeoutNanos() / 2) {
+            diskWatch.forgive();
+            lifecycle.forgive(gap);
+            context.schedule.unsettle();
+        }
+    }
+
+    /** Does what is due at this time. */
     public void tick(long nowNanos) {
         if (lifecycle.isExcluded()) {
             return;
         }
-        if (!lifecycle.isRunning()) {
+        boolean isFirst = !lifecycle.isRunning();
+        if (isFirst) {
             context.now = nowNanos;
             lifecycle.start();
         }
-        long gap = nowNanos - context.now;
-        context.now = Math.max(context.now, nowNanos);
-        if (gap > context.options.failureTimeoutNanos() / 2) {
-            diskWatch.forgive();
-            lifecycle.forgive(gap);
-        }
+        advance(nowNanos);
+        long lateNanos = isFirst ? 0 : context.now - nextTickAt();
+        context.schedule.beginTick();
         context.peers.expireGuests(context.now);
         ViewRecord view = status().view();
         context.settings.tick(view != null);
-        context.lagMeter.tick(gap, view);
+        context.lagMeter.tick(lateNanos, view);
         election.tick();
         afterElection();
         if (lifecycle.isExcluded()) {
@@ -160,17 +202,22 @@ public final class EnsembleMember {
         lifecycle.tick();
         diskWatch.tick();
         lifecycle.handler().tick(diskWatch.isStuck());
+        context.schedule.endTick();
     }
 
-    /** A message came from the process {@code from}, at about the time of the last tick. */
+    /** A message has come from the process {@code from}. A lease is granted as of {@code nowNanos}, which must not be before its arrival. */
+    public void message(MemberId from, Message message, long nowNanos) {
+        advance(nowNanos);
+        message(from, message);
+    }
+
+    /** The same where no time has passed since the last {@link #advance}. */
     public void message(MemberId from, Message message) {
-        message(from, message, context.now);
-    }
-
-    /** {@code arrivalNanos}, by the clock of {@link #tick}, is used only to measure round trips. */
-    public void message(MemberId from, Message message, long arrivalNanos) {
         if (!lifecycle.isRunning()) {
             return;
+        }
+        if (!isRoutine(from, message)) {
+            context.schedule.unsettle();
         }
         if (from.serverId() != context.self.serverId()) {
             // An unlisted server is heard too, because it may be a removed member that still believes in an old view.
@@ -180,7 +227,7 @@ public final class EnsembleMember {
             context.peers.heard(from, context.now);
         }
         if (message instanceof Message.Ping ping) {
-            context.lagMeter.onPing(from, ping, arrivalNanos);
+            context.lagMeter.onPing(from, ping);
             return;
         }
         if (message instanceof Message.RowUpdate update) {
@@ -195,7 +242,12 @@ public final class EnsembleMember {
 
     /** Takes one of the less frequent inputs. A role ignores those that do not concern it. */
     public void handle(Input input) {
-        if (input instanceof Input.Configure configure) {
+        if (!(input instanceof Input.PayRows || input instanceof Input.Barrier || input instanceof Input.RequestFlush)) {
+            context.schedule.unsettle();
+        }
+        if (input instanceof Input.SteadyHeartbeat) {
+            context.schedule.keepHeartbeatSteady();
+        } else if (input instanceof Input.Configure configure) {
             context.settings.configure(configure.settings());
         } else if (input instanceof Input.Adopt adopt && !lifecycle.isExcluded()) {
             context.electorate.adopt(adopt.roster(), context.now);
@@ -249,6 +301,7 @@ public final class EnsembleMember {
      */
     public boolean leave() {
         context.lagReports.stop();
+        context.schedule.unsettle();
         return lifecycle.handler().leave();
     }
 
@@ -261,6 +314,19 @@ public final class EnsembleMember {
     }
 
     // ---- what all roles share
+
+    /** Whether a settled ensemble sends such messages. Any other one is followed by a tick. */
+    private boolean isRoutine(MemberId from, Message message) {
+        if (message instanceof Message.RowUpdate update) {
+            return update.row().suspects() == 0 && !update.row().wedged();
+        }
+        if (message instanceof Message.Status) {
+            return !context.electorate.isToVote(from.serverId()) || !context.electorate.isToVote(context.self.serverId());
+        }
+        return message instanceof Message.Data || message instanceof Message.Lease || message instanceof Message.Ping
+                || message instanceof Message.Settings || message instanceof Message.Feed || message instanceof Message.FeedAck
+                || message instanceof Message.Forward;
+    }
 
     private void recordStored(long number) {
         diskWatch.stored(number);

@@ -7,7 +7,9 @@ import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.context.Context;
@@ -28,6 +30,8 @@ final class InView implements RoleHandler {
     private final Succession succession;
     private long beatAt;
     private long flushedAt;
+    private long delivered = Order.NONE;
+    private long deliveredAt;
 
     /** @param before this member in the previous view, if it was in it */
     InView(Context context, Lifecycle lifecycle, ActiveView view, Feeder feeder, @Nullable InView before) {
@@ -39,6 +43,7 @@ final class InView implements RoleHandler {
         succession = new Succession(context, view, suspicion, before == null ? null : before.succession);
         beatAt = before == null ? Long.MIN_VALUE / 2 : before.beatAt;
         flushedAt = before == null ? 0 : before.flushedAt;
+        deliveredAt = context.now;
     }
 
     Feeder feeder() {
@@ -50,8 +55,24 @@ final class InView implements RoleHandler {
         if (diskIsStuck) {
             lifecycle.exclude("it timed out waiting for its disk");
         } else {
+            context.leases.tick(context.now - deliveredAt > context.options.failureTimeoutNanos());
             doWhatIsDue();
+            context.schedule.tickBy(beatAt + context.schedule.idleHeartbeatNanos());
+            if (!isSettled()) {
+                context.schedule.unsettle();
+            }
         }
+    }
+
+    /** Whether nothing but a write, a message or a missed heartbeat can make anything due. */
+    private boolean isSettled() {
+        return lifecycle.role().equals(Role.MEMBER)
+                && !view.isWedged()
+                && view.isLinked()
+                && suspicion.isCalm()
+                && !succession.isWanted()
+                && context.lagReports.isQuiet()
+                && !context.peers.hearsVoterOutside(view.record(), context.now);
     }
 
     /** Heartbeats, suspicions, background fsyncs, and the election of the next view. */
@@ -170,6 +191,15 @@ final class InView implements RoleHandler {
     public void endTurn() {
         view.publish();
         feeder.endTurn();
+        context.schedule.setWaiting(view.sequencer().firstPendingOrder() != Order.NONE);
+        if (delivered != view.sequencer().delivered()) {
+            delivered = view.sequencer().delivered();
+            deliveredAt = context.now;
+            context.schedule.tickBy(context.now + context.options.heartbeatNanos());
+        }
+        if (view.lacksFlush()) {
+            context.schedule.tickBy(flushedAt + context.options.flushIntervalNanos());
+        }
     }
 
     @Override

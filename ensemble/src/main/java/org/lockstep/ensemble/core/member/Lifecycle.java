@@ -43,9 +43,6 @@ import org.lockstep.ensemble.core.steady.OwnSlots;
  * <p>{@link CurrentRole} checks each change of role, and {@code Effects} the order of deliveries.
  */
 final class Lifecycle {
-    private static final int TICK_MILLIS = 25;
-    private static final int LAG_TICK_MILLIS = 10;
-
     private final Context context;
     private final DiskState disk;
     private final Election election;
@@ -99,8 +96,7 @@ final class Lifecycle {
                 && last.countedVoterIds() == voterIds && last.exclusions() == exclusions) {
             return last;
         }
-        status = new MemberStatus(role.get(), view, decided, isChangingView, isFarBehind, voterIds, exclusions,
-                context.options.lag().isEnabled() ? LAG_TICK_MILLIS : TICK_MILLIS);
+        status = new MemberStatus(role.get(), view, decided, isChangingView, isFarBehind, voterIds, exclusions);
         return status;
     }
 
@@ -263,6 +259,7 @@ final class Lifecycle {
                     + view.members().stream().map(MemberId::serverId).toList() + ", which began because " + cause);
         }
         decided = view;
+        context.schedule.unsettle();
         stall.viewDecided();
         election.reset(view);
         context.broadcast(new Message.Decided(view));
@@ -296,6 +293,7 @@ final class Lifecycle {
         StandbyReason reason = probation.demoted();
         role.become(new Role.Standby(reason), reason.description(), view);
         context.leases.giveBack();
+        context.schedule.setWaiting(false);
         disk.supersede();
         goOutside(active.delivered());
         outside.standBy(active.leave());

@@ -29,6 +29,11 @@ final class OutOfView implements RoleHandler {
 
     @Override
     public void tick(boolean diskIsStuck) {
+        if (outside.onlyFollows() && lifecycle.role().servesClients()) {
+            context.schedule.tickBy(context.now + context.options.resendNanos());
+        } else {
+            context.schedule.unsettle();
+        }
         if (lifecycle.isInstalling()) {
             outside.greet(lifecycle.greeting()); // the others wait for it to begin the view
             return;

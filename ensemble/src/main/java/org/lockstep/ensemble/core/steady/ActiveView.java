@@ -116,6 +116,21 @@ public final class ActiveView {
         return wedged;
     }
 
+    /** Whether slots flow to every other member. */
+    public boolean isLinked() {
+        for (int k = 0; k < ranks; k++) {
+            if (k != me && !linked[k]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Non-durable policies: whether something is delivered that no fsync has been requested for. */
+    public boolean lacksFlush() {
+        return policy.isLazy() && sequencer.delivered() > Math.max(flushWantedUpTo, flushAskedUpTo);
+    }
+
     public boolean mayTakeMore() {
         return !wedged && own.mayTakeMore();
     }

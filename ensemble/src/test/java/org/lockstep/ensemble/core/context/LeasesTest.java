@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.Bench;
+import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** Who may read, in ensembles of three with a failure timeout of a second. */
@@ -29,7 +30,7 @@ class LeasesTest {
     }
 
     private boolean mayRead(int index) {
-        return bench.members.get(index).mayRead(bench.nowNanos());
+        return bench.reads(index);
     }
 
     private boolean isLeftOutOf(int index, int other) {
@@ -71,6 +72,7 @@ class LeasesTest {
         int waited = 0;
         while (!isLeftOutOf(0, 1) && !isLeftOutOf(0, 2)) {
             assertTrue(waited < 5000, "never left out");
+            mayRead(0);
             bench.run(10);
             waited += 10;
         }
@@ -105,6 +107,39 @@ class LeasesTest {
         bench.lost = message -> false;
         bench.run(200);
         assertTrue(mayRead(0));
+    }
+
+    @Test
+    void anIdleMemberHoldsNoLeaseButKnowsThatItWasAMemberRecently() {
+        bench.run(2000);
+        EnsembleMember member = bench.members.get(0);
+        assertFalse(member.mayRead(bench.nowNanos() + Bench.MILLI));
+        assertTrue(member.uncertainNanos(bench.nowNanos()) <= 250 * Bench.MILLI);
+
+        bench.deaf = 0;
+        bench.run(600);
+        assertTrue(member.uncertainNanos(bench.nowNanos()) >= 600 * Bench.MILLI);
+    }
+
+    @Test
+    void aReadRenewsALeaseOnlyOnceHalfOfItIsUsed() {
+        EnsembleMember member = bench.members.get(0);
+        bench.run(100);
+        assertFalse(member.wantLease(bench.nowNanos()));
+        bench.run(50);
+        assertTrue(member.wantLease(bench.nowNanos()));
+        assertTrue(member.mayRead(bench.nowNanos()), "the read waits for the renewal");
+    }
+
+    @Test
+    void readsContinueWhileAViewChangeIsStuck() {
+        bench.lost = message -> message instanceof Message.Accepted;
+        bench.silence(2);
+        for (int i = 0; i < 300; i++) {
+            bench.run(10);
+            assertTrue(mayRead(0) && mayRead(1), "after " + i * 10 + " ms");
+        }
+        assertTrue(bench.members.get(0).status().isChangingView());
     }
 
     @Test

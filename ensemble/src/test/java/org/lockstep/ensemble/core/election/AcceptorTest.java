@@ -80,7 +80,7 @@ class AcceptorTest {
         acceptor.onPrepare(2, new Message.Prepare(3, ballot, LAST), null);
         for (int i = 0; i < 10; i++) { // until no lease is left
             context.now += context.options.failureTimeoutNanos();
-            acceptor.tick();
+            context.leases.advance(context.now);
         }
         context.out.clear();
 

@@ -37,7 +37,7 @@ public final class Bench {
     public Predicate<Message> lost = message -> false;
     public BiPredicate<MemberId, Message> lostFrom = (from, message) -> false;
     /** Whom nothing reaches, though what it says is heard. */
-    int deaf = -1;
+    public int deaf = -1;
     /** Whom nothing reaches but leases. */
     public int isolated = -1;
     /** Who is too far behind with its disk to take feeds. */
@@ -96,6 +96,15 @@ public final class Bench {
                 servers.get(i).input(core -> core.tick(nowNanos));
             }
         }
+    }
+
+    /** Whether a read that arrives now may be answered, at the latest when the messages that it causes have arrived. */
+    public boolean reads(int index) {
+        if (!silent[index]) {
+            servers.get(index).input(core -> core.wantLease(nowNanos));
+            settle();
+        }
+        return members.get(index).mayRead(nowNanos);
     }
 
     public long nowNanos() {

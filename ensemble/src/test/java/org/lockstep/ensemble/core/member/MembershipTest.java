@@ -143,7 +143,7 @@ class MembershipTest {
         bench.run(SETTLE_MILLIS);
 
         assertView(bench, List.of(1, 2), 2);
-        assertTrue(bench.members.get(0).mayRead(bench.nowNanos()));
+        assertTrue(bench.reads(0));
     }
 
     @Test

@@ -83,7 +83,16 @@ public enum PlantedBug {
             addRevoke(),
             edit("member/Lifecycle", "causes.exited(process);", "context.leases.revoke(process.serverId()); causes.exited(process);")),
     /** A voter derives the duration of a lease from its own failure timeout. */
-    LEASE_BY_OWN_TIMEOUT(edit("context/Leases", ": lease.nanos();", ": context.options.failureTimeoutNanos() * 8 / 10;")),
+    LEASE_BY_OWN_TIMEOUT(edit("context/Leases", ": lease.nanos());", ": context.options.failureTimeoutNanos() * 8 / 10);")),
+    /** A voter goes on granting leases to a member after it has accepted a view without it. */
+    GRANTS_AFTER_ACCEPTANCE(edit("context/Leases", "&& keepsLease(accepted, member)", "")),
+    /** A voter counts a grant from its last tick, which can be long ago. */
+    GRANT_COUNTED_FROM_TICK(
+            edit("context/Leases", "long until = passed +", "long until = passedAtTick +"),
+            edit("context/Leases", "public void tick(boolean isIdle) {",
+                    "long passedAtTick; public void tick(boolean isIdle) { passedAtTick = passed;")),
+    /** A member sleeps until its next heartbeat although a slot is waiting. */
+    SLEEPS_WHILE_SLOT_WAITS(edit("context/Schedule", "if (waiting != (waitingSince != NEVER))", "if (false)")),
     /** A member uses the fsync policy of its configuration instead of the view's. */
     OWN_FSYNC_POLICY(
             edit("steady/ActiveView", "policyOf(record,", "policyOf(null,"),

@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
+import org.lockstep.replica.FreshReads;
 import org.lockstep.wire.door.Refusal;
 
 /**
@@ -19,7 +19,8 @@ import org.lockstep.wire.door.Refusal;
  * thirds of the timeout after each reply, even a ping's.
  *
  * <p>A session cannot expire for a full timeout after it was last <em>confirmed</em>. A member's lease confirms all its
- * sessions, because others time them only from a later view on. Outside the view, a session is confirmed by its
+ * sessions, because others time them only from a later view on. Those of no length, which come with the heartbeats,
+ * usually do, so a real one is requested only if they are too old. Outside the view, a session is confirmed by its
  * handshake and by each report that comes back through the log. Pings and reads are answered for a third of the
  * timeout after that, and then wait for the next confirmation. After two thirds without contact the connection is
  * closed, which leaves the client a third to find another server.
@@ -28,17 +29,17 @@ import org.lockstep.wire.door.Refusal;
 public final class ExpiryGuard implements Stage {
     private static final String REASON = "this server has lost contact with the others, who may expire the session";
 
-    private final BooleanSupplier lease;
+    private final FreshReads lease;
     private final SessionReports reports;
     private final FrontendClock clock;
     /** The connections that wait for this member's lease. */
     private final Set<Connection> awaitingLease = new LinkedHashSet<>();
 
     private long leasedNanos = LocalSession.NEVER;
-    /** The same moment by the clock that leaves out this process's pauses. */
+    /** When that was last recent enough, by the clock that leaves out this process's pauses. */
     private long leasedMillis;
 
-    ExpiryGuard(BooleanSupplier lease, SessionReports reports, FrontendClock clock) {
+    ExpiryGuard(FreshReads lease, SessionReports reports, FrontendClock clock) {
         this.lease = lease;
         this.reports = reports;
         this.clock = clock;
@@ -51,11 +52,13 @@ public final class ExpiryGuard implements Stage {
                 || session.isReadOnly()
                 || clock.nanos() < session.answerUntilNanos
                 || clock.nanos() < leasedNanos + session.thirdOfTimeoutNanos()
+                || clock.nanos() < lastLeasedNanos() + session.thirdOfTimeoutNanos()
                 || checkLease()) {
             return Outcome.NEXT;
         }
         if (session.timedHere) {
             awaitingLease.add(read.connection);
+            lease.whenLeased(this::retry);
         } else {
             reports.confirm(session);
         }
@@ -75,18 +78,22 @@ public final class ExpiryGuard implements Stage {
     }
 
     private long unconfirmedNanos(LocalSession session) {
-        return clock.exactNanos() - Math.max(leasedNanos, session.confirmedNanos);
+        return clock.exactNanos() - confirmedNanos(session);
     }
 
     /** When the session was last confirmed. */
     long confirmedNanos(LocalSession session) {
-        checkLease();
-        return Math.max(leasedNanos, session.confirmedNanos);
+        return Math.max(lastLeasedNanos(), session.confirmedNanos);
+    }
+
+    private long lastLeasedNanos() {
+        leasedNanos = Math.max(leasedNanos, clock.exactNanos() - lease.uncertainNanos());
+        return leasedNanos;
     }
 
     private boolean checkLease() {
         long nanos = clock.exactNanos();
-        if (!lease.getAsBoolean()) {
+        if (!lease.isCertainlyMember()) {
             return false;
         }
         leasedNanos = nanos;
@@ -94,11 +101,10 @@ public final class ExpiryGuard implements Stage {
         return true;
     }
 
-    /** Lets the waiting requests go on if the lease is back. */
-    public void retry() {
-        if (!awaitingLease.isEmpty() && checkLease()) {
-            resumeAll();
-        }
+    /** A lease has arrived. */
+    private void retry() {
+        checkLease();
+        resumeAll();
     }
 
     /** Has the waiting requests ask again, because their sessions may now be confirmed in another way. */
@@ -109,11 +115,13 @@ public final class ExpiryGuard implements Stage {
 
     /** Closes the connections that have been without confirmation for too long. */
     void tick(Collection<LocalSession> sessions, boolean isMember, int minTimeoutMillis) {
-        if (checkLease()) {
+        long now = clock.nowMillis();
+        boolean isRecent = clock.exactNanos() - lastLeasedNanos() < MILLISECONDS.toNanos(minTimeoutMillis) / 6;
+        if (isRecent || sessions.isEmpty() || checkLease()) {
+            leasedMillis = now;
             resumeAll();
             return;
         }
-        long now = clock.nowMillis();
         long waitedMillis = isMember ? now - leasedMillis : reports.stuckMillis(now);
         if (waitedMillis <= minTimeoutMillis / 3) {
             return;

@@ -103,7 +103,7 @@ public final class Sessions implements SessionListener {
         this.lastTickMillis = clock.nowMillis();
         this.lastReportMillis = lastTickMillis;
         this.reports = new SessionReports(order, clock);
-        this.guard = new ExpiryGuard(order.freshReads()::isCertainlyMember, reports, clock);
+        this.guard = new ExpiryGuard(order.freshReads(), reports, clock);
         order.setSessionReportListener(report -> SessionReports.decode(report, this::heardDirectly));
     }
 
