@@ -66,8 +66,11 @@ final class ColumnArguments {
         for (ColumnTopic topic : ColumnTopic.values()) {
             lines.add(String.format(Locale.ROOT, "  %-19s %s", topic.word(), topic.description()));
         }
-        lines.add("The cloud topics need root, gcc, fuse3 and libfuse3-dev. The first four topics have these phases:");
+        lines.add("The cloud topics need root, gcc, fuse3 and libfuse3-dev. They and local-churn have these phases:");
         for (Phase phase : Phase.values()) {
+            if (phase == Phase.WRITER) {
+                lines.add("The small topics time --rounds starts through zkServer.sh, and then have these phases:");
+            }
             String setting = phase.word() + "=" + Math.round(phase.defaultSeconds());
             lines.add(String.format(Locale.ROOT, "  %-19s %s", setting, phase.description()));
         }

@@ -77,7 +77,7 @@ final class CompareCommand implements BenchCommand {
             names = "--report",
             paramLabel = "DIR",
             description = "Run all topics, rewrite the tables in DIR/performance.md, and copy their headline results to"
-                    + " DIR/performance.svg and DIR/../README.md. Takes about 100 minutes.")
+                    + " DIR/performance.svg and DIR/../README.md. Takes about 110 minutes.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")
@@ -150,8 +150,8 @@ final class CompareCommand implements BenchCommand {
     @Option(
             names = "--scale",
             paramLabel = "F",
-            description = "Multiply the numbers of znodes and clients of sizes, growth, io-threads, queue and the"
-                    + " churning tree (default: 1).")
+            description = "Multiply the numbers of znodes and clients of sizes, growth, io-threads, queue, small and"
+                    + " the churning tree (default: 1).")
     private double scale = 1;
 
     @Option(

@@ -22,6 +22,7 @@ public final class BenchClient implements Closeable {
     private static final int READ_TIMEOUT_MILLIS = 30_000;
     private static final int WINDOW = 256;
     private static final int HEADER_BYTES = 16;
+    private static final int PING_XID = -2;
 
     private final FrameSocket socket;
     private final JuteWriter writer = new JuteWriter();
@@ -100,6 +101,11 @@ public final class BenchClient implements Closeable {
         if (error != ErrorCode.OK) {
             throw new IOException("sync failed with error " + error);
         }
+    }
+
+    public void ping() throws IOException {
+        socket.send(FrameSocket.newFrame().writeInt(PING_XID).writeInt(OpCode.PING));
+        readReply();
     }
 
     /** Drops the connection, from any thread; the session lives on. */

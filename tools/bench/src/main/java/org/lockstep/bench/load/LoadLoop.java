@@ -234,7 +234,7 @@ public final class LoadLoop {
         lastReplyNanos = now;
         if (issuing) {
             int error = workloadOf(connection.index).errorOf(in, at, length);
-            (isMinority(connection.index) ? minority.meter() : meter).reply(now - sent, error);
+            (isMinority(connection.index) ? minority.meter() : meter).reply(now - sent, error, length);
         }
     }
 

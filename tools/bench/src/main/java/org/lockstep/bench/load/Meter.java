@@ -92,6 +92,11 @@ public class Meter {
         }
     }
 
+    /** The same, for a meter that distinguishes replies by their size. */
+    void reply(long latencyNanos, int error, int replyBytes) {
+        reply(latencyNanos, error);
+    }
+
     /** A request without an answer at the end of an open loop. It counts in the percentiles only. */
     void unanswered(long waitedNanos) {
         longestNanos = Math.max(longestNanos, waitedNanos);

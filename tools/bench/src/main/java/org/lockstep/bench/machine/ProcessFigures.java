@@ -40,6 +40,16 @@ public final class ProcessFigures {
         return bytes(deviceCounters(directory), READ_SECTORS_FIELD);
     }
 
+    /** The anonymous memory of a process, which excludes the page cache and shared mappings. */
+    public static double privateMebibytes(long pid) throws IOException {
+        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
+            if (line.startsWith("RssAnon:")) {
+                return Long.parseLong(line.replaceAll("\\D", "")) / 1024.0;
+            }
+        }
+        throw new IOException("/proc/" + pid + "/status has no RssAnon");
+    }
+
     /** The CPU time of a JVM without its JIT compilers, whose work ends in a server that runs for long. */
     public static long cpuNanosWithoutCompilers(long pid) throws IOException {
         return cpuNanos(pid, "") - cpuNanos(pid, "C1 Compiler") - cpuNanos(pid, "C2 Compiler");

@@ -1,6 +1,7 @@
 package org.lockstep.bench.report;
 
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -20,6 +21,7 @@ import org.lockstep.bench.servers.ColumnOptions;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Phase;
 import org.lockstep.bench.servers.Side;
+import org.lockstep.bench.small.SmallInstallation;
 import org.lockstep.bench.support.Choice;
 
 /** The topics whose sides run one after the other, so that any of them can be measured alone. */
@@ -33,7 +35,9 @@ public enum ColumnTopic implements Choice {
     QUEUE("a queue's consumer, before and after a million items", QueueRecipe::measure),
     LOCKS("Curator's InterProcessMutex, with the server's CPU time", LockRecipe::measure),
     MISSED_EVENTS("persistent watches, through random cuts and a rolling restart", MissedEvents::measure),
-    JOURNAL_COST("saturated writes with the event journal off and on, in turn", JournalCost::measure);
+    JOURNAL_COST("saturated writes with the event journal off and on, in turn", JournalCost::measure),
+    SMALL("three small servers: start time, a light load and idle cost", SmallInstallation::measure),
+    SMALL_LIMITED("the same in cgroups of a quarter core each; needs root", SmallInstallation::measureLimited);
 
     private static final int ENSEMBLE_SIZE = 3;
 
@@ -54,13 +58,13 @@ public enum ColumnTopic implements Choice {
     }
 
     boolean needsRoot() {
-        return this == CLOUD || this == CLOUD_THREE || this == CLOUD_LARGE;
+        return this == CLOUD || this == CLOUD_THREE || this == CLOUD_LARGE || this == SMALL_LIMITED;
     }
 
     /** How many servers each side has. */
     int servers(ComparisonOptions options) {
         return switch (this) {
-            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS -> ENSEMBLE_SIZE;
+            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS, SMALL, SMALL_LIMITED -> ENSEMBLE_SIZE;
             case JOURNAL_COST -> options.servers();
             default -> 1;
         };
@@ -82,10 +86,15 @@ public enum ColumnTopic implements Choice {
     private List<Phase> phases() {
         return switch (this) {
             case CLOUD ->
-                Stream.of(Phase.values()).filter(phase -> phase != Phase.COLD).toList();
+                EnumSet.range(Phase.WARM_UP, Phase.SHRINK).stream()
+                        .filter(phase -> phase != Phase.COLD)
+                        .toList();
             case CLOUD_THREE -> List.of(Phase.WARM_UP, Phase.REST, Phase.SETTLE, Phase.RATE_1000);
             case CLOUD_LARGE -> List.of(Phase.WARM_UP, Phase.REST, Phase.SETTLE, Phase.RATE_5000, Phase.COLD);
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
+            case SMALL ->
+                List.of(Phase.WRITER, Phase.RATE_200, Phase.QUIET, Phase.IDLE, Phase.SESSIONS, Phase.STANDALONE);
+            case SMALL_LIMITED -> List.of(Phase.WRITER, Phase.LIMITED_200, Phase.QUIET, Phase.IDLE, Phase.SESSIONS);
             default -> List.of();
         };
     }
@@ -108,10 +117,15 @@ public enum ColumnTopic implements Choice {
             case JOURNAL_COST -> "Servers per side: " + options.servers() + ". " + rounds;
             case QUEUE -> znodes + String.format(Locale.ROOT, "Backlog: %,d. ", plan.queueBacklog()) + rounds;
             case CLOUD_LARGE -> phases;
+            case SMALL, SMALL_LIMITED -> "Rounds: " + options.rounds() + ". " + phases;
             case KEEP_CLIENTS -> RestartComparison.conditions(options);
             default -> znodes + phases;
         };
-        int heap = this == CLOUD_LARGE ? ChurnTopics.LARGE_HEAP_MEGABYTES : options.heapMegabytes();
+        int heap = switch (this) {
+            case CLOUD_LARGE -> ChurnTopics.LARGE_HEAP_MEGABYTES;
+            case SMALL, SMALL_LIMITED -> SmallInstallation.HEAP_MEGABYTES;
+            default -> options.heapMegabytes();
+        };
         return Conditions.describe(options, machine, heap, timing);
     }
 }

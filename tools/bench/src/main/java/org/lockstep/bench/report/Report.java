@@ -63,7 +63,7 @@ public record Report(
                 continue;
             }
             if (topic.needsRoot() && !CloudVolumes.isRoot()) {
-                progress.println("zkBench: skipped " + topic.word() + ": mounting a volume needs root");
+                progress.println("zkBench: skipped " + topic.word() + ": its volumes or cgroups need root");
             } else if (!measure(topic)) {
                 failed.add(topic.word());
             }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.ScriptedEnsemble;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
@@ -46,8 +47,11 @@ public final class RestartComparison {
 
     public static void measure(Contender contender) throws IOException {
         if (contender.side() == Side.LOCKSTEP) {
-            try (ScriptedEnsemble ensemble = new ScriptedEnsemble(contender)) {
-                ensemble.start();
+            ScriptedEnsemble servers = new ScriptedEnsemble(
+                    contender, contender.jvm(), contender.options().servers(), "keep-clients", server -> List.of());
+            try (Restartable ensemble = new Takeover(servers)) {
+                servers.prepare();
+                servers.start();
                 measure(contender, ensemble);
             }
         } else {
@@ -121,6 +125,23 @@ public final class RestartComparison {
         @Override
         public void close() throws IOException {
             service.close();
+        }
+    }
+
+    private record Takeover(ScriptedEnsemble servers) implements Restartable {
+        @Override
+        public List<InetSocketAddress> addresses() {
+            return servers.addresses();
+        }
+
+        @Override
+        public void restartAll() throws IOException {
+            servers.restartKeepingClients();
+        }
+
+        @Override
+        public void close() throws IOException {
+            servers.close();
         }
     }
 }

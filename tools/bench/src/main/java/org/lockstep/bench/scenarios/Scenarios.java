@@ -69,7 +69,7 @@ public final class Scenarios {
 
     /** The outages come last, because a restarted server has to warm up again. */
     private void runDirect(Service service) throws IOException {
-        SingleWriter writer = new SingleWriter(options, board);
+        SingleWriter writer = new SingleWriter(options);
         if (isSelected(Scenario.SINGLE_WRITER)) {
             writer.cold(service);
         }

@@ -1,6 +1,7 @@
 package org.lockstep.bench.scenarios;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.NullMarked;
@@ -10,57 +11,59 @@ import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.machine.BusyLoops;
 import org.lockstep.bench.results.Score;
-import org.lockstep.bench.results.Scoreboard;
 import org.lockstep.bench.results.Target;
+import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
 
 /** Measures one synchronous writer, alternately on a quiet machine and beside two busy loops. */
 @NullMarked
-final class SingleWriter {
+public final class SingleWriter {
+    public static final String COLD = "after the start";
+
     private static final int BUSY_LOOPS = 2;
     private static final double WINDOW_SECONDS = 2;
     private static final int KEYS = 10;
 
     private final ComparisonOptions options;
-    private final Scoreboard board;
 
-    SingleWriter(ComparisonOptions options, Scoreboard board) {
+    SingleWriter(ComparisonOptions options) {
         this.options = options;
-        this.board = board;
     }
 
     /** For servers that have just started. Each row shows the median and range of its windows. */
     void cold(Service service) throws IOException {
         double seconds = options.scenarios().coldSeconds();
         int pairs = (int) Math.ceil(seconds / (2 * WINDOW_SECONDS));
-        measure(service, "after the start", pairs, seconds / (2 * pairs));
+        measure(service.contender(), service.addresses(), COLD, pairs, seconds / (2 * pairs));
     }
 
     void warm(Service service) throws IOException {
-        measure(service, "warm", options.rounds(), Math.min(WINDOW_SECONDS, options.seconds()));
+        double windowSeconds = Math.min(WINDOW_SECONDS, options.seconds());
+        measure(service.contender(), service.addresses(), "warm", options.rounds(), windowSeconds);
     }
 
     /** The writer moves to the next server for each pair of windows. */
-    private void measure(Service service, String phase, int pairs, double windowSeconds) throws IOException {
+    public static void measure(
+            Contender contender, List<InetSocketAddress> servers, String phase, int pairs, double windowSeconds)
+            throws IOException {
         for (int pair = 0; pair < pairs; pair++) {
-            BenchOptions load = BenchOptions.of(List.of(service.address(pair)), Op.SET)
+            BenchOptions load = BenchOptions.of(List.of(servers.get(pair % servers.size())), Op.SET)
                     .withPrefix("/zkbench-single")
                     .withShape(1, 1)
                     .withKeys(KEYS, BenchOptions.VALUE_BYTES)
                     .withTimes(windowSeconds, 0);
-            double quiet = medianMillis(service, load, 0);
-            double busy = medianMillis(service, load, BUSY_LOOPS);
-            service.contender().add(row(phase + ", quiet"), quiet);
-            service.contender().add(row(phase + ", beside two busy loops"), busy);
+            double quiet = medianMillis(contender, load, 0);
+            double busy = medianMillis(contender, load, BUSY_LOOPS);
+            contender.add(row(contender, phase + ", quiet"), quiet);
+            contender.add(row(contender, phase + ", beside two busy loops"), busy);
         }
     }
 
-    private static double medianMillis(Service service, BenchOptions load, int busyLoops) throws IOException {
+    private static double medianMillis(Contender contender, BenchOptions load, int busyLoops) throws IOException {
         BusyLoops others = new BusyLoops(busyLoops);
         try {
-            BenchResult result =
-                    Bench.run(load).requireNoErrors(service.contender().name());
+            BenchResult result = Bench.run(load).requireNoErrors(contender.name());
             Histogram latencies = result.latencies();
             // A write that outlasts the window took at least that long.
             return latencies.getTotalCount() == 0 ? result.seconds() * 1000 : result.percentileMicros(50) / 1000;
@@ -69,7 +72,7 @@ final class SingleWriter {
         }
     }
 
-    private Score row(String condition) {
-        return board.row("single writer " + condition + ": p50", "ms", Target.ratioAtMost(1));
+    private static Score row(Contender contender, String condition) {
+        return contender.board().row("single writer " + condition + ": p50", "ms", Target.ratioAtMost(1));
     }
 }

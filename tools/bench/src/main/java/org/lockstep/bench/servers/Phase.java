@@ -3,7 +3,7 @@ package org.lockstep.bench.servers;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.support.Choice;
 
-/** The parts of a run on a churning tree, in their order. */
+/** The parts of a run on a churning tree and of one on a small installation, each in their order. */
 @NullMarked
 public enum Phase implements Choice {
     WARM_UP(10, "unmeasured saturated load for the JIT compiler, after the tree is loaded"),
@@ -16,7 +16,14 @@ public enum Phase implements Choice {
     SETS(20, "saturated random sets"),
     KILL(3, "saturated load until kill -9, before a restart with a cold page cache"),
     COLD(10, "1,000 requests a second after a restart with a cold page cache (cloud-large)"),
-    SHRINK(120, "longest wait for the data directory to shrink after all znodes are deleted");
+    SHRINK(120, "longest wait for the data directory to shrink after all znodes are deleted"),
+    WRITER(6, "one synchronous writer on new servers, quiet and beside two busy loops"),
+    RATE_200(60, "open loop at 200 requests a second on new servers, half of them writes (small)"),
+    LIMITED_200(15, "the same (small-limited)"),
+    QUIET(3, "unmeasured wait before each of the next three"),
+    IDLE(10, "no clients"),
+    SESSIONS(5, "1,000 sessions that only ping"),
+    STANDALONE(5, "a standalone server without clients (small)");
 
     private final double defaultSeconds;
     private final String description;

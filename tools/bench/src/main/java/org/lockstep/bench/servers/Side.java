@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.EnsembleProcesses;
@@ -37,17 +38,14 @@ public enum Side {
         return title;
     }
 
-    private void configure(ServerOptions options, String policy) {
-        if (this != APACHE) {
-            options.set("fsyncPolicy", policy);
-        } else if (!policy.equals("durable")) {
-            options.set("forceSync", "no");
-        }
-        if (this == LOCAL) {
-            options.set("reads", "local");
-        } else if (this == BARRIERS) {
-            options.set("barrierPaths", BARRIER_PATH);
-        }
+    /** The keys of zoo.cfg that make up this side and its fsync policy. */
+    public Map<String, String> settings(String policy) {
+        return switch (this) {
+            case APACHE -> policy.equals("durable") ? Map.of() : Map.of("forceSync", "no");
+            case LOCAL -> Map.of("fsyncPolicy", policy, "reads", "local");
+            case BARRIERS -> Map.of("fsyncPolicy", policy, "barrierPaths", BARRIER_PATH);
+            case LOCKSTEP, BEFORE -> Map.of("fsyncPolicy", policy);
+        };
     }
 
     /**
@@ -91,7 +89,7 @@ public enum Side {
         EnsembleProcesses ensemble =
                 new EnsembleProcesses(kind, servers, EnsembleProcesses.Place.LOOPBACK, directory, options -> {
                     jvm.apply(options);
-                    configure(options, policy);
+                    settings(policy).forEach(options::set);
                     more.accept(options);
                 });
         try {
@@ -110,7 +108,7 @@ public enum Side {
     private ServerProcess stopped(Path parent, String policy, Jvm jvm, Consumer<ServerOptions> more) throws IOException {
         ServerOptions options = new ServerOptions(Files.createTempDirectory(parent, name().toLowerCase(Locale.ROOT)));
         jvm.apply(options);
-        configure(options, policy);
+        settings(policy).forEach(options::set);
         more.accept(options);
         return this == APACHE ? new ApacheProcess(options) : new LockstepProcess(options);
     }

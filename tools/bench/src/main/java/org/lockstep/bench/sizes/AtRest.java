@@ -2,8 +2,6 @@ package org.lockstep.bench.sizes;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.lockstep.bench.client.BenchClient;
@@ -13,6 +11,7 @@ import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.load.Workload;
 import org.lockstep.bench.machine.JvmHeap;
+import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
@@ -35,7 +34,6 @@ public final class AtRest {
     private static final int LOOKS_MAX = 30;
     private static final int LOOK_MILLIS = 1000;
     private static final double STEADY_SHARE = 0.01;
-    private static final double KIB = 1024;
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final ComparisonOptions options;
@@ -108,7 +106,7 @@ public final class AtRest {
         if (wantHeap) {
             long after = steadyLiveBytes(server);
             heap.add(service.isBaseline(), (double) (after - before) / options.znodes());
-            memory.add(service.isBaseline(), privateKib(server.pid()) / KIB);
+            memory.add(service.isBaseline(), ProcessFigures.privateMebibytes(server.pid()));
             service.log("live heap: %d bytes before, %d bytes after", before, after);
         }
     }
@@ -163,15 +161,5 @@ public final class AtRest {
                 Sleep.millis(RETRY_MILLIS);
             }
         }
-    }
-
-    /** Memory that belongs to the process alone, page cache and shared mappings left out. */
-    private static long privateKib(long pid) throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
-            if (line.startsWith("RssAnon:")) {
-                return Long.parseLong(line.replaceAll("\\D", ""));
-            }
-        }
-        throw new IOException("/proc/" + pid + "/status has no RssAnon");
     }
 }

@@ -21,8 +21,8 @@ import org.lockstep.bench.servers.ComparisonOptions;
 @NullMarked
 public final class IoThreadCost {
     public static final String NAME = "io-threads";
+    public static final String MAIN_THREAD = "lockstep-main";
 
-    private static final String MAIN_THREAD = "lockstep-main";
     private static final String LABEL = "CPU time of the main thread per get, ioThreads=";
     private static final int MIN_SAVING_FACTOR = 3;
 

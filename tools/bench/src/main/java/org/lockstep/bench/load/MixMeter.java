@@ -1,0 +1,32 @@
+package org.lockstep.bench.load;
+
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.NullMarked;
+
+/** Separates the latencies of gets and sets in an {@link Op#MIX} without a warm-up. */
+@NullMarked
+public final class MixMeter extends Meter {
+    private static final int SET_REPLY_BYTES = Workload.REPLY_HEADER_BYTES + 68; // a Stat
+    private static final int SIGNIFICANT_DIGITS = 3;
+
+    private final Histogram gets = new Histogram(SIGNIFICANT_DIGITS);
+    private final Histogram sets = new Histogram(SIGNIFICANT_DIGITS);
+
+    public MixMeter(BenchOptions options) {
+        super(options);
+    }
+
+    @Override
+    void reply(long latencyNanos, int error, int replyBytes) {
+        super.reply(latencyNanos, error, replyBytes);
+        (replyBytes > SET_REPLY_BYTES ? gets : sets).recordValue(latencyNanos);
+    }
+
+    public double medianGetMillis() {
+        return gets.getValueAtPercentile(50) / 1e6;
+    }
+
+    public double medianSetMillis() {
+        return sets.getValueAtPercentile(50) / 1e6;
+    }
+}

@@ -1,0 +1,173 @@
+package org.lockstep.bench.small;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.client.BenchClient;
+import org.lockstep.bench.load.BenchOptions;
+import org.lockstep.bench.load.LoadLoop;
+import org.lockstep.bench.load.MixMeter;
+import org.lockstep.bench.load.Op;
+import org.lockstep.bench.load.Workload;
+import org.lockstep.bench.machine.CpuLimits;
+import org.lockstep.bench.machine.CpuUsage;
+import org.lockstep.bench.machine.ProcessFigures;
+import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.ScriptedEnsemble;
+import org.lockstep.bench.scenarios.SingleWriter;
+import org.lockstep.bench.servers.Phase;
+import org.lockstep.bench.servers.Side;
+import org.lockstep.bench.sizes.IoThreadCost;
+import org.lockstep.bench.support.Sleep;
+
+/** Measures three small servers that their own script has just started: idle, and under a light load. */
+@NullMarked
+public final class SmallInstallation {
+    public static final int HEAP_MEGABYTES = 512;
+    public static final String START = "start until all three serve";
+    public static final String IDLE = "idle";
+
+    private static final int SERVERS = 3;
+    private static final int ZNODES = 5000;
+    private static final int SESSIONS = 1000;
+    private static final int RATE = 200;
+    private static final int DEPTH = 1000;
+    private static final double LIMIT_CORES = 0.25;
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final String MILLICORES = "millicores";
+
+    private final Contender contender;
+    private final IntFunction<List<String>> commandPrefix;
+
+    private SmallInstallation(Contender contender, IntFunction<List<String>> commandPrefix) {
+        this.contender = contender;
+        this.commandPrefix = commandPrefix;
+    }
+
+    public static void measure(Contender contender) throws IOException {
+        SmallInstallation installation = new SmallInstallation(contender, server -> List.of());
+        installation.ensembles(Phase.RATE_200);
+        installation.standalone();
+    }
+
+    public static void measureLimited(Contender contender) throws IOException {
+        try (CpuLimits limits = new CpuLimits(SERVERS, LIMIT_CORES)) {
+            new SmallInstallation(contender, limits::commandPrefix).ensembles(Phase.LIMITED_200);
+        }
+    }
+
+    /** Each start has new servers. The writer gets its own, because it would warm up the code for the light load. */
+    private void ensembles(Phase lightLoad) throws IOException {
+        boolean hasWriter = seconds(Phase.WRITER) > 0;
+        int starts = Math.max(contender.options().rounds(), hasWriter && seconds(lightLoad) > 0 ? 2 : 1);
+        for (int start = 1; start <= starts; start++) {
+            try (ScriptedEnsemble ensemble = prepare(SERVERS, "start" + start)) {
+                contender.add(START, "s", ensemble.start());
+                boolean writes = hasWriter && start == 1;
+                if (writes || start == starts) {
+                    createZnodes(ensemble);
+                }
+                if (writes) {
+                    double window = seconds(Phase.WRITER) / (2 * SERVERS);
+                    SingleWriter.measure(contender, ensemble.addresses(), SingleWriter.COLD, SERVERS, window);
+                }
+                if (start == starts) {
+                    lightLoad(ensemble, seconds(lightLoad));
+                    idle(ensemble, IDLE, Phase.IDLE);
+                    idleSessions(ensemble);
+                }
+            }
+        }
+    }
+
+    private void lightLoad(ScriptedEnsemble ensemble, double seconds) throws IOException {
+        if (seconds == 0) {
+            return;
+        }
+        BenchOptions load = load(ensemble).withTimes(seconds, 0);
+        MixMeter meter = new MixMeter(load);
+        CpuUsage usage = new CpuUsage(ensemble.pids());
+        new LoadLoop(load, Workload.of(load, ""), meter).runWithoutErrors();
+        String label = RATE + " requests a second: ";
+        contender.add(label + "CPU", MILLICORES, usage.millicores());
+        contender.add(label + "p50 of reads", "ms", meter.medianGetMillis());
+        contender.add(label + "p50 of writes", "ms", meter.medianSetMillis());
+    }
+
+    private void idleSessions(ScriptedEnsemble ensemble) throws IOException {
+        if (seconds(Phase.SESSIONS) == 0) {
+            return;
+        }
+        int count = contender.options().scenarios().scaled(SESSIONS);
+        try (IdleSessions sessions = new IdleSessions(count)) {
+            sessions.open(ensemble.addresses());
+            idle(ensemble, String.format(Locale.ROOT, "%,d idle sessions", count), Phase.SESSIONS);
+        }
+    }
+
+    private void standalone() throws IOException {
+        if (seconds(Phase.STANDALONE) == 0) {
+            return;
+        }
+        try (ScriptedEnsemble server = prepare(1, "standalone")) {
+            server.start();
+            createZnodes(server);
+            CpuUsage usage = watch(server, Phase.STANDALONE);
+            double mainThread = usage.millicores(IoThreadCost.MAIN_THREAD);
+            contender.add("idle standalone server: CPU", MILLICORES, usage.millicores());
+            if (contender.side() != Side.APACHE) {
+                contender.add("idle standalone server: CPU of the main thread", MILLICORES, mainThread);
+            }
+        }
+    }
+
+    private void idle(ScriptedEnsemble ensemble, String label, Phase phase) throws IOException {
+        if (seconds(phase) == 0) {
+            return;
+        }
+        CpuUsage usage = watch(ensemble, phase);
+        contender.add(label + ": CPU", MILLICORES, usage.millicores());
+        contender.add(label + ": wake-ups", "per second", usage.wakeUpsPerSecond());
+        double mebibytes = 0;
+        for (long pid : ensemble.pids()) {
+            mebibytes += ProcessFigures.privateMebibytes(pid);
+        }
+        contender.add(label + ": private memory", "MiB", mebibytes / SERVERS);
+    }
+
+    /** Lets the servers settle, and returns at the end of the phase. */
+    private CpuUsage watch(ScriptedEnsemble ensemble, Phase phase) throws IOException {
+        Sleep.millis((int) (seconds(Phase.QUIET) * 1000));
+        CpuUsage usage = new CpuUsage(ensemble.pids());
+        Sleep.millis((int) (seconds(phase) * 1000));
+        return usage;
+    }
+
+    private ScriptedEnsemble prepare(int servers, String name) throws IOException {
+        String logName = contender.directory().getFileName() + "-" + name;
+        return new ScriptedEnsemble(
+                contender, contender.jvm().withHeap(HEAP_MEGABYTES), servers, logName, commandPrefix);
+    }
+
+    private void createZnodes(ScriptedEnsemble ensemble) throws IOException {
+        BenchOptions load = load(ensemble);
+        try (BenchClient client = new BenchClient(load.servers().get(0), TIMEOUT_MILLIS)) {
+            client.createPath(load.prefix());
+            Workload.of(load, "").prepare(client);
+        }
+    }
+
+    private BenchOptions load(ScriptedEnsemble ensemble) {
+        return BenchOptions.of(ensemble.addresses(), Op.MIX)
+                .withKeys(contender.options().scenarios().scaled(ZNODES), BenchOptions.VALUE_BYTES)
+                .withShape(SERVERS, DEPTH)
+                .withReadPercent(50)
+                .withRate(RATE);
+    }
+
+    private double seconds(Phase phase) {
+        return contender.plan().seconds(phase);
+    }
+}

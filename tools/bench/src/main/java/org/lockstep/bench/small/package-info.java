@@ -1,0 +1,2 @@
+/** The cost of a small, nearly idle ensemble. */
+package org.lockstep.bench.small;
