@@ -61,12 +61,32 @@ class ComparisonTest {
         assertTrue(result.candidate("restart after kill -9, 20,000 znodes") > 0, result.output());
     }
 
+    /** Lockstep's script needs the packaged server and tools, which this module's tests cannot rely on. */
+    @Test
+    void aSmallInstallationIsMeasured() throws Exception {
+        String arguments = "--sides apache --only small --scale 0.01 --phases all=0,rate-200=2,idle=1,sessions=1";
+        String output = ShortComparison.run(directory, arguments).output();
+        for (String title : List.of(
+                "start until all three serve (s)",
+                "200 requests a second: p50 of reads (ms)",
+                "200 requests a second: p50 of writes (ms)",
+                "idle: CPU (millicores)",
+                "idle: wake-ups (per second)",
+                "10 idle sessions: private memory (MiB)")) {
+            assertPositive(output, title);
+        }
+    }
+
     @Test
     void theRecipesRun() throws Exception {
         String output = ShortComparison.run(directory, "--sides lockstep --only queue,locks --scale 0.002 --seconds 0.1 --server-heap 256").output();
         for (String title : List.of("consumer after 2,000 items (items/s)", "8 clients, one lock (ops/s)")) {
-            Pattern positive = Pattern.compile(Pattern.quote("| " + title + " | ") + "[0.]*[1-9]");
-            assertTrue(positive.matcher(output).find(), title + "\n" + output);
+            assertPositive(output, title);
         }
+    }
+
+    private static void assertPositive(String output, String title) {
+        Pattern positive = Pattern.compile(Pattern.quote("| " + title + " | ") + "[0.]*[1-9]");
+        assertTrue(positive.matcher(output).find(), title + "\n" + output);
     }
 }
