@@ -376,6 +376,11 @@ final class FrontendRig implements AutoCloseable {
             run(() -> overDiskBudget = false);
         }
 
+        /** As {@link #freeDiskBudgetSilently}. */
+        void freeMemorySilently() {
+            run(() -> shortOfMemory = false);
+        }
+
         @Override
         public boolean isOverDiskBudget() {
             return overDiskBudget;

@@ -135,6 +135,38 @@ class MemoryPressureTest {
         assertTrue(client.answer().zxid() < later.answer().zxid());
     }
 
+    /** The small write could use up the disk budget, which also closes the gate at which the large one waits. */
+    @Test
+    void aWriteThatWaitedForMemoryIsNotOvertakenOnceThereIsSome() throws Exception {
+        RawClient waiting = connect();
+        RawClient later = connect();
+        rig.server(1).shortOfMemory(true);
+        waiting.ask(OpCode.SET_DATA, set(10_000));
+        rig.server(1).awaitQueued(waiting, 1);
+
+        rig.server(1).freeMemorySilently();
+        later.ask(OpCode.SET_DATA, set(100));
+        long laterZxid = later.answer().zxid();
+        rig.server(1).shortOfMemory(false);
+        assertTrue(waiting.answer().zxid() < laterZxid);
+    }
+
+    @Test
+    void aConnectionThatClosesWhileItWaitsForTheDiskBudgetHoldsNobodyUp() throws Exception {
+        RawClient dropped = connect();
+        RawClient waiting = connect();
+        rig.server(1).overDiskBudget(true);
+        for (RawClient client : List.of(dropped, waiting)) {
+            client.ask(OpCode.SET_DATA, set(100));
+            rig.server(1).awaitQueued(client, 1);
+        }
+        rig.run(() -> rig.server(1).frontend.endConnection(dropped.sessionId));
+        assertEquals(ErrorCode.OK, connect().call(OpCode.CLOSE_SESSION, new JuteWriter()));
+
+        rig.server(1).freeDiskBudgetSilently(); // as when the disk recovers, which only a tick notices
+        assertEquals(ErrorCode.OK, waiting.answer().err());
+    }
+
     @Test
     void clientsThatReadSlowlyStayConnectedWhileOthersWait() throws Exception {
         RawClient waiting = connect();

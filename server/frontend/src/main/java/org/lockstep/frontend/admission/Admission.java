@@ -53,10 +53,10 @@ public final class Admission {
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);
-        this.diskBudget = new DiskBudget(order::isOverDiskBudget, tasks);
         this.backlog = new WriteBacklog(order::isShortOfMemory, tasks);
         this.quotas = new QuotaCreations(tasks, clock);
         this.removals = new RecursiveRemovals(order::removalShareBytes, order::isShortOfMemory, tasks);
+        this.diskBudget = new DiskBudget(order::isOverDiskBudget, tasks, backlog, removals);
     }
 
     /** The stages that a read passes, in order. */
@@ -153,8 +153,8 @@ public final class Admission {
     /** The replica may have freed memory. */
     public void roomMade() {
         backlog.signal();
-        diskBudget.signal();
         removals.signal();
+        diskBudget.signal(); // last, because its writes can close the other gates again
     }
 
     /** To be called periodically. */

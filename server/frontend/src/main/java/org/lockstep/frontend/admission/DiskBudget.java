@@ -15,10 +15,13 @@ import org.lockstep.wire.WriteOperation;
 @NullMarked
 final class DiskBudget extends Gate implements Stage {
     private final BooleanSupplier isUsedUp;
+    private final Gate[] laterGates;
 
-    DiskBudget(BooleanSupplier isUsedUp, BackgroundTasks tasks) {
+    /** @param laterGates also close while the budget is used up, so the writes that wait there must go first */
+    DiskBudget(BooleanSupplier isUsedUp, BackgroundTasks tasks, Gate... laterGates) {
         super(tasks, 1);
         this.isUsedUp = isUsedUp;
+        this.laterGates = laterGates;
     }
 
     @Override
@@ -29,6 +32,15 @@ final class DiskBudget extends Gate implements Stage {
     @Override
     public Outcome process(Request request) {
         boolean writesZnodes = request.opcode() == OpCode.MULTI || WriteOperation.of(request.opcode()) != null;
-        return !writesZnodes || tryPass(request.connection) ? Outcome.NEXT : Outcome.NOT_YET;
+        if (!writesZnodes) {
+            return Outcome.NEXT;
+        }
+        for (Gate later : laterGates) {
+            if (later.isDue() && !isWaiting(request.connection)) {
+                later.signal();
+                enqueue(request.connection);
+            }
+        }
+        return tryPass(request.connection) ? Outcome.NEXT : Outcome.NOT_YET;
     }
 }

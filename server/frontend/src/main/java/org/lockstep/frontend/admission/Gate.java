@@ -47,6 +47,17 @@ abstract class Gate implements BackgroundTasks.Task {
         return connection == admitted || waiting.contains(connection);
     }
 
+    /** Whether a waiting connection could pass now, and only needs its turn. */
+    final boolean isDue() {
+        return !waiting.isEmpty() && isOpen();
+    }
+
+    /** Makes the connection wait for its turn, even if the gate is open. */
+    final void enqueue(Connection connection) {
+        waiting.add(connection);
+        signal();
+    }
+
     final int waitingCount() {
         return waiting.size();
     }
