@@ -123,7 +123,11 @@ final class Connections implements Reception {
     @Override
     public void onReadComplete(ClientConnection channel) {
         if (channel.attachment() != null) { // null if it was refused after its first bytes had been read
-            requests.endBurst(connectionOf(channel));
+            Connection connection = connectionOf(channel);
+            requests.endBurst(connection);
+            if (connection.queue.size() > 0) {
+                clock.requestTick();
+            }
         }
     }
 

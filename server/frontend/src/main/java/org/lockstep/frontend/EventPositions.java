@@ -79,13 +79,16 @@ final class EventPositions {
             if (receipts.lastMarkZxid() < state.journal().middleZxid()) {
                 receipts.noteNews();
             }
-            track(connection); // positions may have been off until now
+            if (receipts.isInDoubt()) {
+                track(connection); // positions may have been off until now
+            }
         }
     }
 
     private void track(Connection connection) {
         if (connection.isOpen() && !connection.session().isReadOnly()) {
             inDoubt.add(connection);
+            clock.requestTick();
         }
     }
 
@@ -109,6 +112,7 @@ final class EventPositions {
                 each.remove();
             } else {
                 sample(connection.channel, receipts, nowMillis);
+                clock.requestTick();
             }
         }
         reports.tick();

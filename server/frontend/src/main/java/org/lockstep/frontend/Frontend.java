@@ -4,10 +4,8 @@ import com.codahale.metrics.MetricRegistry;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -73,7 +71,7 @@ public final class Frontend implements ViewListener {
 
     private final RequestOrder order;
     private final FrontendClock clock;
-    private final List<Future<?>> timers;
+    private final Timers timers;
 
     private final Connections connections;
     private final SessionService service;
@@ -88,11 +86,13 @@ public final class Frontend implements ViewListener {
     private final EventPositions positions;
     private final Bursts bursts;
     private final FullDisks fullDisks;
+    private final QueueBudget queueBudget;
     private final Audit audit = new Audit();
     private final ServerStats stats = new ServerStats();
 
     private FrontendOptions options;
     private Supplier<DiskLevel> diskLevel = () -> DiskLevel.NORMAL;
+    private Runnable deliveryListener = () -> {};
     private @Nullable ProviderAuth providers;
     private @Nullable Reconfigurations reconfigurations;
 
@@ -115,7 +115,7 @@ public final class Frontend implements ViewListener {
         Set<Connection> open = new LinkedHashSet<>();
 
         InputBudget inputBudget = new InputBudget(loop, InputBudget.bytesMaxOfThisJvm());
-        QueueBudget queueBudget = new QueueBudget(queuedBytesMax);
+        queueBudget = new QueueBudget(queuedBytesMax);
         UnreadOutput unreadOutput = new UnreadOutput(open, unreadBytesMax);
         LargeReplyQueue largeReplyQueue = new LargeReplyQueue(loop, unreadOutput);
         new MemoryGauges(metrics)
@@ -156,21 +156,9 @@ public final class Frontend implements ViewListener {
         order.setQuiet(() -> bursts.activity().isQuiet(clock.exactNanos()));
         order.setRoomMade(requests::roomMade);
         order.setAroundDelivery(clock::refresh, this::afterDelivery);
-        timers = List.of(
-                every(loop, options.handshakeTimeoutMillis(), () -> connections.closeSilent(options().handshakeTimeoutMillis())),
-                every(loop, sessions.tickMillis(), this::tick));
-    }
-
-    private static Future<?> every(EventLoop loop, long millis, Runnable task) {
-        Runnable guarded = () -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                // The event loop would cancel the timer silently.
-                LOG.error("A timer task of the request handler failed; continuing", e);
-            }
-        };
-        return loop.scheduleAtFixedRate(guarded, millis, millis, TimeUnit.MILLISECONDS);
+        timers = new Timers(loop, this::tick, sessions.tickMillis(), sessions.idleTickMillis());
+        timers.repeat(() -> connections.closeSilent(options().handshakeTimeoutMillis()), options.handshakeTimeoutMillis());
+        clock.setTickRequests(timers::requestTick);
     }
 
     // ---- setup
@@ -225,6 +213,11 @@ public final class Frontend implements ViewListener {
         diskLevel = value;
     }
 
+    /** @param listener runs whenever a run of slots has been applied */
+    public void setDeliveryListener(Runnable listener) {
+        deliveryListener = listener;
+    }
+
     /** @param value how many bytes a socket has taken that its peer has not acknowledged, or an upper bound */
     public void setSendQueue(ToLongFunction<Channel> value) {
         positions.setSendQueue(value);
@@ -264,7 +257,7 @@ public final class Frontend implements ViewListener {
 
     /** Closes every connection at once, and stops the timers. Sessions stay in the state. */
     public void close() {
-        timers.forEach(timer -> timer.cancel(false));
+        timers.close();
         closeConnections();
         if (drain.hasBegun()) {
             drain.timeOut();
@@ -432,10 +425,15 @@ public final class Frontend implements ViewListener {
         }
         fullDisks.tick(diskLevel.get(), isServing());
         requests.roomMade();
+        if (queueBudget.usedBytes() > 0) {
+            clock.requestTick(); // a request may be waiting for a deadline
+        }
     }
 
     private void afterDelivery() {
         requests.afterDelivery();
+        sessions.requestTick();
+        deliveryListener.run();
         sessions.expiryGuard().retry();
         if (drain.hasBegun()) {
             drain.closeAnswered();

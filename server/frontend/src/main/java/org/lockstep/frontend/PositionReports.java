@@ -58,6 +58,8 @@ final class PositionReports {
     void tick() {
         if (dueMillis <= clock.nowMillis()) {
             submitSoon();
+        } else if (!unreported.isEmpty()) {
+            clock.requestTick();
         }
     }
 

@@ -68,6 +68,7 @@ final class ReplyStreams implements BackgroundTasks.Task {
         }
         waiting.remove(connection);
         streams.add(new Stream(read, zxid, reply));
+        clock.requestTick();
         connection.channel.stats().lastReplyBytes = 0; // the stream counts its size once that is known
         wake();
         return true;
@@ -131,6 +132,10 @@ final class ReplyStreams implements BackgroundTasks.Task {
 
     /** Closes the connections whose reply cannot be finished. */
     void tick() {
+        if (streams.isEmpty() && waiting.isEmpty()) {
+            return;
+        }
+        clock.requestTick();
         for (Stream stream : List.copyOf(streams)) {
             stream.closeIfStuck(clock.nowMillis());
         }

@@ -79,6 +79,7 @@ final class ClientService {
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());
         frontend.setSendQueue(SendQueue::bytes);
         frontend.setDiskLevel(room::level);
+        frontend.setDeliveryListener(room::noteWrite);
         frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
         replica.setRoomIsScarce(room::isScarce);
         replica.setAnyDiskIsLow(frontend::isDiskLow);

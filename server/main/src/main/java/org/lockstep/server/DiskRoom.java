@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -25,9 +26,12 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskRoom implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
-    private static final int PAUSE_MILLIS = 1000;
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** While writers could fill the disk within a pause. */
-    private static final int SHORT_PAUSE_MILLIS = 50;
+    private static final long SHORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Checkpoints and merges change the files for a while after the last write. */
+    private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long IDLE_COUNT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int FAR_FROM_FULL = 32;
     /** However small the reserve is, checkpoints need a recent figure once the disk has less than this. */
     private static final long NEAR_FULL_BYTES = 1L << 30;
@@ -44,6 +48,8 @@ final class DiskRoom implements AutoCloseable {
     private volatile DiskSpace space = new DiskSpace(0, 0);
     private volatile DirectorySizes sizes;
     private volatile FlushWatch flushes;
+    private volatile boolean written;
+    private volatile boolean resting;
     private long countedNanos;
     private FileStore stateDisk;
     private FileStore logDisk;
@@ -69,12 +75,12 @@ final class DiskRoom implements AutoCloseable {
         metrics.gauge("storage.set.aside", () -> () -> sizes.setAsideCount());
         metrics.gauge("disk.free.bytes", () -> () -> space.leastBytes());
         metrics.gauge("disk.low", () -> () -> isLow() ? 1 : 0);
+        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes, this::claimedBytesIn);
         thread.setDaemon(true);
         thread.start();
-        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes, this::claimedBytesIn);
     }
 
-    /** As of about a second ago, while the disk answers. */
+    /** As of a second ago, or ten on an idle server, while the disk answers. */
     DirectorySizes sizes() {
         return sizes;
     }
@@ -106,22 +112,51 @@ final class DiskRoom implements AutoCloseable {
         }
     }
 
+    /** The server is writing. Any thread. */
+    void noteWrite() {
+        if (!written) {
+            written = true;
+            if (resting) {
+                LockSupport.unpark(thread);
+            }
+        }
+    }
+
     private void watch() {
-        try {
-            while (true) {
-                long nearFullBytes = Math.max(NEAR_FULL_BYTES, FAR_FROM_FULL * reserveBytes.getAsLong());
-                Thread.sleep(space.leastBytes() > nearFullBytes ? PAUSE_MILLIS : SHORT_PAUSE_MILLIS);
-                if (flushes != null) {
-                    flushes.look(System.nanoTime());
-                }
-                measure();
-                if (System.nanoTime() - countedNanos >= TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
-                    count();
+        long changedNanos = System.nanoTime();
+        DiskSpace before = space;
+        while (!thread.isInterrupted()) {
+            boolean nearFull = before.leastBytes() <= Math.max(NEAR_FULL_BYTES, FAR_FROM_FULL * before.reserveBytes());
+            pause(nearFull, System.nanoTime() - changedNanos < PAUSE_NANOS);
+            if (flushes != null) {
+                flushes.look(System.nanoTime());
+            }
+            boolean wrote = written;
+            written = false;
+            measure();
+            DiskSpace now = space;
+            long nanos = System.nanoTime();
+            if (wrote || now.reserveBytes() != before.reserveBytes() || nearFull && now.leastBytes() != before.leastBytes()) {
+                changedNanos = nanos;
+            }
+            before = now;
+            boolean active = nanos - changedNanos < ACTIVE_NANOS;
+            if (nanos - countedNanos >= (active ? PAUSE_NANOS : IDLE_COUNT_NANOS)) {
+                count();
+                if (active) {
+                    reserveKeeper.wake();
                 }
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
+    }
+
+    /** On a nearly full disk, the first write ends a long pause. */
+    private void pause(boolean nearFull, boolean changing) {
+        resting = nearFull && !changing;
+        if (!resting || !written) {
+            LockSupport.parkNanos(nearFull && changing ? SHORT_PAUSE_NANOS : PAUSE_NANOS);
+        }
+        resting = false;
     }
 
     private void count() {

@@ -4,7 +4,6 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,8 +30,7 @@ record NettyLoop(EventLoop loop, SpinBeforeSleep idling) implements MainLoop {
 
     @Override
     public Runnable repeat(Runnable task, long pauseMillis) {
-        Future<?> repeated = loop.scheduleWithFixedDelay(task, pauseMillis, pauseMillis, TimeUnit.MILLISECONDS);
-        return () -> repeated.cancel(false);
+        return RepeatedTask.start(loop, task, pauseMillis)::cancel;
     }
 
     @Override

@@ -5,17 +5,17 @@ import java.util.concurrent.TimeUnit;
 
 /** Tells from any thread whether an event loop still goes round. */
 final class Pulse {
-    private static final long BEAT_MILLIS = 500;
+    private static final long BEAT_MILLIS = 1000;
 
     private volatile long beatNanos = System.nanoTime();
 
     Pulse(EventLoop loop) {
-        loop.scheduleWithFixedDelay(() -> beatNanos = System.nanoTime(), BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
+        RepeatedTask.start(loop, () -> beatNanos = System.nanoTime(), BEAT_MILLIS);
     }
 
     /** For how long the loop has been at one and the same task; 0 when it goes round. */
     long standsStillMillis() {
         long sinceMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beatNanos);
-        return sinceMillis <= 2 * BEAT_MILLIS ? 0 : sinceMillis;
+        return sinceMillis <= BEAT_MILLIS * 3 / 2 ? 0 : sinceMillis;
     }
 }

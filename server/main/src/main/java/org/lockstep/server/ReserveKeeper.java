@@ -2,6 +2,7 @@ package org.lockstep.server;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -11,7 +12,7 @@ import org.lockstep.files.ReserveFile;
 /** Writes a {@link ReserveFile} into each directory in the background, and restores it after a start has used it. */
 @NullMarked
 final class ReserveKeeper implements AutoCloseable {
-    private static final int PAUSE_MILLIS = 1000;
+    private static final int PAUSE_MILLIS = 30_000;
     /** Spreads the writes, because the log's fsyncs may have to wait for them. */
     private static final int STEP_PAUSE_MILLIS = 10;
     /** With this much free space the file can wait, so short-lived servers, such as those of tests, never write it. */
@@ -22,6 +23,7 @@ final class ReserveKeeper implements AutoCloseable {
     private final List<Path> directories;
     private final LongSupplier diskReserveBytes;
     private final ToLongFunction<Path> claimedBytes;
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = new Thread(this::run, "lockstep-disk-reserve");
 
     /** @param claimedBytes the free space on a directory's disk that is kept for another purpose */
@@ -31,6 +33,11 @@ final class ReserveKeeper implements AutoCloseable {
         this.diskReserveBytes = diskReserveBytes;
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** The free space or {@code diskReserveBytes} has changed. */
+    void wake() {
+        wakeUps.release();
     }
 
     private void run() {
@@ -45,7 +52,11 @@ final class ReserveKeeper implements AutoCloseable {
                                 .adjust(diskReserveBytes.getAsLong(), claimedBytes.applyAsLong(directory));
                     }
                 }
-                Thread.sleep(changed ? STEP_PAUSE_MILLIS : PAUSE_MILLIS);
+                if (changed) {
+                    Thread.sleep(STEP_PAUSE_MILLIS);
+                } else if (wakeUps.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+                    wakeUps.drainPermits();
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -122,7 +122,7 @@ final class ServerHost implements Host, AutoCloseable {
             config = change.config().with(config.ensemble());
         }
         if (!closed) {
-            platform().clients().configChanged();
+            platform().configChanged();
         }
         change.lines().forEach(LOG::info);
     }

@@ -39,7 +39,7 @@ final class ServerPlatform implements Platform {
     private final SecureRandom random = new SecureRandom();
     private volatile @Nullable LmdbStorage storage;
     private volatile @Nullable ClientService clients;
-    private @Nullable SettingsWatch settings;
+    private volatile @Nullable SettingsWatch settings;
     private boolean serving;
     private volatile boolean closing;
 
@@ -165,9 +165,7 @@ final class ServerPlatform implements Platform {
     @Override
     public void serve() {
         ClientService service = clients();
-        Runnable stopWatching = loop().repeat(Objects.requireNonNull(settings)::check, SettingsWatch.INTERVAL_MILLIS);
         closer.add(service::close);
-        closer.add(stopWatching::run);
         host.awaitReady();
         try {
             service.openPorts(closer, this::loopFailed);
@@ -187,6 +185,18 @@ final class ServerPlatform implements Platform {
         if (isFirstOpening) {
             new LeftoverZooKeeperFiles(config).rememberAndWarn();
         }
+    }
+
+    @Override
+    public void checkSettings() {
+        if (settings != null && !closing) {
+            settings.check();
+        }
+    }
+
+    void configChanged() {
+        clients().configChanged();
+        main.run(this::checkSettings);
     }
 
     @Override

@@ -25,11 +25,9 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class SettingsWatch {
-    static final long INTERVAL_MILLIS = 250;
-
     private static final Logger LOG = LoggerFactory.getLogger(SettingsWatch.class);
     /** A difference that ends sooner than this was only a change on its way into force. */
-    private static final int CHECKS_BEFORE_WARNING = 6;
+    private static final int CHECKS_BEFORE_WARNING = 8;
 
     private static final String MAX_UNSYNCED_KEY = "maxUnsyncedMillis";
 
@@ -66,8 +64,16 @@ final class SettingsWatch {
         replica.configuration().configure(now.sharedSettings(), level.automatic() ? automatic : Activation.REQUESTED);
     }
 
-    /** To be called every {@link #INTERVAL_MILLIS}. */
+    /** To be called periodically, and several times a second after a change. */
     void check() {
+        try {
+            step();
+        } catch (RuntimeException e) {
+            LOG.warn("Cannot check the replicated settings", e);
+        }
+    }
+
+    private void step() {
         configure();
         int level = replica.state().featureLevel();
         if (level > SharedSettings.LEVEL_MIN) { // a blank state has the lowest level, whatever its ensemble has

@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
 final class MembershipWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
     private static final int GUARD_POLL_MILLIS = 25;
-    private static final int POLL_MILLIS = 500;
     private static final int MAJORITY_WAIT_TIMEOUTS = 10;
 
     private final MainLoop loop;
@@ -35,6 +34,7 @@ final class MembershipWatch implements AutoCloseable {
     private long lastHelpedNanos;
     private boolean warned;
     private @Nullable ViewRecord seen;
+    private boolean started;
     private boolean closed;
 
     /**
@@ -60,6 +60,7 @@ final class MembershipWatch implements AutoCloseable {
     /** Call this once the peer port is open, because {@code bootstrap.wait} counts from here. */
     void start() {
         loop.execute(() -> {
+            started = true;
             startedNanos = loop.nanoTime();
             lastHelpedNanos = startedNanos;
             poll();
@@ -67,7 +68,15 @@ final class MembershipWatch implements AutoCloseable {
     }
 
     private void poll() {
-        if (closed) {
+        check();
+        if (!closed && membership.guard() != null) {
+            loop.schedule(this::poll, GUARD_POLL_MILLIS);
+        }
+    }
+
+    /** To be called periodically, and often while this server does not serve. */
+    void check() {
+        if (!started || closed) {
             return;
         }
         try {
@@ -80,7 +89,6 @@ final class MembershipWatch implements AutoCloseable {
             } else if (guard != null && guard.check(core, loop.nanoTime() - startedNanos)) {
                 needsOthers.run();
             }
-            loop.schedule(this::poll, membership.guard() == null ? POLL_MILLIS : GUARD_POLL_MILLIS);
         } catch (RuntimeException e) {
             fatal.onFatal("checking the membership failed", e);
         }

@@ -1,7 +1,10 @@
 package org.lockstep.node;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.frontend.ServerLists;
 import org.lockstep.node.host.Backend;
@@ -16,6 +19,7 @@ import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.ViewListener;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.server.config.EnsembleServer;
 
 /** Runs a replica on an open disk, with the tasks that keep its membership, and passes its views to the front end. */
 @NullMarked
@@ -33,6 +37,7 @@ final class Opening {
     private final Incarnations incarnations;
     private final Replica replica;
     private final MembershipKeeper keeper;
+    private List<@Nullable ServerSettings> announced = List.of();
 
     /** @param exclusions see {@code Input.EarlierExclusions} */
     Opening(
@@ -75,16 +80,31 @@ final class Opening {
                 new MembershipWatch(loop, membership, incarnations::core, host::ready, () -> reopen(0), host);
         ViewListener clients = platform.attach(
                 new Backend(replica, disk.lostWrites(), membership.follows(), reconfig(), keeper::shownIn));
-        replica.setViewListener(new Views(watch, clients));
+        PeriodicChecks checks = new PeriodicChecks(loop, () -> check(watch), this::isChanging);
+        replica.setViewListener(new Views(watch, checks, clients));
         closer.add(replica.shutdown()::stop);
         replica.start(disk.found());
         closer.add(watch).start();
-        Runnable stopChecking = loop.repeat(keeper::check, MembershipKeeper.INTERVAL_MILLIS);
-        closer.add(stopChecking::run);
+        closer.add(checks).start();
         if (!membership.isAlone()) {
             host.ready();
         }
         platform.serve();
+    }
+
+    private void check(MembershipWatch watch) {
+        watch.check();
+        keeper.check();
+        platform.checkSettings();
+    }
+
+    private boolean isChanging() {
+        List<@Nullable ServerSettings> before = announced;
+        announced = new ArrayList<>();
+        for (EnsembleServer server : membership.ensemble().servers()) {
+            announced.add(replica.configuration().announced(server.id()));
+        }
+        return !announced.equals(before) || !replica.status().role().servesClients() || keeper.isChanging();
     }
 
     private @Nullable ServerLists reconfig() {
@@ -97,10 +117,12 @@ final class Opening {
     /** The membership learns of each view before the clients do. */
     private final class Views implements ViewListener {
         private final MembershipWatch watch;
+        private final PeriodicChecks checks;
         private final ViewListener clients;
 
-        Views(MembershipWatch watch, ViewListener clients) {
+        Views(MembershipWatch watch, PeriodicChecks checks, ViewListener clients) {
             this.watch = watch;
+            this.checks = checks;
             this.clients = clients;
         }
 
@@ -108,6 +130,7 @@ final class Opening {
         public void viewBegan(EnsembleView view) {
             watch.checkView();
             keeper.viewBegan(view);
+            checks.noteChange();
             if (!keeper.awaitsOthers()) {
                 clients.viewBegan(view);
             }
@@ -122,6 +145,7 @@ final class Opening {
         @Override
         public void excluded() {
             keeper.excluded();
+            checks.noteChange();
             clients.excluded();
         }
     }

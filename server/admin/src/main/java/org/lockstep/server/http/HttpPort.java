@@ -47,6 +47,11 @@ final class HttpPort {
     private final OpenConnections connections = new OpenConnections(CONNECTIONS_MAX,
             MemoryShare.ADMIN_OUTPUT.ofDirect(PlatformDependent.maxDirectMemory()));
 
+    HttpPort() {
+        // A Netty loop without any timer wakes every second.
+        sockets.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.HOURS);
+    }
+
     /**
      * Listens on one more address.
      *

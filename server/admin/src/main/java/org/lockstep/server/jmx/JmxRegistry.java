@@ -2,6 +2,7 @@ package org.lockstep.server.jmx;
 
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -34,6 +35,8 @@ public final class JmxRegistry {
         return made;
     });
 
+    private List<Object> shown;
+
     /** @param change gives a setting that takes effect at once another value */
     public JmxRegistry(Facts facts, BiConsumer<Setting, Integer> change) {
         this.facts = facts;
@@ -47,6 +50,10 @@ public final class JmxRegistry {
 
     private void look() {
         try {
+            List<Object> fingerprint = facts.ask(ServerBeans::fingerprint);
+            if (fingerprint != null && fingerprint.equals(shown)) {
+                return;
+            }
             MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
             ServerBeans.Standing standing = facts.ask(ServerBeans::standing);
             Map<String, Supplier<Bean>> wanted = standing == null ? Map.of() : source.all(standing);
@@ -59,6 +66,7 @@ public final class JmxRegistry {
                     beans.registerMBean(bean.getValue().get(), new ObjectName(bean.getKey()));
                 }
             }
+            shown = standing != null || List.of().equals(fingerprint) ? fingerprint : null;
         } catch (JMException | RuntimeException e) {
             LOG.warn("Cannot update the JMX beans", e);
         }

@@ -38,6 +38,12 @@ final class ServerBeans {
         this.change = change;
     }
 
+    /** A cheap value that changes whenever the names in {@link #standing} do. On the main event loop. */
+    static List<Object> fingerprint(ServerFacts self) {
+        return !self.isServing() ? List.of() : List.of(self.clientPort(), self.mode(), self.config().ensemble().servers(),
+                self.connectionCount(), self.stats().pipeline(), self.stats().pipeline().sessionsBound);
+    }
+
     /** On the main event loop; null while the server does not serve. */
     static Standing standing(ServerFacts self) {
         if (!self.isServing()) {

@@ -54,6 +54,7 @@ final class ProviderCalls {
         long dueMillis = clock.nowMillis() + patienceMillis;
         Call<T> begun = new Call<>(connection, next, dueMillis);
         ongoing.add(begun);
+        clock.requestTick();
         begun.task = providers.submit(() -> {
             T result = work.get();
             loop.execute(() -> end(begun, result));
@@ -72,6 +73,7 @@ final class ProviderCalls {
         if (ongoing.isEmpty()) {
             return;
         }
+        clock.requestTick();
         long now = clock.nowMillis();
         for (Call<?> each : List.copyOf(ongoing)) {
             if (now - each.dueMillis >= 0) {

@@ -161,6 +161,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
 
     public void setSession(ClientSession value) {
         session = value;
+        pipelineStats().sessionsBound++;
     }
 
     @Override

@@ -14,6 +14,7 @@ public final class FrontendClock {
     private long nanos;
     private long wallMillis;
     private long leftOutMillis;
+    private Runnable tickRequests = () -> {};
 
     /** {@code nanoTime} is monotonic, as {@link System#nanoTime}. */
     public FrontendClock(LongSupplier nanoTime) {
@@ -25,6 +26,15 @@ public final class FrontendClock {
         this.nanoTime = nanoTime;
         this.wallTime = wallTime;
         refresh();
+    }
+
+    public void setTickRequests(Runnable listener) {
+        tickRequests = listener;
+    }
+
+    /** Asks for a tick within 100 ms; otherwise the next may be a second away. A part that still waits then asks again. */
+    public void requestTick() {
+        tickRequests.run();
     }
 
     public void refresh() {

@@ -44,25 +44,30 @@ final class ExpiryQueue {
      * that have been heard of are looked at again later.
      */
     void advance(long nowMillis, int countMax, Consumer<LocalSession> expired) {
-        int count = 0;
-        while (count < countMax && !buckets.isEmpty() && buckets.firstKey() <= nowMillis) {
+        for (int count = 0; count < countMax && hasDueBy(nowMillis); count++) {
             List<LocalSession> bucket = buckets.firstEntry().getValue();
-            while (count < countMax && !bucket.isEmpty()) {
-                LocalSession session = bucket.remove(bucket.size() - 1);
-                if (!session.canExpire()) {
-                    session.scheduled = false;
-                    continue;
-                }
-                if (dueMillis(session) <= nowMillis) {
-                    expired.accept(session);
-                    count++;
-                } else {
-                    add(session);
-                }
-            }
-            if (bucket.isEmpty()) {
-                buckets.pollFirstEntry();
-            }
+            expired.accept(bucket.remove(bucket.size() - 1));
         }
+    }
+
+    /** Whether a session expires by then unless it is heard from. If so, it is the last of the first bucket. */
+    boolean hasDueBy(long millis) {
+        while (nextMillis() <= millis) {
+            List<LocalSession> bucket = buckets.firstEntry().getValue();
+            while (!bucket.isEmpty()) {
+                LocalSession session = bucket.get(bucket.size() - 1);
+                if (session.canExpire() && dueMillis(session) <= millis) {
+                    return true;
+                }
+                bucket.remove(bucket.size() - 1);
+                if (session.canExpire()) {
+                    add(session);
+                } else {
+                    session.scheduled = false;
+                }
+            }
+            buckets.pollFirstEntry();
+        }
+        return false;
     }
 }

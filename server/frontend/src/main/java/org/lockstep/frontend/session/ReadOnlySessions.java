@@ -77,5 +77,8 @@ public final class ReadOnlySessions {
     /** Closes connections that have been silent for their timeout. */
     public void tick() {
         expiry.advance(clock.nowMillis(), Integer.MAX_VALUE, LocalSession::dismiss);
+        if (expiry.hasDueBy(clock.nowMillis() + Sessions.IDLE_TICK_MILLIS_MAX)) {
+            clock.requestTick();
+        }
     }
 }

@@ -48,6 +48,10 @@ public final class Sessions implements SessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     /** How often the expiry queue is looked at; expiry itself is rounded to ticks. */
     private static final int LOOK_MILLIS_MAX = 100;
+    /** The longest time between ticks while no session is about to expire. */
+    static final int IDLE_TICK_MILLIS_MAX = 1_000;
+    /** A pause between two idle ticks may go unnoticed, so it must be too short for a client to hang up. */
+    private static final int IDLE_TICKS_PER_TIMEOUT = 4;
     /** A look that comes later than this says that the process stood still. */
     private static final int LATE_MILLIS_MAX = 200;
     /** A marker that takes longer says that the order, or a server, stood still. */
@@ -73,6 +77,7 @@ public final class Sessions implements SessionListener {
     private final SessionReports reports;
     private final ExpiryGuard guard;
     private final long tickMillis;
+    private final long idleTickMillis;
     private EnsembleView view;
     /** The view since which this server has been a member. */
     private long joinedViewId;
@@ -84,6 +89,8 @@ public final class Sessions implements SessionListener {
     /** Counts the views left behind: a marker that belongs to an earlier one says nothing. */
     private int viewsLeft;
     private long lastTickMillis;
+    private long tickDueMillis;
+    private boolean tickRequested;
     private long lastReportMillis;
     private long reportMillis = Long.MAX_VALUE;
     private long expiredCount;
@@ -99,15 +106,23 @@ public final class Sessions implements SessionListener {
         this.clock = clock;
         this.expiry = new ExpiryQueue(options.get().tickTimeMillis());
         this.tickMillis = Math.min(LOOK_MILLIS_MAX, options.get().tickTimeMillis());
+        int shortestMillis = options.get().minSessionTimeoutMillis();
+        this.idleTickMillis = Math.max(tickMillis, Math.min(IDLE_TICK_MILLIS_MAX, shortestMillis / IDLE_TICKS_PER_TIMEOUT));
         this.options = options;
         this.lastTickMillis = clock.nowMillis();
+        this.tickDueMillis = lastTickMillis + idleTickMillis;
         this.lastReportMillis = lastTickMillis;
         this.reports = new SessionReports(order, clock);
         this.guard = new ExpiryGuard(order.freshReads()::isCertainlyMember, reports, clock);
         order.setSessionReportListener(report -> SessionReports.decode(report, this::heardDirectly));
     }
 
-    /** How often {@link #tick} is to be called. */
+    /** How often {@link #tick} is to be called without a request. */
+    public long idleTickMillis() {
+        return idleTickMillis;
+    }
+
+    /** How soon {@link #tick} is to be called after a {@linkplain FrontendClock#requestTick request}. */
     public long tickMillis() {
         return tickMillis;
     }
@@ -129,6 +144,7 @@ public final class Sessions implements SessionListener {
         joinedViewId = joins ? newView.viewId() : joinedViewId;
         view = newView;
         stoodStill = true;
+        requestTick();
         long now = clock.nowMillis();
         mustReport = false;
         guard.resumeAll();
@@ -159,6 +175,7 @@ public final class Sessions implements SessionListener {
         session.timedHere = isGuardian(state.sessionOwner(session.id));
         if (!session.timedHere) {
             mustReport = true;
+            requestTick();
         } else if (!session.scheduled) {
             expiry.add(session);
         }
@@ -211,6 +228,7 @@ public final class Sessions implements SessionListener {
         long now = clock.nowMillis();
         long pauseMillis = now - Math.min(now, suspendedMillis);
         suspendedMillis = Long.MAX_VALUE;
+        requestTick();
         for (LocalSession session : guarded.values()) {
             if (session.isOrphan && !session.isReportedAlive) {
                 session.lastHeardMillis = Math.min(now, session.lastHeardMillis + pauseMillis);
@@ -349,6 +367,7 @@ public final class Sessions implements SessionListener {
             return;
         }
         reports.submit(takeUnreported(session -> session.connection != null), clock.nowMillis() + tickMillis);
+        requestTick();
         order.afterOwnWrites(reply -> done.run());
     }
 
@@ -383,18 +402,35 @@ public final class Sessions implements SessionListener {
         session.takesSilence = false;
     }
 
+    /** Asks for a tick, and takes it as a pause of this process if that comes late. */
+    public void requestTick() {
+        if (!tickRequested) {
+            tickRequested = true;
+            tickDueMillis = Math.min(tickDueMillis, clock.nowMillis() + tickMillis);
+        }
+        clock.requestTick();
+    }
+
     /** Finds who was silent too long. */
     public void tick() {
-        long lateMillis = clock.nowMillis() - lastTickMillis - tickMillis;
-        if (lateMillis < -tickMillis / 2) {
+        long elapsedMillis = clock.nowMillis() - lastTickMillis;
+        if (elapsedMillis < tickMillis / 2) {
+            clock.requestTick();
             return; // one of several that were missed and come at once: sockets are read before the next
         }
         stoodStill &= confirming;
+        long lateMillis = clock.nowMillis() - tickDueMillis;
         if (lateMillis > LATE_MILLIS_MAX) {
-            leaveOut(lateMillis);
+            if (lateMillis > WORTH_A_WARNING_MILLIS) {
+                LOG.warn("This server was paused for {} ms. It expires no session for that, but servers that went on without it may have",
+                        lateMillis);
+            }
+            leaveOut(elapsedMillis - tickMillis); // the pause may have begun right after the last tick
         }
         long now = clock.nowMillis();
         lastTickMillis = now;
+        tickDueMillis = now + idleTickMillis;
+        tickRequested = false;
         if (view == null || !order.role().servesClients()) {
             return;
         }
@@ -406,14 +442,14 @@ public final class Sessions implements SessionListener {
         if (view.isMember() && !confirming) {
             findSilent(now);
         }
+        boolean expiresSoon = view.isMember() && (confirming || expiry.hasDueBy(now + idleTickMillis + LATE_MILLIS_MAX));
+        if (mustReport || expiresSoon) {
+            requestTick();
+        }
     }
 
     /** This process stood still, which is not its clients' silence. */
     private void leaveOut(long millis) {
-        if (millis > WORTH_A_WARNING_MILLIS) {
-            LOG.warn("This server was paused for {} ms. It expires no session for that, but servers that went on without it may have",
-                    millis);
-        }
         stoodStill = true;
         clock.leaveOut(millis);
         long now = clock.nowMillis();

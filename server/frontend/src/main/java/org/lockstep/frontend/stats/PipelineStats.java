@@ -13,6 +13,8 @@ public final class PipelineStats {
     public long receivedBytes;
 
     public long handshakes;
+    /** How often a connection has got its session. */
+    public long sessionsBound;
     /** Handshakes that named an existing session. */
     public long resumeAttempts;
     /** Tokens missing from the connection throttle's bucket, at each admitted handshake. */

@@ -16,8 +16,11 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class RestartService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestartService.class);
+    /** How soon an idle server sees another server's grant. A request wakes it at once. */
+    private static final long IDLE_MILLIS = 10_000;
 
     private final RequestFiles files;
+    private final FileCreations creations;
     private final RestartTurns turns;
     private final Loop loop;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -32,6 +35,7 @@ public final class RestartService implements AutoCloseable {
 
     public RestartService(Path dataDir, Replica replica, Loop loop) {
         files = new RequestFiles(dataDir, ProcessHandle.current().pid());
+        creations = new FileCreations(dataDir);
         turns = new RestartTurns(replica, System::nanoTime);
         this.loop = loop;
         Thread thread = new Thread(this::run, "lockstep-restart");
@@ -41,15 +45,18 @@ public final class RestartService implements AutoCloseable {
 
     private void run() {
         try {
-            while (!closed.await(RestartTurns.INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-                step();
+            long pauseMillis = RestartTurns.INTERVAL_MILLIS;
+            while (!closed.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+                boolean slept = step() && creations.await(IDLE_MILLIS);
+                pauseMillis = slept ? 0 : RestartTurns.INTERVAL_MILLIS;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void step() {
+    /** Returns whether nothing is to be done until a request arrives. */
+    private boolean step() {
         try {
             long requestId = files.poll(System.nanoTime());
             RestartAnswer answer =
@@ -58,16 +65,19 @@ public final class RestartService implements AutoCloseable {
                 files.answer(requestId, answer);
             }
             failing = false;
+            return answer != null && turns.isIdle();
         } catch (IOException e) {
             if (!failing) {
                 LOG.warn("Cannot answer zkServer.sh restart --when-safe: {}", e.toString());
             }
             failing = true;
+            return false;
         }
     }
 
     @Override
     public void close() {
         closed.countDown();
+        creations.close();
     }
 }

@@ -36,7 +36,7 @@ public final class RestartTurns {
     /** The request id while nobody asks for a restart. */
     public static final long NO_REQUEST = 0;
 
-    /** How often {@link #check} is to be called. */
+    /** How often {@link #check} is to be called, unless {@link #isIdle}. */
     public static final int INTERVAL_MILLIS = 250;
 
     public static final long LAPSE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -64,6 +64,7 @@ public final class RestartTurns {
     private long heldSinceNanos;
     private long nextSubmitNanos;
     private @Nullable Approval approval;
+    private boolean idle;
 
     /** @param writtenNanos when the last successful write of the grant was submitted */
     private record Approval(long requestId, String reason, long writtenNanos) {}
@@ -80,6 +81,7 @@ public final class RestartTurns {
 
     /** Takes the next step. The answer means nothing for {@link #NO_REQUEST}. */
     public RestartAnswer check(long requestId, EnsembleConfig ensemble) {
+        idle = ensemble.standalone() && requestId == NO_REQUEST;
         if (ensemble.standalone()) {
             return RestartAnswer.granted(RestartAdvice.beforeStop(null, 1, 1).why());
         }
@@ -103,7 +105,13 @@ public final class RestartTurns {
             }
             return ASKING;
         }
+        idle = requestId == NO_REQUEST && grant == null && now - nextSubmitNanos >= 0;
         return requestId == NO_REQUEST ? ASKING : acquire(grant, requestId, ensemble, now);
+    }
+
+    /** Whether the last check found no request and no grant, so that the next one can wait. */
+    boolean isIdle() {
+        return idle;
     }
 
     private boolean isStopping() {

@@ -40,6 +40,9 @@ public interface Platform {
     /** The replica has started: accepts clients. May wait for {@link Host#ready}. */
     void serve();
 
+    /** Called on the main event loop after {@link #attach}: periodically, and often after a change. */
+    default void checkSettings() {}
+
     /** @param planned whether the requests in flight are to be answered before anything is closed */
     void beforeClose(boolean planned);
 }

@@ -32,9 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class MembershipKeeper {
-    /** How often {@link #check} is to be called. */
-    public static final long INTERVAL_MILLIS = 200;
-
     private static final Logger LOG = LoggerFactory.getLogger(MembershipKeeper.class);
     /**
      * With reconfig on, ZooKeeper's first configuration has the zxid of its first leader; otherwise it has version 0.
@@ -51,6 +48,7 @@ public final class MembershipKeeper {
     private final AnnouncedLists announced;
     private final int formerId;
     private @Nullable Membership seen;
+    private @Nullable Membership watched;
     private ListHistory history = ListHistory.EMPTY;
     private ConfiguredList current;
     private @Nullable EnsembleView view;
@@ -101,6 +99,13 @@ public final class MembershipKeeper {
                 && own.voterIds().size() > 1
                 && decided != null
                 && decided.rosterVersion() == 0;
+    }
+
+    /** Whether the membership has changed since the last call, or a change is in progress. */
+    public boolean isChanging() {
+        Membership before = watched;
+        watched = replica.state().membership();
+        return watched != before || !watched.isSettled();
     }
 
     /** Takes the next step, if one is due. */

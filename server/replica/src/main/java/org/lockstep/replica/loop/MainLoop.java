@@ -22,7 +22,7 @@ public interface MainLoop extends Executor {
     /** Runs {@code task} once, {@code delayMillis} from now; even with 0 not before the sockets were looked at. */
     void schedule(Runnable task, long delayMillis);
 
-    /** Runs {@code task} again and again, {@code pauseMillis} after it has ended, until the answer is run. */
+    /** Runs {@code task} again and again, at most {@code pauseMillis} after it has ended ({@link TimerGrid}), until the answer is run. */
     Runnable repeat(Runnable task, long pauseMillis);
 
     /** Calls {@code begin} with something to run at the end, and returns when that was run. Not on the loop itself. */
