@@ -76,11 +76,11 @@ public final class Schedule {
     }
 
     private void updateWatchful() {
-        watchfulSince = unsettled || waitingSince != NEVER ? Math.min(watchfulSince, context.now) : NEVER;
+        watchfulSince = unsettled || waitingSince != NEVER ? Math.min(watchfulSince, context.lagMeter.clock()) : NEVER;
     }
 
-    /** For how long this process has been watchful without a break; 0 if it is not. */
+    /** For how long this process has been watchful without a break, not counting its pauses; 0 if it is not. */
     long watchfulNanos() {
-        return watchfulSince == NEVER ? 0 : context.now - watchfulSince;
+        return watchfulSince == NEVER ? 0 : context.lagMeter.clock() - watchfulSince;
     }
 }
