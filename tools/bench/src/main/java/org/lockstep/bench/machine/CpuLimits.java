@@ -29,6 +29,7 @@ public final class CpuLimits implements Closeable {
         boolean isV1 = Files.exists(V1_ROOT.resolve("cpu.cfs_quota_us"));
         Path root = isV1 ? V1_ROOT : V2_ROOT;
         String quota = Math.round(cores * PERIOD_MICROS) + (isV1 ? "" : " " + PERIOD_MICROS);
+        Runtime.getRuntime().addShutdownHook(removeAtExit);
         try {
             for (int i = 0; i < count; i++) {
                 Path group = Files.createDirectory(
@@ -38,13 +39,12 @@ public final class CpuLimits implements Closeable {
                 Files.writeString(limit, quota, StandardOpenOption.WRITE);
             }
         } catch (IOException e) {
-            remove();
+            close();
             throw new IOException(
                     "cannot create a cgroup with a CPU limit in " + root + ". Run as root on a machine where that"
                             + " directory is writable and has the cpu controller (" + e + ")",
                     e);
         }
-        Runtime.getRuntime().addShutdownHook(removeAtExit);
     }
 
     /** A command that enters one of the cgroups, and then runs the words that follow it. */

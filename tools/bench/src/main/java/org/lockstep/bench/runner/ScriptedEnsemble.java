@@ -181,7 +181,7 @@ public final class ScriptedEnsemble implements Closeable {
         }
     }
 
-    private void stop() throws IOException {
+    private synchronized void stop() throws IOException {
         scripts.forEach(Process::destroy);
         launch(homes.size(), index -> List.of(), "stop");
         awaitScripts("stop");
