@@ -8,6 +8,7 @@ import org.lockstep.bench.results.Table;
 import org.lockstep.bench.results.TableStyle;
 import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.Column;
+import org.lockstep.bench.small.SmallInstallation;
 
 /** Picks the results that the README shows from the tables of the performance page. */
 @NullMarked
@@ -38,6 +39,7 @@ final class Headlines {
     }
 
     private static final String SIZES = "Large trees, large values and many clients";
+    private static final String SMALL = "A small installation";
     private static final String CLOUD_LABEL = "Cloud disk model: ";
 
     private static final List<Source> SOURCES = List.of(
@@ -59,6 +61,8 @@ final class Headlines {
             outage("Write pause, follower killed", "kill -9", "follower").alsoInTable(),
             outage("Write pause, follower frozen", "SIGSTOP", "follower"),
             outage("Write pause, follower shut down", "planned stop", "follower"),
+            new Source("Idle CPU per server", SMALL, SmallInstallation.IDLE + ": CPU").alsoInTable(),
+            new Source("Start of three servers", SMALL, SmallInstallation.START).alsoInTable(),
             new Source("First start", "Memory and restart", "first start").alsoInTable());
 
     private Headlines() {}
