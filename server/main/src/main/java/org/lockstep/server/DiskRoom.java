@@ -125,9 +125,12 @@ final class DiskRoom implements AutoCloseable {
     private void watch() {
         long changedNanos = System.nanoTime();
         DiskSpace before = space;
-        while (!thread.isInterrupted()) {
+        while (true) {
             boolean nearFull = before.leastBytes() <= Math.max(NEAR_FULL_BYTES, FAR_FROM_FULL * before.reserveBytes());
             pause(nearFull, System.nanoTime() - changedNanos < PAUSE_NANOS);
+            if (thread.isInterrupted()) {
+                return; // the store may be closed
+            }
             if (flushes != null) {
                 flushes.look(System.nanoTime());
             }
