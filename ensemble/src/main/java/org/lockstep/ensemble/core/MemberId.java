@@ -1,5 +1,6 @@
 package org.lockstep.ensemble.core;
 
+import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -9,4 +10,16 @@ import java.util.UUID;
  * @param diskId drawn when the data directory was formatted; a replaced disk has another
  * @param incarnation drawn anew at each start
  */
-public record MemberId(int serverId, UUID diskId, long incarnation) {}
+public record MemberId(int serverId, UUID diskId, long incarnation) {
+    /** Written out because every message needs it, and a record's own is slow until the JIT has optimized it. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof MemberId that && serverId == that.serverId && incarnation == that.incarnation
+                && Objects.equals(diskId, that.diskId);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (31 * serverId + Objects.hashCode(diskId)) + Long.hashCode(incarnation);
+    }
+}

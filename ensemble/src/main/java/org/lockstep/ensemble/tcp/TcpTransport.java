@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TcpTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
-    private static final long TICK_MILLIS = 250;
+    private static final long TICK_MILLIS = 500;
 
     private final EventLoop loop;
     private final Door door;
@@ -120,7 +120,9 @@ public final class TcpTransport implements Transport {
 
     private void begin() {
         tickedAt = System.nanoTime();
-        ticker = loop.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        // On multiples of the period, like the loop's other timers, so that they share a wake-up.
+        long period = tickNanos();
+        ticker = loop.scheduleAtFixedRate(this::tick, period - Math.floorMod(loop.ticker().nanoTime(), period), period, TimeUnit.NANOSECONDS);
         peers.values().forEach(Peer::dial);
         door.setOwner(this);
     }
@@ -481,9 +483,13 @@ public final class TcpTransport implements Transport {
             version, options.self());
     }
 
+    private long tickNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(Math.min(TICK_MILLIS, options.silenceMillis() / 4));
+    }
+
     private void tick() {
         long now = System.nanoTime();
-        long gap = now - tickedAt - TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
+        long gap = now - tickedAt - tickNanos();
         tickedAt = now;
         long silence = TimeUnit.MILLISECONDS.toNanos(options.silenceMillis());
         // Who slept himself cannot say that others were silent.

@@ -133,7 +133,7 @@ class StandbyTest {
         for (int serverId = 1; serverId <= 3; serverId++) {
             sickness.stutter(serverId, 70 * MILLI, (200 + 37 * serverId) * MILLI, Long.MAX_VALUE);
         }
-        runFor(4 * SECOND); // until the delays count as usual
+        runFor(6 * SECOND); // until the delays count as usual, also at a server that has just returned
         long views = simulation.checker().views();
 
         runFor(20 * SECOND);
@@ -201,7 +201,7 @@ class StandbyTest {
         for (int serverId = 1; serverId <= 3; serverId++) {
             sickness.stutter(serverId, 70 * MILLI, (200 + 37 * serverId) * MILLI, Long.MAX_VALUE);
         }
-        runFor(4 * SECOND); // until the delays count as usual
+        runFor(6 * SECOND); // until the delays count as usual, also at a server that has just returned
         long views = simulation.checker().views();
 
         sickness.moveAway(3, 10 * MILLI, Long.MAX_VALUE); // a queue that never empties

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,13 @@ record NettyLoop(EventLoop loop, SpinBeforeSleep idling) implements MainLoop {
     @Override
     public void schedule(Runnable task, long delayMillis) {
         loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** A cancelled timer does not wake the loop. */
+    @Override
+    public Runnable scheduleCancellable(Runnable task, long delayMillis) {
+        Future<?> timer = loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        return () -> timer.cancel(false);
     }
 
     @Override

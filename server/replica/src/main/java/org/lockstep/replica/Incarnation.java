@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Incarnation implements TransportListener, Effect.Families {
     private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
-    private static final int OWED_MILLIS = 1;
+    private static final long OWED_NANOS = 1_000_000;
     /** After so long others get their turn: peers above all, who would take this server for dead. */
     private static final long APPLY_NANOS_MAX = 10_000_000;
     /** With so much stable and not applied no more is taken into the log, so that the others slow down. */
@@ -55,10 +55,10 @@ final class Incarnation implements TransportListener, Effect.Families {
     private final FatalHandler fatal;
     private final ArrayDeque<Effect.Apply> later = new ArrayDeque<>();
     private final Runnable turnTask = this::onPolled;
-    private final Runnable payTask = this::payRows;
     private final Runnable wakeTask = this::wake;
     private final Supplier<Turn> turns;
-    private final Alarm alarm;
+    private final Alarm nextTick;
+    private final Alarm owedRows;
 
     private boolean turnScheduled;
     private boolean turnDue;
@@ -87,11 +87,12 @@ final class Incarnation implements TransportListener, Effect.Families {
         this.turns = loop.newTurns();
         this.core = core;
         this.followed = followed;
-        this.network = new NetworkEffects(core, freshReads, () -> loop.schedule(payTask, OWED_MILLIS));
+        this.nextTick = new Alarm(loop, this::tick);
+        this.owedRows = new Alarm(loop, this::payRows);
+        this.network = new NetworkEffects(core, freshReads, () -> owedRows.set(loop.nanoTime() + OWED_NANOS));
         this.clocks = new ClockExchange(clock, skewLog, core.self().serverId(), () -> core.status().countedVoterIds(),
                 network::sendClockMessage);
         this.fatal = fatal;
-        this.alarm = new Alarm(loop, () -> core.isRunning() ? core.nextTickAt() : Alarm.NEVER, this::tick);
     }
 
     /** Begins with its connections, which report to this object already; null when nobody else is there. */
@@ -151,7 +152,8 @@ final class Incarnation implements TransportListener, Effect.Families {
     /** Ends at once: nothing more is sent, taken or applied. */
     void end() {
         over = true;
-        alarm.stop();
+        nextTick.clear();
+        owedRows.clear();
         network.end();
         logEffects.clear();
         later.clear();
@@ -341,9 +343,20 @@ final class Incarnation implements TransportListener, Effect.Families {
                 applyLater();
             } while (!over && (!core.effects().list().isEmpty() || canApply()));
             flushPeers();
-            alarm.update();
+            setAlarms();
         } finally {
             inTurn = false;
+        }
+    }
+
+    private void setAlarms() {
+        if (over || !core.isRunning()) {
+            return;
+        }
+        nextTick.set(core.nextTickAt());
+        if (owedRows.isSet() && !core.owesRows()) {
+            owedRows.clear();
+            core.handle(new Input.PayRows()); // sends nothing, but lets the core ask again
         }
     }
 

@@ -129,8 +129,13 @@ public final class LagMeter {
 
     /** To be called before {@link Context#now} moves on to {@code nowNanos}. */
     public void advance(long nowNanos) {
-        long expectedBy = Math.max(context.now, context.schedule.nextTickAt()) + TOLERANCE_NANOS;
-        clock += Math.max(0, Math.min(nowNanos, expectedBy) - context.now);
+        long sleep = Math.max(0, context.schedule.nextTickAt() - context.now);
+        long gap = Math.max(0, nowNanos - context.now);
+        clock += Math.min(gap, sleep + TOLERANCE_NANOS);
+        if (gap > sleep + TOLERANCE_NANOS && sleep <= context.options.heartbeatNanos()) {
+            // While writes come, the pause has probably begun right after the last input, not only at the deadline.
+            own.addDelay(gap - USUAL_SILENCE_NANOS);
+        }
     }
 
     /**
@@ -191,6 +196,11 @@ public final class LagMeter {
         } else if (context.now >= ping.sentAt()) {
             server(from.serverId()).roundTrips.add(context.now - ping.sentAt());
         }
+    }
+
+    /** This process has reported that member as stalled. */
+    public void noteStalled(int serverId) {
+        vainDemotions.reported(serverId);
     }
 
     /** This member has held back the next commit for {@code nanos} so far. */

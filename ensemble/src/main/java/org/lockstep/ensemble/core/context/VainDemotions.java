@@ -3,7 +3,6 @@ package org.lockstep.ensemble.core.context;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.StandbyReason;
 
 /**
  * Counts the recent demotions of stalled members that did not pay. A demotion gains the time for which the server
@@ -34,6 +33,11 @@ final class VainDemotions {
         this.context = context;
     }
 
+    /** This process has reported that member as stalled. */
+    void reported(int serverId) {
+        open.computeIfAbsent(serverId, id -> new Demotion()).reportedAt = context.now;
+    }
+
     /** To be called for each other voter with every tick. {@code stalledNanos}: the tick's length if it is stalled. */
     void observe(int serverId, boolean isMember, long stalledNanos) {
         Demotion demotion = open.get(serverId);
@@ -43,8 +47,6 @@ final class VainDemotions {
         } else if (demotion != null && demotion.hasLeft) {
             open.remove(serverId);
             judge(demotion);
-        } else if (isMember && context.lagReports.of(context.self.serverId(), serverId) == StandbyReason.STALLED) {
-            open.computeIfAbsent(serverId, id -> new Demotion()).reportedAt = context.now;
         } else if (demotion != null && context.now - demotion.reportedAt > context.options.failureTimeoutNanos()) {
             open.remove(serverId); // the other members did not agree
         }

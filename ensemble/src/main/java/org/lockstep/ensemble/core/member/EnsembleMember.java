@@ -107,6 +107,11 @@ public final class EnsembleMember {
         return context.schedule.nextTickAt();
     }
 
+    /** Whether an {@link Input.PayRows} would still send anything. If not, it may come at once. */
+    public boolean owesRows() {
+        return lifecycle.active() != null && lifecycle.active().owesRows();
+    }
+
     /** Whether a slot given now would go out at once: else the driver gathers a larger batch meanwhile. */
     public boolean mayTakeMore() {
         return !lifecycle.isInstalling() && lifecycle.handler().mayTakeMore();

@@ -383,9 +383,13 @@ public final class ActiveView {
 
     public void onHeartbeat() {
         heartbeat++;
-        hears = hearsNow();
+        long heard = hearsNow();
+        // While writes cause rows anyway, the next of those carries the heartbeat.
+        if (heard != hears || !row.hasSentNewsToAll()) {
+            row.changed();
+        }
+        hears = heard;
         row.beat();
-        row.changed();
         for (int k = 0; k < ranks; k++) {
             if (!linked[k] && !wedged) {
                 askToResume(k);
@@ -448,6 +452,10 @@ public final class ActiveView {
     /** The row goes to whoever is owed it. */
     public void payRows() {
         sendRow(row.takeOwed());
+    }
+
+    public boolean owesRows() {
+        return row.owesAny();
     }
 
     private long underWay() {

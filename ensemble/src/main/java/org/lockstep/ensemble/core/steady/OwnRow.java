@@ -26,6 +26,7 @@ final class OwnRow {
     private int atOnceLeft;
     private long owed;
     private long delivered;
+    private long gotNews;
     private boolean payAsked;
     private int promptLeft;
 
@@ -36,6 +37,16 @@ final class OwnRow {
     /** A heartbeat is due. */
     void beat() {
         promptLeft = FEW;
+        gotNews = 0;
+    }
+
+    /** Whether slots have caused a row to every other member since the last heartbeat. */
+    boolean hasSentNewsToAll() {
+        return gotNews == others;
+    }
+
+    boolean owesAny() {
+        return owed != 0;
     }
 
     /** Something changed that concerns everybody. */
@@ -97,6 +108,7 @@ final class OwnRow {
             due = owed;
         }
         owed &= ~due;
+        gotNews |= toAll ? 0 : due;
         return due;
     }
 

@@ -49,6 +49,9 @@ public final class DigestCheck {
     private @Nullable StateFile file;
     private FileStatus fileStatus = FileStatus.PRESUMED_SOUND;
     private String published = "";
+    /** All that the last comparison depended on. An idle server need not repeat it. */
+    private List<Object> lastInputs = List.of();
+
     private Set<Integer> outvoted = Set.of();
     private long lastMatchedKey;
     private int disputeTicks;
@@ -123,8 +126,14 @@ public final class DigestCheck {
     /** Compares the digests and reports this server's. The state must be at {@code applied}, between two slots. */
     public void tick(Position applied) {
         sample(applied);
+        Map<Integer, String> texts = host.reports();
+        List<Object> inputs = List.of(samples.addedCount(), texts, host.memberIds(), host.isLive());
+        if (inputs.equals(lastInputs) && disputeTicks == 0 && fileStatus == FileStatus.PRESUMED_SOUND) {
+            return;
+        }
+        lastInputs = inputs;
         Map<Integer, DigestReport> reports = new TreeMap<>();
-        host.reports().forEach((id, text) -> {
+        texts.forEach((id, text) -> {
             DigestReport report = DigestReport.decode(text);
             if (report != null) {
                 reports.put(id, report);

@@ -23,6 +23,7 @@ final class DigestSamples {
 
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private final long[] lastPeriodByRank = new long[Long.SIZE];
+    private long addedCount;
 
     /**
      * The digest at one position.
@@ -48,6 +49,7 @@ final class DigestSamples {
             if (samples.size() == CAPACITY) {
                 samples.removeLast();
             }
+            addedCount++;
             samples.addFirst(new Sample(position, key, mix(contentDigest, lastZxid)));
         }
     }
@@ -55,6 +57,10 @@ final class DigestSamples {
     private static long mix(long hash, long value) {
         long product = (hash ^ value) * MULTIPLIER;
         return product ^ product >>> Integer.SIZE;
+    }
+
+    long addedCount() {
+        return addedCount;
     }
 
     List<Sample> newestFirst() {

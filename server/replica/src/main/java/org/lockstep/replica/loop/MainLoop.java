@@ -22,6 +22,17 @@ public interface MainLoop extends Executor {
     /** Runs {@code task} once, {@code delayMillis} from now; even with 0 not before the sockets were looked at. */
     void schedule(Runnable task, long delayMillis);
 
+    /** As {@link #schedule}, unless the answer is run first. Both on the loop itself. */
+    default Runnable scheduleCancellable(Runnable task, long delayMillis) {
+        boolean[] cancelled = {false};
+        schedule(() -> {
+            if (!cancelled[0]) {
+                task.run();
+            }
+        }, delayMillis);
+        return () -> cancelled[0] = true;
+    }
+
     /** Runs {@code task} again and again, at most {@code pauseMillis} after it has ended ({@link TimerGrid}), until the answer is run. */
     Runnable repeat(Runnable task, long pauseMillis);
 
