@@ -121,6 +121,7 @@ final class InView implements RoleHandler {
                 && rank >= 0
                 && isThisView(update.row().viewId())) {
             view.onRow(rank, update.row());
+            beatAlong();
         } else if (message instanceof Message.Resume resume && rank >= 0 && isThisView(resume.viewId())) {
             view.onResume(rank, resume);
         } else if (message instanceof Message.Lag) {
@@ -129,6 +130,13 @@ final class InView implements RoleHandler {
             return feeder.onMessage(from, message);
         }
         return true;
+    }
+
+    /** Idle members send their heartbeats together, because several messages in one wake-up cost little more than one. */
+    private void beatAlong() {
+        if (context.now - beatAt >= Math.max(context.options.heartbeatNanos(), context.schedule.idleHeartbeatNanos() / 2)) {
+            context.schedule.tickBy(context.now);
+        }
     }
 
     private boolean isThisView(long viewId) {
