@@ -3,8 +3,10 @@ package org.lockstep.files;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,7 @@ public final class ReserveFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
     private static final String NAME = "lockstep.reserve";
     private static final int STEP_BYTES = 1 << 20;
+    private static final int BUFFER_BYTES = 32 << 10;
 
     private final File directory;
     private final File file;
@@ -64,15 +67,27 @@ public final class ReserveFile {
             if (shrinks) {
                 out.setLength(wanted);
             } else {
-                byte[] bytes = new byte[STEP_BYTES];
-                ThreadLocalRandom.current().nextBytes(bytes); // zeros take no space on a file system that compresses
                 out.seek(length);
-                out.write(bytes);
+                writeRandomStep(out);
             }
             return true;
         } catch (IOException e) {
             LOG.debug("Cannot resize {}", file, e);
             return false;
+        }
+    }
+
+    /** Zeros take no space on a file system that compresses. Small buffers keep this from growing the heap. */
+    private static void writeRandomStep(RandomAccessFile out) throws IOException {
+        SplittableRandom random = new SplittableRandom();
+        long[] words = new long[BUFFER_BYTES / Long.BYTES];
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).order(ByteOrder.nativeOrder());
+        for (int written = 0; written < STEP_BYTES; written += BUFFER_BYTES) {
+            for (int i = 0; i < words.length; i++) {
+                words[i] = random.nextLong();
+            }
+            buffer.asLongBuffer().put(words);
+            out.write(buffer.array());
         }
     }
 }
