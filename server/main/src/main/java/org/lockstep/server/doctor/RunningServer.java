@@ -98,6 +98,9 @@ public final class RunningServer {
 
     private static Set<Integer> listeningPorts(Path process, Set<String> open) throws IOException {
         Set<Integer> ports = new HashSet<>();
+        if (open.stream().noneMatch(file -> file.startsWith("socket:"))) {
+            return ports; // the kernel takes milliseconds to list even an empty table
+        }
         for (String protocol : List.of("tcp", "tcp6")) {
             Path table = process.resolve("net").resolve(protocol);
             for (String row : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {

@@ -19,7 +19,8 @@ import org.lockstep.server.doctor.RunningServer;
  */
 @NullMarked
 public final class StartWait {
-    private static final int POLL_MILLIS = 100;
+    private static final int POLL_MILLIS_MIN = 100;
+    private static final int POLL_MILLIS_MAX = 1_000;
     private static final int LIMIT_MILLIS = 30_000;
     /** ZooKeeper's rule, for a process whose ports are unknown: it counts as started if it lives this long. */
     private static final int BLIND_MILLIS = 1_000;
@@ -100,12 +101,15 @@ public final class StartWait {
         return Optional.empty();
     }
 
-    /** Sleeps briefly. Returns false instead if the deadline has passed or the server has exited. */
+    /**
+     * Sleeps briefly. Returns false instead if the deadline has passed or the server has exited. The pauses grow,
+     * because a slow start is usually short of CPU time, and each check takes some.
+     */
     private boolean pauseUntil(long deadline) throws InterruptedException {
         if (now() >= deadline || ProcessHandle.of(pid).isEmpty()) {
             return false;
         }
-        Thread.sleep(POLL_MILLIS);
+        Thread.sleep(Math.min(POLL_MILLIS_MAX, Math.max(POLL_MILLIS_MIN, (now() - startedMillis) / 4)));
         return true;
     }
 
