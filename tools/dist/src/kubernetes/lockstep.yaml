@@ -134,7 +134,7 @@ spec:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 2
           resources:
-            requests: {cpu: "1", memory: 2Gi}
+            requests: {cpu: 200m, memory: 384Mi}
             limits: {memory: 2Gi}
           volumeMounts:
             - {name: data, mountPath: /data, subPath: data}

@@ -17,8 +17,9 @@ storage:
   # Empty means the cluster's default.
   className: ""
 
+# The requests suit a small installation. For a busy one, see the sizes in docs/production.md.
 resources:
-  requests: {cpu: "1", memory: 2Gi}
+  requests: {cpu: 200m, memory: 384Mi}
   limits: {memory: 2Gi}
 # Keep this at half of the memory limit or less: the data files are read through the page cache.
 heapMegabytes: 1000
