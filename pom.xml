@@ -86,7 +86,7 @@
     <test.hugePages />
     <!-- 2 GiB is enough for the largest suite. -->
     <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} ${test.hugePages} ${test.leaks}</test.jvmArgs>
-    <!-- Servers in tests live for seconds. They skip the optimizing compiler, and the flight recorder for Netty's events. -->
+    <!-- Servers in tests live for seconds. They skip the optimizing compiler. Older releases need the flag for Netty's events. -->
     <servers.flags>-XX:TieredStopAtLevel=1,-Dio.netty.jfr.enabled=false,-Dio.netty.leakDetection.targetRecords=0</servers.flags>
     <!-- For tests that start servers as processes. -->
     <test.processArgs>${test.jvmArgs} -Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=${servers.flags}</test.processArgs>

@@ -164,6 +164,20 @@ use_native_dir() {
     export LD_LIBRARY_PATH=$NATIVE_DIR${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 }
 
+# find_archive server|tools: sets ARCHIVE to the file with those classes, already parsed and verified, and ARCHIVE_FLAGS. False if
+# 'zkServer.sh prepare' has not written it for this JVM and these jars. The JVM checks that too, and otherwise starts without it.
+find_archive() {
+    local jar
+    ARCHIVE=$SERVER_LIB/lockstep-$1-$JAVA_VERSION.jsa
+    # At a random address, the JVM would copy and rewrite most pages of this archive and of its own.
+    ARCHIVE_FLAGS=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+    [[ -z ${LOCKSTEP_SERVER_JAR:-} && -r $ARCHIVE && $ARCHIVE != *:* ]] || return 1
+    for jar in "$SERVER_LIB"/{,lib/}*.jar "$CLI_JAR"; do
+        [[ ! $jar -nt $ARCHIVE ]] || return 1
+    done
+    ARCHIVE_FLAGS+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto '-Xlog:cds*=off,class+path=off')
+}
+
 # build NAME MAVEN_ARGUMENT...: builds a part of the source tree that is not built yet.
 build() {
     local name=$1 out stamp
@@ -240,9 +254,10 @@ system_properties() {
 run_java() (
     require_cli
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    find_archive tools || :
     # Callers read the standard output, where the JVM would print its own warnings.
-    exec "$JAVA" -Xlog:disable -Xlog:all=warning:stderr -Xmx64m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
-        -XX:-UsePerfData "-Dlockstep.home=$LOCKSTEP_HOME" -cp "$TOOLS_CLASSPATH:$USERS_CLASSPATH" "$@"
+    exec "$JAVA" "${ARCHIVE_FLAGS[@]}" -Xlog:disable '-Xlog:all=warning,cds*=off:stderr' -Xmx64m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+        -XX:-UsePerfData "-Dlockstep.home=$LOCKSTEP_HOME" -cp "$TOOLS_CLASSPATH${USERS_CLASSPATH:+:$USERS_CLASSPATH}" "$@"
 )
 
 # cfg_value KEY FILE: prints the value of a key in zoo.cfg as the server reads it; empty when absent. Fails with a message if the

@@ -127,6 +127,28 @@ has_ended() {
     ! kill -0 "$pid" 2>/dev/null || [[ $(cut -d ' ' -f 3 "/proc/$pid/stat" 2>/dev/null) == Z ]]
 }
 
+# Sets TUNING, the flags for the collector and the compilers. docs/production.md says what they gain. LockstepProcess has a copy.
+find_tuning() {
+    # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
+    TUNING=(-XX:+IgnoreUnrecognizedVMOptions -XX:G1HeapRegionSize=4m)
+    # Also with one CPU, where the serial collector's pauses would look like failures. Unlike UseG1GC, this yields to a user's choice.
+    ((JAVA_MAJOR > 26)) || TUNING+=(-XX:+AlwaysActAsServerClassMachine)
+    # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
+    TUNING+=(-XX:InitialRAMPercentage=0)
+    # Compiling is half of the work of a start, and most of that code never runs again. Busy code soon reaches these counts too.
+    TUNING+=(-XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=10000
+        -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
+        -XX:Tier4BackEdgeThreshold=400000)
+    # On few CPUs, the optimizing compiler would delay a member's writes for a minute after each start. Less inlining cuts its
+    # work, and costs some peak throughput.
+    if (($(usable_cpus /) <= FEW_CPUS)) && grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
+        TUNING+=(-XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5)
+    fi
+    # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
+    TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)
+    ((JAVA_MAJOR >= 25)) || TUNING+=(-XX:PerfDataSamplingInterval=1000)
+}
+
 # Sets CMD, the server's whole command line.
 build_command() {
     local -a flags=("${OPENS[@]}" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR" "-XX:OnOutOfMemoryError=kill -9 %p"
@@ -136,19 +158,12 @@ build_command() {
     (($$ != 1)) || flags+=(-XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$ZOO_LOG_DIR/hs_err_pid%p.log")
     # The script of release be3bb47 recognizes a server by this class name, and would report it stopped without stopping it.
     flags+=(-Dlockstep.main=org.lockstep.server.Main)
-    # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
-    flags+=(-XX:G1HeapRegionSize=4m)
-    if [[ -n $ARCHIVE ]]; then
-        flags+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto -Xlog:cds=off -Xlog:class+path=off)
-    else
-        # A first start waits for the processor, and half of that is code being optimised which hardly runs again: ten times later will do.
-        flags+=(-XX:+IgnoreUnrecognizedVMOptions -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-            -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
-    fi
-    # On few CPUs, the optimizing compiler would delay a member's writes for a minute after each start. Less inlining cuts its
-    # work, and costs some peak throughput.
-    if (($(usable_cpus /) <= FEW_CPUS)) && grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
-        flags+=(-XX:+IgnoreUnrecognizedVMOptions -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5)
+    find_tuning
+    flags+=("${TUNING[@]}")
+    # The JVM refuses to start with some combinations of archives.
+    if [[ ! "$SERVER_JVMFLAGS ${JVMFLAGS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ -XX:(ArchiveClasses|AOT|\+AutoCreateShared) ]]; then
+        find_archive server || :
+        flags+=("${ARCHIVE_FLAGS[@]}")
     fi
     if [[ -f $ZOOCFGDIR/logback.xml ]]; then
         flags+=("-Dlogback.configurationFile=$ZOOCFGDIR/logback.xml")
@@ -164,7 +179,6 @@ build_command() {
 
 ready_server() {
     require_server
-    find_archive
     use_native_dir
 }
 
@@ -183,35 +197,37 @@ unpack_native_libraries() {
     use_native_dir
 }
 
-# Sets ARCHIVE to the file that spares the JVM half of its start: the server's classes, already parsed and verified. It belongs to
-# one JVM and one build; the JVM itself checks that, and starts without if it does not fit. Empty when there is none that fits.
-find_archive() {
-    ARCHIVE=$SERVER_LIB/lockstep-server-$JAVA_VERSION.jsa
-    if [[ -n ${LOCKSTEP_SERVER_JAR:-} || ! -f $ARCHIVE ]] \
-        || [[ -n $(find "$SERVER_LIB" -newer "$ARCHIVE" -name '*.jar' -print -quit) ]]; then
-        ARCHIVE=
+# Writes the class archives of the server and of the scripts' helpers, in a training run on a directory that is thrown away.
+# Without them everything works, but starts more slowly.
+make_archives() (
+    [[ -w $SERVER_LIB && -z ${LOCKSTEP_SERVER_JAR:-}${LOCKSTEP_CLI_CLASSPATH:-} ]] || return 0
+    ! { find_archive server && find_archive tools; } || return 0
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS NOTIFY_SOCKET
+    # They are renamed within one file system, so a concurrent start never maps half a file.
+    new=$(mktemp -d "$SERVER_LIB/.prepare.XXXXXX") || return 0
+    dir=$(mktemp -d 2>/dev/null) || dir=$new
+    trap 'wait; rm -rf "$new" "$dir"' EXIT
+    "$JAVA" "${OPENS[@]}" -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UsePerfData "-XX:ArchiveClassesAtExit=$new/server" \
+        "-Djava.io.tmpdir=$dir" "-Dlogback.configurationFile=$LOCKSTEP_HOME/conf/logback.xml" \
+        -cp "$SERVER_CLASSPATH" org.lockstep.server.TrainingRun "$dir" &>"$dir/out" &
+    trainer=$!
+    until [[ -s $dir/zoo.cfg ]] || has_ended "$trainer"; do sleep 0.1; done
+    # A JVM cannot write an archive while it uses one.
+    find_archive tools || :
+    rm -f "$ARCHIVE"
+    if [[ -f $CLI_JAR ]] && USERS_CLASSPATH='' run_java "-XX:ArchiveClassesAtExit=$new/tools" \
+        org.lockstep.cli.local.StartWait "$dir/zoo.cfg" "$trainer" &>/dev/null; then
+        install_archive "$new" tools
     fi
-}
+    if ! wait "$trainer" || ! install_archive "$new" server; then
+        echo "No class archive was written, so the server will start more slowly." >&2
+    fi
+)
 
-# Writes that file in a trial start on a directory that is thrown away. Without it the server runs just as well, only later.
-make_archive() {
-    local dir pid tenth
-    [[ -w $SERVER_LIB ]] && dir=$(mktemp -d 2>/dev/null || mktemp -d "$SERVER_LIB/.prepare.XXXXXX") || return 0
-    printf '%s\n' "dataDir=$dir/data" clientPort=0 clientPortAddress=127.0.0.1 admin.serverPort=0 admin.serverAddress=127.0.0.1 >"$dir/zoo.cfg"
-    "$JAVA" "${OPENS[@]}" -XX:ArchiveClassesAtExit="$dir/classes.jsa" \
-        -Dlogback.configurationFile="$LOCKSTEP_HOME/conf/logback.xml" \
-        -cp "$SERVER_CLASSPATH" "$ZOOMAIN" "$dir/zoo.cfg" >"$dir/out" 2>&1 &
-    pid=$!
-    for ((tenth = 0; tenth < START_TENTHS; tenth++)); do
-        ! grep -qs 'serves ZooKeeper clients' "$dir/out" || break
-        kill -0 "$pid" 2>/dev/null || break
-        sleep 0.1
-    done
-    kill "$pid" 2>/dev/null
-    wait "$pid" 2>/dev/null
-    [[ ! -f $dir/classes.jsa ]] || mv -f "$dir/classes.jsa" "$SERVER_LIB/lockstep-server-$JAVA_VERSION.jsa"
-    rm -rf "$dir"
-    find_archive
+# install_archive DIRECTORY server|tools
+install_archive() {
+    find_archive "$2" || :
+    [[ -f $1/$2 ]] && chmod 444 "$1/$2" && mv -f "$1/$2" "$ARCHIVE"
 }
 
 # On a full disk the file stays empty until the server has released the space of lockstep.reserve.
@@ -401,7 +417,6 @@ case $command in
     print-cmd)
         find_java
         find_opens
-        find_archive
         build_command
         printf '%q ' "${CMD[@]}"
         printf '> %q 2>&1 < /dev/null\n' "$OUT"
@@ -409,7 +424,7 @@ case $command in
     prepare)
         ready_server
         unpack_native_libraries
-        [[ -n $ARCHIVE ]] || make_archive
+        make_archives
         ;;
     print-classpath) echo "$CLASSPATH" ;;
 esac

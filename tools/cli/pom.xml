@@ -56,4 +56,35 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Writes the class archives, which halve a server's start. -Dlockstep.noArchives saves the build those seconds. -->
+      <id>class-archives</id>
+      <activation>
+        <os><name>Linux</name></os>
+        <property><name>!lockstep.noArchives</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>prepare</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>bash</executable>
+                  <arguments><argument>${project.basedir}/../../bin/zkServer.sh</argument><argument>prepare</argument></arguments>
+                  <!-- The scripts may find no suitable JVM. The jars are good anyway. -->
+                  <successCodes><successCode>0</successCode><successCode>1</successCode></successCodes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -15,12 +15,15 @@ COPY src/docker/docker-entrypoint.sh src/docker/wait-until-stoppable.sh /
 ADD target/lockstep-*.tar.gz /
 # The user has uid 1000, as in ZooKeeper's official image; Ubuntu's base image gives that number to a user of its own.
 # Group 0 may write too, because Docker and OpenShift put a user without a passwd entry in that group.
+# The link lets the server's jar find the others in the order of its manifest. The class archive needs a fixed order, and that of
+# a directory changes when the image is unpacked on another machine.
 RUN mv /lockstep-* /lockstep \
     && if user=$(id -un 1000 2>/dev/null); then userdel "$user"; fi \
     && groupadd --non-unique --gid 1000 zookeeper \
     && useradd --uid 1000 --gid 1000 --no-create-home --home-dir /data --shell /usr/sbin/nologin zookeeper \
     && install -d -o zookeeper -g root -m 775 /conf /data /datalog /logs \
     && cp /lockstep/conf/logback*.xml /conf/ \
+    && ln -s . /lockstep/lib/lib \
     && zkServer.sh prepare
 
 ARG COMMIT=unknown

@@ -1,6 +1,9 @@
 # In a scratch machine that is laid out as the image is: the entry point writes the configuration and starts the server.
 . /tmp/given/build-image.sh
-compgen -G '/lockstep/lib/*.jsa'
+# The archive must fit whatever the order in which the directory lists its jars.
+jars=$(printf '%s\n' /lockstep/lib/*.jar | sort -r | paste -sd :)
+java -Xshare:on "-XX:SharedArchiveFile=$(echo /lockstep/lib/lockstep-server-*.jsa)" -Xlog:class+load \
+    -cp "/lockstep/lib/lockstep-server.jar:$jars" org.lockstep.server.admin.Version | grep 'admin.Version source: shared'
 ls /lockstep/THIRD-PARTY-NOTICES.txt /lockstep/CHANGELOG.md
 # Earlier images had a system user, and their volumes belong to it.
 printf '%s\n' dataDir=/data dataLogDir=/datalog clientPort=2181 >/tmp/old.cfg

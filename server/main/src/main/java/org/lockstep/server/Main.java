@@ -30,6 +30,8 @@ public final class Main {
     static {
         // Netty takes a stack trace for one buffer in 128, and wraps it, which slows the code for all of them. Tests look for leaks.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
+        // Netty's events for the flight recorder would load and start that recorder's classes in every server.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         // As in ZooKeeper, and with BoringSSL: handshakes on a connection that is in would pass by all limits.
         System.getProperties().putIfAbsent("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         load(LmdbLibrary::load); // beside the logging, which takes as long

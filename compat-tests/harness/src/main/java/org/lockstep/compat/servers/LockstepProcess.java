@@ -6,6 +6,17 @@ import java.util.Properties;
 
 /** Lockstep, from the classes on this JVM's class path or another build. {@code fsyncPolicy} is set as any other key of zoo.cfg. */
 public final class LockstepProcess extends ServerProcess {
+    /** The flags of bin/zkServer.sh that affect speed and memory. */
+    private static final List<String> TUNING = List.of(
+            "-XX:+AlwaysActAsServerClassMachine",
+            "-XX:InitialRAMPercentage=0",
+            "-XX:Tier3InvocationThreshold=1000",
+            "-XX:Tier3MinInvocationThreshold=500",
+            "-XX:Tier3CompileThreshold=10000",
+            "-XX:Tier4InvocationThreshold=50000",
+            "-XX:Tier4MinInvocationThreshold=6000",
+            "-XX:Tier4CompileThreshold=150000",
+            "-XX:Tier4BackEdgeThreshold=400000");
     /** What bin/zkServer.sh gives a member of an ensemble on a machine with few CPUs. */
     private static final List<String> LESS_COMPILING = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=4",
             "-XX:LoopOptsCount=5");
@@ -35,6 +46,9 @@ public final class LockstepProcess extends ServerProcess {
                 "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
                 "-XX:G1HeapRegionSize=4m")); // as bin/zkServer.sh
         boolean isThisBuild = options.lockstepJars() == null;
+        if (isThisBuild) {
+            flags.addAll(TUNING);
+        }
         if (isThisBuild && options.serverId() != 0 && Runtime.getRuntime().availableProcessors() <= FEW_CPUS) {
             flags.addAll(LESS_COMPILING);
         }

@@ -1,0 +1,54 @@
+package org.lockstep.dist;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The JVM that {@code zkServer.sh} starts in a built clone. Its zoo.cfg is empty, so the server exits at once. */
+class StartFlagsTest {
+    private static final Path SCRIPT = Path.of("../../bin/zkServer.sh");
+    private static final String FROM_ARCHIVE = " source: shared objects file";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theBuildHasArchivedTheClassesOfAnEnsembleAndItsRequests() throws Exception {
+        String said = start("-Xlog:class+load");
+        assertTrue(said.contains("org.lockstep.server.Main" + FROM_ARCHIVE), "the archive is not used");
+        String archived = start("-XX:+PrintSharedArchiveAndExit");
+        for (String name : new String[] {"ensemble.tcp.TcpTransport", "frontend.WriteStage", "http.HealthPages"}) {
+            assertTrue(archived.contains(name), name + " is not archived");
+        }
+    }
+
+    @Test
+    void oneCpuGetsG1() throws Exception {
+        String said = start("-XX:ActiveProcessorCount=1 -Xlog:gc -version");
+        assertTrue(said.contains("Using G1"), said);
+        assertFalse(said.contains("warning"), said);
+    }
+
+    @Test
+    void theUsersCollectorHeapAndArchiveDoNotCollideWithOurs() throws Exception {
+        String said = start("-XX:+UseParallelGC -Xmx16m -XX:ArchiveClassesAtExit=" + directory.resolve("own.jsa")
+                + " -Xlog:gc -version");
+        assertTrue(said.contains("Using Parallel") && said.contains("Runtime Environment"), said);
+    }
+
+    private String start(String jvmFlags) throws Exception {
+        Path zooCfg = Files.writeString(directory.resolve("zoo.cfg"), "");
+        ProcessBuilder builder = new ProcessBuilder("bash", SCRIPT.toString(), "start-foreground", zooCfg.toString());
+        builder.environment().put("JVMFLAGS", jvmFlags);
+        builder.environment().put("ZOO_LOG_DIR", directory.toString());
+        Process process = builder.redirectErrorStream(true).start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        process.waitFor();
+        return said;
+    }
+}
