@@ -102,8 +102,8 @@ public final class StartWait {
     }
 
     /**
-     * Sleeps briefly. Returns false instead if the deadline has passed or the server has exited. The pauses grow, because
-     * a slow start is usually short of CPU time, and each check takes some.
+     * Sleeps briefly. Returns false instead if the deadline has passed or the server has exited. The pauses grow,
+     * because a slow start is usually short of CPU time, and each check takes some.
      */
     private boolean pauseUntil(long deadline) throws InterruptedException {
         if (now() >= deadline || ProcessHandle.of(pid).isEmpty()) {
