@@ -16,7 +16,10 @@ public final class LockstepProcess extends ServerProcess {
             "-XX:Tier4InvocationThreshold=50000",
             "-XX:Tier4MinInvocationThreshold=6000",
             "-XX:Tier4CompileThreshold=150000",
-            "-XX:Tier4BackEdgeThreshold=400000");
+            "-XX:Tier4BackEdgeThreshold=400000",
+            "-XX:CompileCommand=quiet",
+            "-XX:CompileCommand=CompileThresholdScaling,org.lockstep.*::*,0.1",
+            "-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.1");
     /** What bin/zkServer.sh gives a member of an ensemble on a machine with few CPUs. */
     private static final List<String> LESS_COMPILING = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=4",
             "-XX:LoopOptsCount=5");

@@ -369,7 +369,8 @@ public enum Setting {
             + " lease, to as little as 80 ms"),
     STANDBY(ENSEMBLE, "standby", either("true", "false"), "false", RESTART,
         "Keep this voter out of the view unless the view needs it"),
-    HEARTBEAT_MILLIS(ENSEMBLE, "heartbeatMillis", number(25, 60_000), "50", RESTART, "Interval (ms) between heartbeats"),
+    HEARTBEAT_MILLIS(ENSEMBLE, "heartbeatMillis", number(25, 60_000), "50", RESTART,
+        "Interval (ms) between heartbeats while clients write. An idle ensemble slows down to a quarter of `failureTimeout`, at most 250 ms"),
     SLOW_TIMEOUT(ENSEMBLE, "slowTimeout", number(100, 3_600_000), "5000", RESTART,
         "A server whose log, or whose fsync for a `write-barrier` `sync`, delays the others this long (ms) is removed from"
             + " the view. On slow disks it grows to four usual fsyncs"),
