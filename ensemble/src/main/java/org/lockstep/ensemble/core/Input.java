@@ -55,6 +55,6 @@ public sealed interface Input {
     /** The delay of {@link Effect.OweRows} is over, so the own row goes to the members that lack it. */
     record PayRows() implements Input {}
 
-    /** The transport takes a silent connection for a broken one, so heartbeats must not slow down while nobody writes. */
+    /** The transport treats a silent connection as broken, so heartbeats must not slow down while nobody writes. */
     record SteadyHeartbeat() implements Input {}
 }

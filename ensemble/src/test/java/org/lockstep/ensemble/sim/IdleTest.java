@@ -42,7 +42,10 @@ class IdleTest {
 
         idle.runFor(20 * SECOND);
 
-        assertEquals(20 * SECOND / (SimConfig.FAILURE_TIMEOUT_NANOS / 4), idle.node(1).ticks() - ticks, 1);
+        assertEquals(
+                20 * SECOND / (SimConfig.FAILURE_TIMEOUT_NANOS / 4),
+                idle.node(1).ticks() - ticks,
+                1);
         assertEquals(views, idle.simulation.checker().views());
     }
 

@@ -30,7 +30,8 @@ class InvariantsTest {
         ELECTIONS_ADVANCE(
                 "is decided during", "member/Lifecycle", "view.viewId() <= decided", "view.viewId() < decided"),
         ACCEPTANCE_ENDS_LEASES("gets a lease, but", "context/Leases", "&& keepsLease(accepted, member)", ""),
-        LEASE_IS_BOUNDED("a lease lasts", "context/Leases", "lastAsked, time() + nanos)", "lastAsked, time() + 20 * nanos)"),
+        LEASE_IS_BOUNDED(
+                "a lease lasts", "context/Leases", "lastAsked, time() + nanos)", "lastAsked, time() + 20 * nanos)"),
         INSTALLS_ADVANCE(
                 "is installed over",
                 "member/Lifecycle",

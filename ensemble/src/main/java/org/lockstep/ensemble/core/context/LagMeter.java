@@ -15,8 +15,8 @@ import org.lockstep.ensemble.core.ViewRecord;
  * Measures how long each voter has been silent, how far away it is, and what delays are usual. From these it derives
  * the lag timeout. It affects only speed: a wrong measurement costs a view change.
  *
- * <p>Its clock leaves out the time in which this process did not run, because nobody could be heard then. Silence counts
- * only while this process is {@linkplain Schedule watchful}, because only then does it ping the servers that are quiet.
+ * <p>Its clock leaves out the time in which this process did not run, because nobody could be heard then. Silence
+ * counts only while this process is {@linkplain Schedule watchful}, because only then does it ping quiet servers.
  */
 @NullMarked
 public final class LagMeter {
@@ -161,7 +161,8 @@ public final class LagMeter {
     private void measure(int serverId, long step, @Nullable ViewRecord view) {
         Server server = server(serverId);
         Peers.Peer peer = context.peers.of(serverId);
-        server.unheard = peer.messages == server.messages ? server.unheard + step : Math.min(step, context.now - peer.heardAt);
+        server.unheard =
+                peer.messages == server.messages ? server.unheard + step : Math.min(step, context.now - peer.heardAt);
         server.messages = peer.messages;
         long quiet = isEnabledIn(view) ? Math.min(server.unheard, context.schedule.watchfulNanos()) : 0;
         // The answer to the first ping needs a round trip.

@@ -132,9 +132,10 @@ final class InView implements RoleHandler {
         return true;
     }
 
-    /** Idle members send their heartbeats together, because several messages in one wake-up cost little more than one. */
+    /** Idle members send their heartbeats together, because a second message in one wake-up costs little. */
     private void beatAlong() {
-        if (context.now - beatAt >= Math.max(context.options.heartbeatNanos(), context.schedule.idleHeartbeatNanos() / 2)) {
+        if (context.now - beatAt
+                >= Math.max(context.options.heartbeatNanos(), context.schedule.idleHeartbeatNanos() / 2)) {
             context.schedule.tickBy(context.now);
         }
     }
