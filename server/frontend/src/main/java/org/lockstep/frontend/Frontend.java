@@ -213,6 +213,11 @@ public final class Frontend implements ViewListener {
         diskLevel = value;
     }
 
+    /** This server's disk has another level, which the other servers must learn before their next writes. */
+    public void diskLevelChanged() {
+        clock.requestTick();
+    }
+
     /** @param listener runs whenever a run of slots has been applied */
     public void setDeliveryListener(Runnable listener) {
         deliveryListener = listener;

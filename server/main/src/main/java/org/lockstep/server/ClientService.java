@@ -79,6 +79,7 @@ final class ClientService {
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());
         frontend.setSendQueue(SendQueue::bytes);
         frontend.setDiskLevel(room::level);
+        room.setLevelListener(this::diskLevelChanged);
         frontend.setDeliveryListener(room::noteWrite);
         frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
         replica.setRoomIsScarce(room::isScarce);
@@ -92,6 +93,14 @@ final class ClientService {
                         config.containerMaxPerMinute(),
                         config.containerMaxNeverUsedIntervalMillis())
                 .start();
+    }
+
+    private void diskLevelChanged() {
+        try {
+            main.loop().execute(frontend::diskLevelChanged);
+        } catch (RejectedExecutionException e) {
+            // The server has stopped.
+        }
     }
 
     private static ServerConfig published(ServerConfig config, Backend backend) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class DiskRoom implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** While writers could fill the disk within a pause. */
+    /** While writers could fill the disk within a pause. Also on an idle server, whose first burst is admitted by the last figure. */
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Checkpoints and merges change the files for a while after the last write. */
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -49,7 +49,7 @@ final class DiskRoom implements AutoCloseable {
     private volatile DirectorySizes sizes;
     private volatile FlushWatch flushes;
     private volatile boolean written;
-    private volatile boolean resting;
+    private volatile Runnable levelListener = () -> {};
     private long countedNanos;
     private FileStore stateDisk;
     private FileStore logDisk;
@@ -89,6 +89,11 @@ final class DiskRoom implements AutoCloseable {
         flushes = watch;
     }
 
+    /** @param listener runs on the watcher's thread when {@link #level} has changed */
+    void setLevelListener(Runnable listener) {
+        levelListener = listener;
+    }
+
     boolean isLow() {
         return space.isLow();
     }
@@ -116,18 +121,16 @@ final class DiskRoom implements AutoCloseable {
     void noteWrite() {
         if (!written) {
             written = true;
-            if (resting) {
-                LockSupport.unpark(thread);
-            }
         }
     }
 
     private void watch() {
         long changedNanos = System.nanoTime();
         DiskSpace before = space;
+        DiskLevel reported = level();
         while (true) {
             boolean nearFull = before.leastBytes() <= Math.max(NEAR_FULL_BYTES, FAR_FROM_FULL * before.reserveBytes());
-            pause(nearFull, System.nanoTime() - changedNanos < PAUSE_NANOS);
+            LockSupport.parkNanos(nearFull ? SHORT_PAUSE_NANOS : PAUSE_NANOS);
             if (thread.isInterrupted()) {
                 return; // the store may be closed
             }
@@ -137,6 +140,11 @@ final class DiskRoom implements AutoCloseable {
             boolean wrote = written;
             written = false;
             measure();
+            DiskLevel level = level();
+            if (level != reported) {
+                reported = level;
+                levelListener.run();
+            }
             DiskSpace now = space;
             long nanos = System.nanoTime();
             if (wrote || now.reserveBytes() != before.reserveBytes() || nearFull && now.leastBytes() != before.leastBytes()) {
@@ -151,15 +159,6 @@ final class DiskRoom implements AutoCloseable {
                 }
             }
         }
-    }
-
-    /** On a nearly full disk, the first write ends a long pause. */
-    private void pause(boolean nearFull, boolean changing) {
-        resting = nearFull && !changing;
-        if (!resting || !written) {
-            LockSupport.parkNanos(nearFull && changing ? SHORT_PAUSE_NANOS : PAUSE_NANOS);
-        }
-        resting = false;
     }
 
     private void count() {

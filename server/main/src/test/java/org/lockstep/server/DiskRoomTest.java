@@ -1,0 +1,54 @@
+package org.lockstep.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.codahale.metrics.MetricRegistry;
+import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.files.StorageOptions;
+import org.lockstep.log.DataDirectory;
+import org.lockstep.state.sessions.DiskLevel;
+import org.lockstep.store.StateStore;
+
+/** Another program can fill the disk of an idle server. The ensemble must know that before the next burst of writes. */
+class DiskRoomTest {
+    private static final long MORE_THAN_ANY_DISK = 1L << 55;
+
+    private final AtomicLong reserveBytes = new AtomicLong();
+    private final AtomicLong measurements = new AtomicLong();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aFullDiskIsReportedAndWatchedCloselyWithoutWrites() throws Exception {
+        MetricRegistry metrics = new MetricRegistry();
+        try (DataDirectory data = DataDirectory.open(directory, StorageOptions.DEFAULT);
+                StateStore store = StateStore.open(data, StorageOptions.DEFAULT, metrics);
+                DiskRoom room = new DiskRoom(data, store, reserveBytes::get, this::ephemerals, () -> 1, metrics)) {
+            BlockingQueue<DiskLevel> reported = new LinkedBlockingQueue<>();
+            room.setLevelListener(() -> reported.add(room.level()));
+            reserveBytes.set(MORE_THAN_ANY_DISK);
+            assertEquals(DiskLevel.LOW, reported.poll(30, TimeUnit.SECONDS));
+
+            long enough = measurements.get() + 30;
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(9);
+            while (measurements.get() < enough) {
+                assertTrue(System.nanoTime() < deadline, "the disk is measured only now and then");
+                Thread.sleep(20);
+            }
+        }
+    }
+
+    /** Each measurement asks for this once. */
+    private int ephemerals() {
+        measurements.incrementAndGet();
+        return 0;
+    }
+}
