@@ -134,7 +134,7 @@ find_tuning() {
     # Also with one CPU, where the serial collector's pauses would look like failures. Unlike UseG1GC, this yields to a user's choice.
     ((JAVA_MAJOR > 26)) || TUNING+=(-XX:+AlwaysActAsServerClassMachine)
     # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
-    TUNING+=(-XX:InitialRAMPercentage=0)
+    [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *InitialRAM* ]] || TUNING+=(-XX:InitialRAMPercentage=0)
     # Compiling is half of the work of a start, and most of that code never runs again. So only the code that serves requests, ours and
     # Netty's, is compiled as early as usual.
     TUNING+=(-XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=10000
@@ -163,7 +163,7 @@ build_command() {
     find_tuning
     flags+=("${TUNING[@]}")
     # The JVM refuses to start with some combinations of archives.
-    if [[ ! "$SERVER_JVMFLAGS ${JVMFLAGS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ -XX:(ArchiveClasses|AOT|\+AutoCreateShared) ]]; then
+    if [[ ! "$SERVER_JVMFLAGS ${JVMFLAGS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ -X(share:on|X:(ArchiveClasses|AOT|\+AutoCreateShared)) ]]; then
         find_archive server || :
         flags+=("${ARCHIVE_FLAGS[@]}")
     fi
@@ -229,7 +229,8 @@ make_archives() (
 # install_archive DIRECTORY server|tools
 install_archive() {
     find_archive "$2" || :
-    [[ -f $1/$2 ]] && chmod 444 "$1/$2" && mv -f "$1/$2" "$ARCHIVE"
+    # An archive that a power failure has cut short would crash the JVM at every start.
+    [[ -f $1/$2 ]] && sync "$1/$2" && chmod 444 "$1/$2" && mv -f "$1/$2" "$ARCHIVE"
 }
 
 # On a full disk the file stays empty until the server has released the space of lockstep.reserve.
