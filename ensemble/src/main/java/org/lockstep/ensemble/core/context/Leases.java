@@ -16,7 +16,8 @@ import org.lockstep.ensemble.core.ViewRecord;
  * accepted such a view. The majority that a view needs has a voter in common with the one that granted, so no view without the
  * member is decided while the member may read. Clocks need not agree, but their rates must differ by less than an eighth.
  *
- * <p>A view with other voters ends all grants in the same way, because its majorities need not overlap with the old ones.
+ * <p>A view with other voters ends all grants in the same way, because its majorities need not overlap with the old ones. For the same
+ * reason a member asks for its last lease when it promises: from then on it may be in a view whose voters it does not know.
  *
  * <p>Without reads, a member asks for a lease of no length with its idle heartbeat. That delays no failover, and proves afterwards
  * that it was still a member, which is all that sessions need.
@@ -44,6 +45,7 @@ public final class Leases {
     private boolean clockRanBack;
     private ViewRecord decided;
     private boolean hasVote;
+    private boolean hasPromised;
     /** The successor of {@link #decided} that this voter has accepted last, or null. */
     private ViewRecord accepted;
     /** One that it will accept as soon as the leases have ended, or null. */
@@ -122,12 +124,14 @@ public final class Leases {
      *
      * @param newest the newest view known to be decided; null without one
      * @param mayVote whether this process has a vote on its successor
+     * @param promised whether it has promised in that election
      * @param acceptedNext the successor that it has accepted last, or null
      * @param heldNext the successor that it will accept when the leases have ended, or null
      */
-    public void followVote(ViewRecord newest, boolean mayVote, ViewRecord acceptedNext, ViewRecord heldNext) {
+    public void followVote(ViewRecord newest, boolean mayVote, boolean promised, ViewRecord acceptedNext, ViewRecord heldNext) {
         decided = newest;
         hasVote = mayVote && newest != null;
+        hasPromised = promised;
         accepted = acceptedNext;
         held = heldNext;
     }
@@ -176,6 +180,11 @@ public final class Leases {
         }
     }
 
+    /** This process is about to promise. Reads that come during the view change need a lease that was requested before. */
+    public void beforePromise() {
+        ask(length.nanosIn(decided));
+    }
+
     /** The end of the requested lease never moves back, so each request covers all earlier ones. */
     private void ask(long nanos) {
         if (!mayAsk()) {
@@ -197,7 +206,7 @@ public final class Leases {
     }
 
     private boolean mayAsk() {
-        return !clockRanBack && mayGrant(context.self);
+        return !clockRanBack && !hasPromised && mayGrant(context.self);
     }
 
     private boolean mayGrant(MemberId member) {
@@ -255,7 +264,8 @@ public final class Leases {
         other.boundUntil = until;
         other.answered = lease.asked();
         // Before protocol version 5, a voter forgets a request if the next message does not repeat it.
-        boolean repeats = mayAsk() && lastAsked > ignoredUpTo;
+        // In version 2, that even returns the lease.
+        boolean repeats = lastAsked > ignoredUpTo;
         context.out.send(other.serverId, new Message.Lease(repeats ? lastAsked : 0, lease.asked(), other.member.incarnation(),
                 repeats ? remainingNanos() : 0));
     }

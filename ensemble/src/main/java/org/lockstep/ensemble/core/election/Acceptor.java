@@ -79,7 +79,8 @@ public final class Acceptor {
     }
 
     private void updateLeases() {
-        context.leases.followVote(record.previous(), mayVote(), record.accepted(), awaitsLeases == null ? null : awaitsLeases.value());
+        context.leases.followVote(record.previous(), mayVote(), !record.promised().equals(Ballot.NONE), record.accepted(),
+                awaitsLeases == null ? null : awaitsLeases.value());
     }
 
     /** This disk is to tell {@code report} of the last view, whatever its next process finds there; unless it has told something. */
@@ -159,7 +160,9 @@ public final class Acceptor {
     }
 
     private void promise(int from, Ballot ballot, Report report) {
+        context.leases.beforePromise();
         store(record.promise(ballot, report));
+        updateLeases();
         answer(from);
     }
 

@@ -132,14 +132,16 @@ class LeasesTest {
     }
 
     @Test
-    void readsContinueWhileAViewChangeIsStuck() {
+    void aMemberGetsOneLastLeaseWhenItPromises() {
         bench.lost = message -> message instanceof Message.Accepted;
         bench.silence(2);
-        for (int i = 0; i < 300; i++) {
+        while (!bench.members.get(0).status().isChangingView()) {
             bench.run(10);
-            assertTrue(mayRead(0) && mayRead(1), "after " + i * 10 + " ms");
         }
-        assertTrue(bench.members.get(0).status().isChangingView());
+        bench.run(200);
+        assertTrue(mayRead(0) && mayRead(1));
+        bench.run(100);
+        assertFalse(mayRead(0) || mayRead(1));
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.lockstep.ensemble.core.member;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
@@ -40,6 +41,8 @@ public final class Bench {
     public int deaf = -1;
     /** Whom nothing reaches but leases. */
     public int isolated = -1;
+    /** Who can talk to each other, but not to the rest. */
+    Set<Integer> island = Set.of();
     /** Who is too far behind with its disk to take feeds. */
     int skipsFeeds = -1;
     /** Whose disk does nothing any more. */
@@ -194,7 +197,8 @@ public final class Bench {
         List<Letter> letters = new ArrayList<>(underWay);
         underWay.clear();
         for (Letter letter : letters) {
-            boolean reaches = letter.to() - 1 != isolated || letter.message() instanceof Message.Lease;
+            boolean reaches = (letter.to() - 1 != isolated || letter.message() instanceof Message.Lease)
+                    && island.contains(letter.to() - 1) == island.contains(letter.from().serverId() - 1);
             if (reaches && letter.to() - 1 != deaf && !silent[letter.to() - 1] && !silent[letter.from().serverId() - 1]
                     && !lost.test(letter.message()) && !lostFrom.test(letter.from(), letter.message())) {
                 servers.get(letter.to() - 1).input(core -> receive(core, letter));
