@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
@@ -72,6 +73,20 @@ class IdleTest {
             assertEquals(reads, idle.simulation.freshness().reads(), "a read has had to wait");
             idle.runFor(1130 * MILLI);
         }
+    }
+
+    /** A member that took its sleep for a pause would wait much longer for the others. */
+    @Test
+    void anInputDuringSleepDoesNotRaiseTheLagTimeout() {
+        Outage idle = idle(1);
+        for (int i = 0; i < 30; i++) {
+            idle.node(1).handle(new Input.HoldFirstView(false));
+            idle.runFor(430 * MILLI);
+        }
+        idle.node(3).freeze();
+        idle.node(1).request(WRITE);
+        idle.runFor(130 * MILLI);
+        assertEquals(List.of(1, 2), idle.members());
     }
 
     /** Server 3 reads under a fresh lease, and is cut off just as server 1 gets the first write for a long time. */

@@ -290,6 +290,12 @@ final class SimNode {
         }
     }
 
+    /** Like a server, this advances the clock only in the turn that follows the input. */
+    void handle(Input input) {
+        core.handle(input);
+        whenAwake(this::perform);
+    }
+
     void receive(MemberId from, Message message) {
         whenAwake(() -> {
             simulation.traceMessage(from.serverId(), serverId, message);

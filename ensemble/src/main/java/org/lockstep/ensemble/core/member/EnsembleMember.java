@@ -33,6 +33,8 @@ public final class EnsembleMember {
     private final News news;
     private final DiskWatch diskWatch;
     private final Lifecycle lifecycle;
+    /** Whether an input has asked for a tick. That takes effect at the end of the turn, when the clock is up to date. */
+    private boolean needsTick;
 
     public EnsembleMember(MemberId self, EnsembleOptions options, Recovered found) {
         context = new Context(self, options);
@@ -165,7 +167,7 @@ public final class EnsembleMember {
 
     /**
      * Time passes; {@code nowNanos} is monotonic as far as the machine can do it, what runs backwards is ignored. Ticks can be far
-     * apart, so the driver calls this before other inputs.
+     * apart, so the driver calls this before each message and each {@link #endTurn}.
      */
     public void advance(long nowNanos) {
         if (!lifecycle.isRunning()) {
@@ -247,9 +249,7 @@ public final class EnsembleMember {
 
     /** Takes one of the less frequent inputs. A role ignores those that do not concern it. */
     public void handle(Input input) {
-        if (!(input instanceof Input.PayRows || input instanceof Input.Barrier || input instanceof Input.RequestFlush)) {
-            context.schedule.unsettle();
-        }
+        needsTick |= !(input instanceof Input.PayRows || input instanceof Input.Barrier || input instanceof Input.RequestFlush);
         if (input instanceof Input.SteadyHeartbeat) {
             context.schedule.keepHeartbeatSteady();
         } else if (input instanceof Input.Configure configure) {
@@ -306,7 +306,7 @@ public final class EnsembleMember {
      */
     public boolean leave() {
         context.lagReports.stop();
-        context.schedule.unsettle();
+        needsTick = true;
         return lifecycle.handler().leave();
     }
 
@@ -315,6 +315,10 @@ public final class EnsembleMember {
      * describes. To be called before the effects of the turn are taken.
      */
     public void endTurn() {
+        if (needsTick) {
+            needsTick = false;
+            context.schedule.unsettle();
+        }
         lifecycle.handler().endTurn();
     }
 
