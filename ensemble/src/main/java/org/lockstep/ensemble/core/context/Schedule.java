@@ -56,14 +56,15 @@ public final class Schedule {
         updateWatchful();
     }
 
+    /** A time in the past means now: otherwise the tick would seem late, as after a pause. */
     public void tickBy(long nanos) {
-        dueAt = Math.min(dueAt, nanos);
+        dueAt = Math.min(dueAt, Math.max(context.now, nanos));
     }
 
     /** Something needs a closer look. The next tick decides whether it still does. */
     public void unsettle() {
         unsettled = true;
-        tickBy(Math.max(context.now, tickedAt + shortTickNanos));
+        tickBy(tickedAt + shortTickNanos);
         updateWatchful();
     }
 
