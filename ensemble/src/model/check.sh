@@ -142,7 +142,7 @@ must_be_sound() {
     local name=$1 out=$work/$1/out begun=$SECONDS found flags
     flags_of "$name"
     local level=$FAST
-    [[ ${flags[0]} == -DMODEL=membership ]] && level=-O0 # so small that optimizing takes longer than searching
+    [[ $name == voters ]] && level=-O0 # so small that optimizing takes longer than searching
     search "$name" "$level ${FULL_SEARCH[*]}" "${flags[@]}"
     grep -q 'errors: 0' "$out" || fail "$name: $(grep -m1 'pan:1:' "$out" || tail -n 5 "$out")"
     ! grep -qE 'Search not completed|max search depth too small|out of memory' "$out" || fail "$name: not searched to the end"

@@ -200,6 +200,7 @@ inline wipe(s) {
     CHOICE(v, b, SHRUNK, SHRUNK)
 
 /* A promise does not stop a voter's grants. Accepting a view without HOLDER does, and so does one with other voters. */
+/* HOLDER asks only until it promises. Four servers are too few to show why; MembershipTest uses five. */
 #define ACCEPTED(s) value[VB(at[s], accepted[VS(at[s], s)])]
 #ifdef BUG_GRANTS_AFTER_ACCEPTANCE
 #define KEEPS_LEASE(s) (listed[ACCEPTED(s)] == listed[decided[at[s]]])
@@ -241,7 +242,7 @@ end:
     SERVER_STEPS(1)
     SERVER_STEPS(2)
     SERVER_STEPS(3)
-    :: d_step { granted == 0 && MAY_GRANT(HOLDER) -> askedIn = at[HOLDER]; grant(HOLDER); skip }
+    :: d_step { granted == 0 && promised[VS(at[HOLDER], HOLDER)] == 0 && MAY_GRANT(HOLDER) -> askedIn = at[HOLDER]; grant(HOLDER); skip }
     :: d_step { bound != 0 -> bound = 0; granted = 0; askedIn = 0 }
     od
 }
