@@ -135,12 +135,9 @@ find_tuning() {
     ((JAVA_MAJOR > 26)) || TUNING+=(-XX:+AlwaysActAsServerClassMachine)
     # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
     [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *InitialRAM* ]] || TUNING+=(-XX:InitialRAMPercentage=0)
-    # Compiling is half of the work of a start, and most of that code never runs again. So only the code that serves requests, ours and
-    # Netty's, is compiled as early as usual.
-    TUNING+=(-XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=10000
-        -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
-        -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet
-        '-XX:CompileCommand=CompileThresholdScaling,org.lockstep.*::*,0.1' '-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.1')
+    # Optimizing code that hardly runs again would slow a start and the first writes. Busy code soon reaches ten times the usual counts.
+    TUNING+=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
+        -XX:Tier4BackEdgeThreshold=400000)
     # On few CPUs, the optimizing compiler would delay a member's writes for a minute after each start. Less inlining cuts its
     # work, and costs some peak throughput.
     if (($(usable_cpus /) <= FEW_CPUS)) && grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then

@@ -10,16 +10,10 @@ public final class LockstepProcess extends ServerProcess {
     private static final List<String> TUNING = List.of(
             "-XX:+AlwaysActAsServerClassMachine",
             "-XX:InitialRAMPercentage=0",
-            "-XX:Tier3InvocationThreshold=1000",
-            "-XX:Tier3MinInvocationThreshold=500",
-            "-XX:Tier3CompileThreshold=10000",
             "-XX:Tier4InvocationThreshold=50000",
             "-XX:Tier4MinInvocationThreshold=6000",
             "-XX:Tier4CompileThreshold=150000",
-            "-XX:Tier4BackEdgeThreshold=400000",
-            "-XX:CompileCommand=quiet",
-            "-XX:CompileCommand=CompileThresholdScaling,org.lockstep.*::*,0.1",
-            "-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.1");
+            "-XX:Tier4BackEdgeThreshold=400000");
     /** What bin/zkServer.sh gives a member of an ensemble on a machine with few CPUs. */
     private static final List<String> LESS_COMPILING = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=4",
             "-XX:LoopOptsCount=5");
