@@ -41,45 +41,45 @@ class PlantedBugTest {
             case DEMOTIONS_ALWAYS_GAIN -> throw new IllegalArgumentException("StandbyTest finds " + bug);
             case VIEW_CHANGES_ARE_FREE, FIXED_DEADLINES, SLOW_SPARE_REFUSED -> throw new IllegalArgumentException("LivenessTest finds " + bug);
             case SLEEPS_WHILE_SLOT_WAITS, GRANT_COUNTED_FROM_TICK -> throw new IllegalArgumentException("IdleTest finds " + bug);
+            case GRANTS_AFTER_ACCEPTANCE -> throw new IllegalArgumentException("LateGrantTest finds " + bug);
             case LAGGING_SPARE_COUNTED -> throw new IllegalArgumentException("SpareSimulationTest finds " + bug);
             case OUTDATED_DISK_BELIEVED, OWN_PROGRESS_NOT_AWAITED ->
                 throw new IllegalArgumentException("OutdatedDiskSimulationTest finds " + bug);
             case TRIM_AT_FIRST_HOLE -> new Expected(DELIVERED_SLOTS_LOST, 1);
-            case TRANSFERS_DELIVERED_PART -> new Expected(DELIVERED_SLOTS_LOST, 222);
+            case TRANSFERS_DELIVERED_PART -> new Expected(DELIVERED_SLOTS_LOST, 665);
             case FIRST_DISK_BELIEVED -> new Expected(DELIVERED_SLOTS_LOST, 5);
             case LONGEST_INSTEAD_OF_INTACT -> new Expected(DELIVERED_SLOTS_LOST, 6);
             case DAMAGE_TAKEN_FOR_END -> new Expected(DELIVERED_SLOTS_LOST, 3);
-            case FLUSHES_BY_MAJORITY_OF_VIEW -> new Expected(DELIVERED_SLOTS_LOST, 54);
+            case FLUSHES_BY_MAJORITY_OF_VIEW -> new Expected(DELIVERED_SLOTS_LOST, 55);
             case TRIM_FROM_ROWS -> new Expected(DELIVERED_SLOTS_LOST, 54);
             case HOLES_TAKEN_FOR_EMPTY -> new Expected(LOGS_DIFFER, 4);
             case GAPS_PASSED_OVER -> new Expected(LOGS_DIFFER, 4);
-            case KEEPS_SLOTS_ABOVE_TRIM -> new Expected(LOGS_DIFFER, 18);
-            case TRIM_MAX_WITHOUT_SHIPPING -> new Expected(LOGS_DIFFER, 18);
+            case KEEPS_SLOTS_ABOVE_TRIM -> new Expected(LOGS_DIFFER, 22);
+            case TRIM_MAX_WITHOUT_SHIPPING -> new Expected(LOGS_DIFFER, 22);
             case SECURES_AFTER_REPORT -> new Expected(REPORT_TOO_SHORT, 30);
             case COUNTS_OWN_BEFORE_LOG -> new Expected(REPORT_TOO_SHORT, 51);
             case DECIDES_BEFORE_JOINER_READY -> new Expected(BASE_MISSING, 1);
-            case SOURCE_FROM_OUTSIDE -> new Expected(BASE_MISSING, 30);
-            case FORWARDS_BEFORE_CLOSED -> new Expected(REQUEST_OUT_OF_ORDER, 3);
+            case SOURCE_FROM_OUTSIDE -> new Expected(BASE_MISSING, 38);
+            case FORWARDS_BEFORE_CLOSED -> new Expected(REQUEST_OUT_OF_ORDER, 5);
             case RESENDS_OWN_TWICE -> new Expected(REQUEST_OUT_OF_ORDER, 2);
-            case CLOSED_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 27);
+            case CLOSED_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 28);
             case READS_DO_NOT_WAIT -> new Expected(STALE_READ, 3);
-            case READS_WITHOUT_LEASE -> new Expected(STALE_READ, 139);
+            case READS_WITHOUT_LEASE -> new Expected(STALE_READ, 147);
             case LEASES_NOT_AWAITED -> new Expected(STALE_READ, 2);
-            case GRANTS_AFTER_ACCEPTANCE -> new Expected(STALE_READ, 1);
             case DISCONNECT_ENDS_LEASE -> new Expected(STALE_READ, 3);
             case LEASE_BY_OWN_TIMEOUT -> new Expected(STALE_READ, 132);
-            case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 112);
-            case STANDBY_FORGETS_SENT_SLOTS -> new Expected("delivers .* as its own", 6);
-            case JOINERS_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 75);
+            case DEMOTION_ENDS_LEASE -> new Expected(STALE_READ, 158);
+            case STANDBY_FORGETS_SENT_SLOTS -> new Expected("delivers .* as its own", 7);
+            case JOINERS_FORWARDS_KEPT -> new Expected(REQUEST_OUT_OF_ORDER, 115);
             case FENCE_AFTER_GAP -> new Expected(REQUEST_OUT_OF_ORDER, 14);
             case OWN_FSYNC_POLICY -> new Expected("forgets the tail under durable", 4);
-            case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 7);
+            case SOURCE_NOT_FLUSHED -> new Expected(NO_RECOVERY, 78);
             case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(NO_RECOVERY, 82);
-            case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did|would be delivered after", 16);
-            case ACCEPTED_IGNORED -> new Expected("is chosen twice", 21);
-            case PROMISE_NOT_STORED -> new Expected("promises in ballot .* after it promised", 10);
-            case ACCEPT_NOT_STORED -> new Expected("has forgotten what it accepted", 6);
-            case WIPED_DISK_VOTES -> new Expected("with a disk that view \\d+ does not list", 2);
+            case CLAIM_BEFORE_DATA -> new Expected("of the order, another than others did|would be delivered after", 17);
+            case ACCEPTED_IGNORED -> new Expected("is chosen twice", 30);
+            case PROMISE_NOT_STORED -> new Expected("promises in ballot .* after it promised", 12);
+            case ACCEPT_NOT_STORED -> new Expected("has forgotten what it accepted", 8);
+            case WIPED_DISK_VOTES -> new Expected("with a disk that view \\d+ does not list", 8);
             case OLD_VOTERS_NOT_ASKED -> new Expected("is decided before majorities of the old and the new voters", 4);
             case GUESTS_IGNORED -> new Expected(NO_RECOVERY, 1);
             case ABSENT_VOTER_COUNTED -> new Expected(NO_RECOVERY, 4);
@@ -87,7 +87,7 @@ class PlantedBugTest {
             case BARRIER_BY_MAJORITY -> new Expected("a completed barrier is lost", 280);
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected("forgets a tail .* not all disks were heard", 3);
             case FOLDS_BY_ARRIVAL -> new Expected("does not begin with a prefix of what was delivered", 1);
-            case STAGING_REPLACES -> new Expected("is to install what it has not staged", 452);
+            case STAGING_REPLACES -> new Expected("is to install what it has not staged", 529);
         };
     }
 
@@ -95,7 +95,8 @@ class PlantedBugTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "CUT_IGNORES_STANDBY", "SOURCE_PASSES_CUT", "CUT_IGNORES_RETURN",
         "DEMOTIONS_ALWAYS_GAIN", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES", "SLOW_SPARE_REFUSED", "LAGGING_SPARE_COUNTED",
-        "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED", "SLEEPS_WHILE_SLOT_WAITS", "GRANT_COUNTED_FROM_TICK"})
+        "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED", "SLEEPS_WHILE_SLOT_WAITS", "GRANT_COUNTED_FROM_TICK",
+        "GRANTS_AFTER_ACCEPTANCE"})
     void theSimulatorFinds(PlantedBug bug) {
         Expected expected = expected(bug);
         Pattern violation = Pattern.compile(expected.violation());
