@@ -41,6 +41,7 @@ final class ListeningClient {
     private long watchedFromZxid;
     private long repeatsAllowedFrom = Long.MAX_VALUE;
     private long repeats;
+    private long hungUpAt;
 
     ListeningClient(Simulation simulation) {
         this.simulation = simulation;
@@ -85,12 +86,16 @@ final class ListeningClient {
         if (line != null) {
             line.close();
             line = null;
+            hungUpAt = world.now();
         }
     }
 
     private void step() {
         if (line == null) {
-            connect();
+            // The Java client pauses too. Without that, it could overtake the position that its last server reports.
+            if (world.now() - hungUpAt >= STEP_NANOS) {
+                connect();
+            }
         } else if (world.now() - line.heardAt > 2 * TIMEOUT_NANOS / 3) {
             hangUp();
         } else if (line.isWelcome && world.now() - line.sentAt >= PING_NANOS) {
