@@ -54,6 +54,7 @@ class ZkEnsembleScriptTest {
         return runner.run(command, arguments.toArray(String[]::new));
     }
 
+    @Tag("release")
     @Test
     void theLifeOfAnEnsembleOfOne() throws Exception {
         String port = Integer.toString(FreePorts.next());
@@ -134,6 +135,7 @@ class ZkEnsembleScriptTest {
     }
 
     /** A view of this ensemble needs everybody, and any server that is asked says so. */
+    @Tag("release")
     @Test
     void nobodyMayBeRestartedWhereAllAreNeeded() throws Exception {
         int port = FreePorts.next();

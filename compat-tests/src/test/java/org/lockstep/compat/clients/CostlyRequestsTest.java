@@ -133,6 +133,7 @@ class CostlyRequestsTest {
     }
 
     /** What a request that fails brings along is forgotten: together these lists are larger than the server's memory. */
+    @Tag("release")
     @Test
     void largeListsOfRequestsThatFail() throws Exception {
         RawClient client = session();
@@ -144,6 +145,7 @@ class CostlyRequestsTest {
         }
     }
 
+    @Tag("release")
     @Test
     void watchesOnLargeNamesOfNodesThatDoNotExist() throws Exception {
         int refused = 0;
@@ -223,6 +225,7 @@ class CostlyRequestsTest {
         assertEquals(250, countNames(client));
     }
 
+    @Tag("release")
     @Test
     void aListingOfManyChildrenWhileSomeAreDeleted() throws Exception {
         RawClient writer = session();

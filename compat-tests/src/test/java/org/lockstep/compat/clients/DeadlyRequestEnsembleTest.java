@@ -22,6 +22,7 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** A request that needs more memory than servers have: three servers make the same of it, whichever of them can bear it. */
 @Tag("slow")
+@Tag("release")
 class DeadlyRequestEnsembleTest {
     private static final int SMALL_MEGABYTES = 100;
     private static final int REQUEST_BYTES = 12 << 20;

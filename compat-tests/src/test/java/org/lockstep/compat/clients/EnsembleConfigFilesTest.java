@@ -33,6 +33,7 @@ class EnsembleConfigFilesTest {
     Path directory;
     private final List<Integer> clientPorts = new ArrayList<>();
 
+    @Tag("release")
     @Test
     void aDynamicConfigurationRunsUnchanged() throws Exception {
         writeFiles("dynamic");

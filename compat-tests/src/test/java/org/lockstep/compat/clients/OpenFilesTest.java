@@ -37,6 +37,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Servers that may open 1,024 files get more connections than that on every port, while one client writes. */
 @Tag("slow")
+@Tag("release")
 class OpenFilesTest {
     private static final int LIMIT = 1024;
     private static final int CONNECTIONS = Integer.getInteger("files.connections", 1100);

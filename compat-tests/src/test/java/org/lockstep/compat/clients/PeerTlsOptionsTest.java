@@ -24,6 +24,7 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** What the {@code ssl.quorum.} keys do between servers. */
 @Tag("slow")
+@Tag("release")
 class PeerTlsOptionsTest {
     @TempDir
     Path directory;

@@ -37,6 +37,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Reconfigs that once left a server or the whole ensemble unable to serve. Each test fails for a defect of its own. */
 @Tag("slow")
+@Tag("release")
 class ReconfigDefectsTest extends ReconfigFixture {
     private final List<ZooKeeperAdmin> clients = new ArrayList<>();
 

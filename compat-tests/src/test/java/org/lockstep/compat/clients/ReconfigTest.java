@@ -55,6 +55,7 @@ class ReconfigTest extends ReconfigFixture {
         return text.toString();
     }
 
+    @Tag("release")
     @Test
     void oneServerBecomesThreeAndGivesWayToOthers() throws Exception {
         start(1, 1).awaitServing(PATIENCE);
@@ -122,6 +123,7 @@ class ReconfigTest extends ReconfigFixture {
     }
 
     /** Nobody may be left with an ensemble that waits for servers which never come. */
+    @Tag("release")
     @Test
     void whoAsksForServersThatAreNotThereKeepsTheOldOnes() throws Exception {
         start(1, 1).awaitServing(PATIENCE);

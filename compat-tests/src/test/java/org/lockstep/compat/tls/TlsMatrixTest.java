@@ -40,6 +40,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Lockstep and Apache ZooKeeper, both in this JVM, with key and trust stores made by openssl and keytool. */
 @Tag("slow")
+@Tag("release")
 class TlsMatrixTest {
     private static final String HOST = "127.0.0.1";
     private static final int TIMEOUT_MILLIS = 120_000;

@@ -19,6 +19,7 @@ class ComparisonTest {
     @TempDir
     Path directory;
 
+    @Tag("release")
     @Test
     void bothSidesOfEveryRowAreMeasured() throws Exception {
         ShortComparison result = ShortComparison.run(directory, "--sides apache,apache --only get-1x1,create-durable,heap,restart --znodes 3000 --server-heap 256");
@@ -35,6 +36,7 @@ class ComparisonTest {
     }
 
     /** The servers grant timeouts of minutes, so that not even a stalled machine may cost a session. */
+    @Tag("release")
     @Test
     void overloadCountsNoSessionThatHasSurvived() throws Exception {
         ShortComparison result = ShortComparison.run(directory, "--servers 3 --sides lockstep --only overload --overload-seconds 0.2 --warmup 0 --server-heap 256"

@@ -39,6 +39,7 @@ class PackagesTest {
         }
     }
 
+    @Tag("release")
     @Test
     @Tag("slow")
     void theServerRunsOnHardenedHostsOrNamesTheRemedy() throws Exception {
