@@ -32,6 +32,10 @@ final class Divergence {
     void onDiscard(int serverId) {
         require(mayDiscard.remove(serverId), "server %d discards a state that is not known to be wrong", serverId);
         discarded.add(serverId);
+        // An observer that is outvoted before a losing voter may copy that voter's state, and must then discard it too.
+        if (serverId > config.voters() && mayDiscard.stream().anyMatch(id -> id <= config.voters())) {
+            mayDiscard.add(serverId);
+        }
     }
 
     private boolean applies() {
