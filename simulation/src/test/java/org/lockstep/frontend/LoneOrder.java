@@ -131,6 +131,12 @@ final class LoneOrder implements RequestOrder, AppliedRequest {
     }
 
     @Override
+    public void fetch(Runnable fetch, Runnable done) {
+        fetch.run();
+        loop.execute(done);
+    }
+
+    @Override
     public boolean isFull() {
         return false;
     }

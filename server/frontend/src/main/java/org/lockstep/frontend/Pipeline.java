@@ -29,14 +29,14 @@ import org.lockstep.wire.door.ClientConnection.Pause;
  * Moves each connection's requests through the stages, and answers them in the order of their arrival.
  *
  * <pre>
- * read:   authenticate, replay events, confirm the session, admit, prepare, fix what it waits for;
- *         then, in its turn: read the state and reply
+ * read:   authenticate, fetch from the disk, replay events, confirm the session, admit, prepare,
+ *         fix what it waits for; then, in its turn: read the state and reply
  * write:  authenticate, admit, submit to the replica;
  *         then, when applied: reply
  * </pre>
  *
- * A stage may say "not yet". The request then stays in its connection's {@link RequestQueue}, and the socket is not
- * read until the request has moved on. A request that has left the stages holds nobody up, so many can wait together.
+ * A stage may say "not yet". The request then stays in its connection's {@link RequestQueue}, and the socket is
+ * usually not read until the request has moved on. A request that has left the stages holds nobody up, so many can wait together.
  */
 @NullMarked
 final class Pipeline {
@@ -45,6 +45,7 @@ final class Pipeline {
     /** While pings may pass a request, reading goes on until this many others are queued behind it. */
     private static final int QUEUED_BEHIND_RECONFIG_MAX = 100;
 
+    private final FetchStage fetches;
     private final Authenticator authenticator;
     private final ReplayStage replays;
     private final ExpiryGuard expiryGuard;
@@ -72,6 +73,7 @@ final class Pipeline {
             Audit audit,
             BackgroundTasks tasks,
             FrontendClock clock) {
+        this.fetches = new FetchStage(order, tasks);
         this.authenticator = authenticator;
         this.replays = replays;
         this.expiryGuard = expiryGuard;
@@ -95,6 +97,7 @@ final class Pipeline {
         forReads.add(authenticator);
         List<Stage> forWrites = new ArrayList<>(forReads);
 
+        forReads.add(fetches);
         forReads.add(replays);
         forReads.add(expiryGuard);
         forReads.addAll(admission.readStages());
@@ -136,6 +139,7 @@ final class Pipeline {
         if (request.type().isKeeperExtension() && !keeper.isActive()) {
             request.markUnknown();
         }
+        fetches.arrived(request);
         advance(connection);
         connection.queue.returnFrame(request);
     }
@@ -155,7 +159,7 @@ final class Pipeline {
             if (connection.isLingering()) {
                 dropUndispatched(connection); // others may wait for what these requests hold
             }
-            blocked = queue.nextToDispatch() != null && !answerPassingPings(queue);
+            blocked = queue.nextToDispatch() != null && !answerPassingPings(queue) && !FetchStage.readsAhead(queue);
         } finally {
             queue.unlock();
         }
@@ -277,6 +281,7 @@ final class Pipeline {
 
     /** Drops the requests that are still in the stages. */
     void dropUndispatched(Connection connection) {
+        FetchStage.cancel(connection);
         longReads.cancel(connection);
         for (Request request; (request = connection.queue.nextToDispatch()) != null; ) {
             drop(request);
@@ -291,6 +296,7 @@ final class Pipeline {
     /** Forgets the requests of a closed connection. Those that were submitted are still applied. */
     void closed(Connection connection) {
         largeReplyQueue.closed(connection);
+        FetchStage.cancel(connection);
         longReads.cancel(connection);
         replays.closed(connection);
         streams.closed(connection);

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.lockstep.replica.FetchQueue;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.JuteWriter;
@@ -16,6 +17,9 @@ import org.lockstep.wire.OpCode;
  */
 public final class Reaper {
     private static final long MINUTE_MILLIS = 60_000;
+    /** No client waits for these, so they leave the disk to others. */
+    private static final int FETCHES_MAX = 1;
+    private static final int STEPS_PER_TURN = 1024;
 
     private final EventLoop loop;
     private final RequestOrder order;
@@ -24,6 +28,8 @@ public final class Reaper {
     private final int maxPerMinute;
     private final long maxNeverUsedMillis;
     private final JuteWriter body = new JuteWriter();
+    private final FetchQueue fetches;
+    private boolean fetching;
 
     /**
      * @param isInCharge whether this is the server that does it at present
@@ -39,14 +45,24 @@ public final class Reaper {
         this.intervalMillis = intervalMillis;
         this.maxPerMinute = maxPerMinute;
         this.maxNeverUsedMillis = maxNeverUsedMillis;
+        this.fetches = new FetchQueue(order::fetch, FETCHES_MAX, STEPS_PER_TURN, task -> loop.schedule(task, 0, TimeUnit.MILLISECONDS));
     }
 
     /** Returns what is to be cancelled before the state is closed. */
     public Future<?> start() {
-        return loop.scheduleWithFixedDelay(this::tick, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+        return loop.scheduleWithFixedDelay(this::tick, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS)
+                .addListener(cancelled -> fetches.close());
     }
 
     private void tick() {
+        if (!fetching && isInCharge.getAsBoolean()) {
+            fetching = true;
+            fetches.add(order.state().planReaping(), this::reapAll);
+        }
+    }
+
+    private void reapAll() {
+        fetching = false;
         if (!isInCharge.getAsBoolean()) {
             return;
         }

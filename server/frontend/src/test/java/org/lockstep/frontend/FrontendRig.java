@@ -343,6 +343,12 @@ final class FrontendRig implements AutoCloseable {
         }
 
         @Override
+        public void fetch(Runnable fetch, Runnable done) {
+            fetch.run();
+            loop.execute(done);
+        }
+
+        @Override
         public boolean isFull() {
             return full;
         }

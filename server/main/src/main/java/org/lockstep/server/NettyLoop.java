@@ -3,6 +3,7 @@ package org.lockstep.server;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,6 +20,8 @@ import org.lockstep.wire.door.SpinBeforeSleep;
  * @param idling what the loop does before it sleeps; workers that clients wait for do the same
  */
 record NettyLoop(EventLoop loop, SpinBeforeSleep idling) implements MainLoop {
+    private static final int READER_IDLE_SECONDS = 5;
+
     @Override
     public void execute(Runnable task) {
         loop.execute(task);
@@ -71,12 +74,23 @@ record NettyLoop(EventLoop loop, SpinBeforeSleep idling) implements MainLoop {
     @Override
     public ExecutorService newWorker(String threadName, boolean inBackground) {
         BlockingQueue<Runnable> tasks = inBackground ? new LinkedBlockingQueue<>() : new WatchedQueue(idling);
-        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, tasks, task -> {
-            // Never at a low priority: writes wait once checkpoints fall behind, as they would beside any busy process.
-            Thread made = new Thread(task, threadName);
-            made.setDaemon(true);
-            return made;
-        });
+        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, tasks, task -> newThread(task, threadName));
+    }
+
+    @Override
+    public Executor newReaders(String threadName, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, READER_IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+                task -> newThread(task, threadName), new ThreadPoolExecutor.DiscardPolicy());
+        pool.allowCoreThreadTimeOut(true);
+        loop.terminationFuture().addListener(ended -> pool.shutdown());
+        return pool;
+    }
+
+    /** Never at a low priority: writes wait once checkpoints fall behind, as they would beside any busy process. */
+    private static Thread newThread(Runnable task, String name) {
+        Thread made = new Thread(task, name);
+        made.setDaemon(true);
+        return made;
     }
 
     /** To wake the log thread takes a sixth of a lone client's write. */

@@ -182,7 +182,9 @@ public final class FreshReads {
         if (!writes.isEmpty()) {
             paths.ofRead(opcode, record, offset, length, ofRead);
             awaitSessionEnds(opcode, record, offset, length);
-            awaited = soleVoter ? Math.min(awaited, lastFedAhead) : awaited;
+            // The view that the places belong to may not have begun, and may have more voters.
+            boolean isSoleVoter = soleVoter && writes.isApplied(writes.viewId(), Order.NONE);
+            awaited = isSoleVoter ? Math.min(awaited, lastFedAhead) : awaited;
         }
         return writes.isApplied(writes.viewId(), awaited) && (wasLeased || isLeased()) ? NOTHING : awaited;
     }

@@ -48,6 +48,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     private final FreshReads freshReads;
     private final LogEffects logEffects;
     private final ApplyEffects applyEffects;
+    private final SlotFetches fetches;
     private final BooleanSupplier isHeldUp;
     private final Runnable afterTick;
     private final NetworkEffects network;
@@ -75,13 +76,14 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     /** @param isHeldUp whether a backlog or a poison request keeps this server from applying more */
     Incarnation(MainLoop loop, EnsembleMember core, FollowedCopy followed, RequestIntake requests, LogEffects logEffects,
-            ApplyEffects applyEffects, EnsembleClock clock, SkewLog skewLog, BooleanSupplier isHeldUp, Runnable afterTick,
-            FatalHandler fatal) {
+            ApplyEffects applyEffects, SlotFetches fetches, EnsembleClock clock, SkewLog skewLog, BooleanSupplier isHeldUp,
+            Runnable afterTick, FatalHandler fatal) {
         this.loop = loop;
         this.requests = requests;
         this.freshReads = requests.freshReads();
         this.logEffects = logEffects;
         this.applyEffects = applyEffects;
+        this.fetches = fetches;
         this.isHeldUp = isHeldUp;
         this.afterTick = afterTick;
         this.turns = loop.newTurns();
@@ -156,6 +158,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         owedRows.clear();
         network.end();
         logEffects.clear();
+        fetches.close();
         later.clear();
         stableBytes = 0;
         beginningViews = 0;
@@ -321,8 +324,9 @@ final class Incarnation implements TransportListener, Effect.Families {
         }
     }
 
-    /** Takes turns until all that is stable is applied. */
+    /** Takes turns until all that is stable is applied. From now on the loop itself waits for the disk. */
     void turnToTheEnd() {
+        fetches.close();
         do {
             resting = false;
             turn();
@@ -390,7 +394,10 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     @Override
     public void apply(Effect.Apply effect) {
-        lastStable = effect instanceof Effect.Deliver deliver ? deliver.slot().position() : lastStable;
+        if (effect instanceof Effect.Deliver deliver) {
+            lastStable = deliver.slot().position();
+            fetches.add(deliver.slot());
+        }
         later.add(effect);
         count(effect, 1);
     }
@@ -422,13 +429,17 @@ final class Incarnation implements TransportListener, Effect.Families {
         }
     }
 
-    /** A read that comes between two views would be measured by the slots of the next, and miss the end of the last. */
+    /** Reads wait between two views, and so do this server's writes while it joins or leaves one. */
     private boolean mustNotRest() {
         return beginningViews > 0 || isInTransition();
     }
 
     private boolean canApply() {
-        return !over && (!resting || mustNotRest()) && !later.isEmpty() && applyEffects.isReadyFor(later.peek());
+        return !over && (!resting || mustNotRest()) && !later.isEmpty() && !awaitsFetches() && applyEffects.isReadyFor(later.peek());
+    }
+
+    private boolean awaitsFetches() {
+        return later.peek() instanceof Effect.Deliver deliver && fetches.holds(deliver.slot());
     }
 
     private void applyLater() {
@@ -446,7 +457,7 @@ final class Incarnation implements TransportListener, Effect.Families {
                 loop.schedule(wakeTask, 0);
             }
         }
-        if (resting) {
+        if (resting || awaitsFetches()) {
             freshReads.servedBehind(lastStable);
         }
         if (any) {

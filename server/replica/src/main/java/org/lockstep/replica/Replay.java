@@ -35,6 +35,7 @@ final class Replay {
     private final Checkpoints checkpoints;
     private final Backlog backlog;
     private final HeldRequest held;
+    private final FetchQueue.Readers readers;
     private final RequestIntake clients;
     private final Runnable stateForgotten;
     private final FatalHandler fatal;
@@ -44,6 +45,8 @@ final class Replay {
     private long requestCount;
     private int slotCount;
     private LogRange waiting;
+    /** For the slots of {@link #base}. */
+    private SlotFetches fetches;
     private ViewRecord base;
     private Position readUpTo;
     private boolean reading;
@@ -51,9 +54,10 @@ final class Replay {
 
     /** @param stateForgotten runs when the state holds what the base lacks, after a restart that lost a tail */
     Replay(MainLoop loop, LogSide log, StateMachine state, Applier applier, Checkpoints checkpoints, HeldRequest held,
-            RequestIntake clients, Runnable stateForgotten, ReplicaStats stats, FatalHandler fatal) {
+            FetchQueue.Readers readers, RequestIntake clients, Runnable stateForgotten, ReplicaStats stats, FatalHandler fatal) {
         this.stats = stats;
         this.clients = clients;
+        this.readers = readers;
         this.loop = loop;
         this.stateForgotten = stateForgotten;
         this.log = log;
@@ -73,6 +77,7 @@ final class Replay {
     boolean isDone(ViewRecord view, Runnable then) {
         if (base != view) {
             base = view;
+            fetches = new SlotFetches(loop, state, readers, this::goOn);
             startNanos = loop.nanoTime();
             requestCount = 0;
             readUpTo = applier.applied();
@@ -87,6 +92,9 @@ final class Replay {
         base = null;
         done = null;
         waiting = null;
+        if (fetches != null) {
+            fetches.close();
+        }
     }
 
     /** Reads the next part if there is room for it; to be called when there may be. */
@@ -113,8 +121,15 @@ final class Replay {
                         + "or run zkServer.sh recover to keep what is intact");
             }
             LogRange part = reaches ? opened.read(after, viewId, Trim.nothing(ranks), partBytes) : null;
-            loop.execute(() -> onRead(part));
+            loop.execute(() -> fetchAndApply(part));
         });
+    }
+
+    private void fetchAndApply(LogRange part) {
+        if (done != null && part != null) {
+            part.slots().forEach(fetches::add);
+        }
+        onRead(part);
     }
 
     private void onRead(LogRange part) {
@@ -126,6 +141,10 @@ final class Replay {
             LOG.warn("The state is at {}, which is not part of the history of view {}: the state will be replaced",
                     readUpTo, base.viewId());
             stateForgotten.run();
+            return;
+        }
+        if (!fetches.isIdle()) {
+            waiting = part;
             return;
         }
         boolean mayRemove = state.options().keeperExtensions() || !part.views().isEmpty();

@@ -102,12 +102,13 @@ public final class Replica {
         // Intake
         CatchUpPacing pacing = new CatchUpPacing(loop, current::scheduleTurn);
         requests = new RequestIntake(current, state, options, resources::otherServerIds, settings, clock, own, backlog, pacing, view,
-                applier, freshReads, barriers, notes, fatal);
+                applier, freshReads, barriers, notes, new DiskReaders(loop, "lockstep-fetch-read", fatal), fatal);
 
         // Catching up
         HeldRequest held = new HeldRequest(loop, resources.deadlyRequests(), log, applier, checkpoints, resources::otherServerIds,
                 this::requestReleased);
-        replay = new Replay(loop, log, state, applier, checkpoints, held, requests, this::startOver, metrics.stats, fatal);
+        DiskReaders slotReaders = new DiskReaders(loop, "lockstep-fetch-slot", fatal);
+        replay = new Replay(loop, log, state, applier, checkpoints, held, slotReaders, requests, this::startOver, metrics.stats, fatal);
         Function<EnsembleMember, TransferHolds> newHolds = core ->
                 new TransferHolds(loop, core, trimmer::hold, pacing::appliedBytes, options.logKeptBytes(), store::extraLogBytesMax);
         catchUp = new CatchUp(loop, current, resources, options, log, newHolds, checkpoints, held, pacing, notes, metrics, fatal);
@@ -122,7 +123,8 @@ public final class Replica {
         Incarnations.Factory factory = (owner, core, followed) -> {
             ApplyEffects applyEffects = new ApplyEffects(loop, current, owner, applier, view, settings, requests, own, freshReads,
                     barriers, log, checkpoints, held, replay, catchUp, departure, clock, metrics);
-            return new Incarnation(loop, core, followed, requests, logEffects, applyEffects, clock, skewLog,
+            SlotFetches fetches = new SlotFetches(loop, state, slotReaders, current::scheduleTurn);
+            return new Incarnation(loop, core, followed, requests, logEffects, applyEffects, fetches, clock, skewLog,
                     () -> backlog.isBehind() || held.isHolding(), stall::tick, fatal);
         };
         incarnations = new Incarnations(loop, current, factory, resources, state, lostWrites, settings, own, log, logEffects, applier,

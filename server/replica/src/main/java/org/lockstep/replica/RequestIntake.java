@@ -43,6 +43,7 @@ final class RequestIntake implements RequestOrder {
     private final FreshReads freshReads;
     private final Barriers barriers;
     private final Notes notes;
+    private final FetchQueue.Readers readers;
     private final FatalHandler fatal;
     private Runnable beforeDelivery = () -> {};
     private Runnable afterDelivery = () -> {};
@@ -64,6 +65,7 @@ final class RequestIntake implements RequestOrder {
             FreshReads freshReads,
             Barriers barriers,
             Notes notes,
+            FetchQueue.Readers readers,
             FatalHandler fatal) {
         this.current = current;
         this.state = state;
@@ -79,6 +81,7 @@ final class RequestIntake implements RequestOrder {
         this.freshReads = freshReads;
         this.barriers = barriers;
         this.notes = notes;
+        this.readers = readers;
         this.fatal = fatal;
     }
 
@@ -144,6 +147,11 @@ final class RequestIntake implements RequestOrder {
     @Override
     public FreshReads freshReads() {
         return freshReads;
+    }
+
+    @Override
+    public void fetch(Runnable fetch, Runnable done) {
+        readers.run(fetch, done);
     }
 
     @Override

@@ -53,6 +53,9 @@ public interface RequestOrder {
     /** What a read waits for so that it sees what the clients of other servers were told. */
     FreshReads freshReads();
 
+    /** Runs a fetch for a read on another thread, and then {@code done} on the main event loop. */
+    void fetch(Runnable fetch, Runnable done);
+
     /** True when no more requests should be taken in. */
     boolean isFull();
 

@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -103,6 +104,11 @@ public final class ThreadLoop implements MainLoop {
     @Override
     public ExecutorService newWorker(String threadName, boolean inBackground) {
         return Executors.newSingleThreadExecutor(task -> new Thread(task, threadName));
+    }
+
+    @Override
+    public Executor newReaders(String threadName, int threads) {
+        return task -> new Thread(task, threadName).start();
     }
 
     /** Lets what is under way finish, and drops the timers. */

@@ -44,6 +44,8 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
         SMALL_DISK(3),
         KEEPER(100, SimConfig.FIRST_KEEPER_SEED),
         SOLE_VOTER(10),
+        COLD_SOLE_VOTER(10),
+        COLD_CACHES(100),
         REMOVALS_IN_REPLAY(3),
         REMOVALS_IN_FEED(3);
 
@@ -107,6 +109,8 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
                 case RESTORED_STATS -> RestoredStats.run(seed);
                 case SMALL_DISK -> SmallDiskReturn.whileAServerDies(seed);
                 case SOLE_VOTER -> SoleVoter.run(seed);
+                case COLD_SOLE_VOTER -> SoleVoter.runWithColdCaches(seed);
+                case COLD_CACHES -> new Simulation(SimConfig.of(seed, RUN_NANOS), null).withColdCaches().run();
                 case REMOVALS_IN_REPLAY -> RemovalBacklog.run(seed, RemovalBacklog.Route.REPLAY);
                 case REMOVALS_IN_FEED -> RemovalBacklog.run(seed, RemovalBacklog.Route.FEED);
                 default -> {

@@ -16,6 +16,7 @@ final class Machine {
     private final SimDirectory directory;
     private final SimConfigFiles configFiles;
     private SimHost host;
+    private SimHost stopping;
     private boolean observer;
     private long incarnations;
     private SimProcess process;
@@ -102,6 +103,16 @@ final class Machine {
     long checkpointNanos() {
         boolean isSlow = config.hasBacklogs() && world.now() < config.calmNanos() && world.oneIn(4);
         return isSlow ? world.random().nextLong(5 * World.SECOND) : diskNanos();
+    }
+
+    /** How long the next fetch takes: sometimes longer than a view change. */
+    long fetchNanos() {
+        boolean isSlow = world.now() < config.calmNanos() && world.oneIn(15);
+        return isSlow ? world.random().nextLong(World.SECOND) : diskNanos();
+    }
+
+    boolean isStopping() {
+        return stopping == host;
     }
 
     void slowDown(int factor) {
@@ -299,6 +310,7 @@ final class Machine {
             return;
         }
         world.trace(serverId, "is stopped", incarnations);
+        stopping = host;
         try {
             host.stop();
         } catch (Killed e) {

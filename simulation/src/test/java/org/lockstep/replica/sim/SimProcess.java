@@ -1,6 +1,7 @@
 package org.lockstep.replica.sim;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -170,6 +171,11 @@ final class SimProcess implements MainLoop {
     public ExecutorService newWorker(String threadName, boolean inBackground) {
         boolean mayWait = threadName.equals("lockstep-reopen") || machine.disk().files != null && threadName.equals("lockstep-log");
         return new SimWorker(world, this, mayWait, inBackground ? machine::checkpointNanos : machine::diskNanos, fatal);
+    }
+
+    @Override
+    public Executor newReaders(String threadName, int threads) {
+        return task -> new SimWorker(world, this, false, machine::fetchNanos, fatal).execute(task);
     }
 
     @Override

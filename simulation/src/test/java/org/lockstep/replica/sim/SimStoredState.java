@@ -7,14 +7,29 @@ import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.OutgoingState;
+import org.lockstep.state.StateOptions;
 import org.lockstep.state.machine.StateMachine;
 
 /** The stored state as one process has opened it. The process may crash before or after each checkpoint. */
 @NullMarked
 record SimStoredState(Simulation simulation, Machine machine, StateDisk stored) implements StoredState {
+    /** For cold caches: about one znode stays on the heap. */
+    private static final int CACHE_BYTES = 2048;
+
     @Override
     public StateMachine load() {
-        return machine.storedState();
+        if (!simulation.hasColdCaches()) {
+            return machine.storedState();
+        }
+        StateOptions usual = simulation.settings().stateOptions(machine.serverId());
+        StateOptions withoutCache = new StateOptions(
+                usual.skipAcl(),
+                usual.extendedTypes(),
+                usual.enforceQuota(),
+                usual.reconfigEnabled(),
+                usual.digestAuth(),
+                CACHE_BYTES);
+        return new StateMachine(new ColdCache(simulation.world(), machine, stored), withoutCache);
     }
 
     @Override

@@ -31,6 +31,7 @@ final class Simulation {
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
     private long demotions;
+    private boolean coldCaches;
 
     /** What a run came to. */
     record Result(long hash, long answered, long views, long barriers, long expiries, long copies) {}
@@ -59,6 +60,16 @@ final class Simulation {
         for (int id = 1; id < machines.length; id++) {
             machines[id] = new Machine(this, config, id);
         }
+    }
+
+    /** Makes servers {@linkplain ColdCache fetch} what they read. To be called before the run. */
+    Simulation withColdCaches() {
+        coldCaches = true;
+        return this;
+    }
+
+    boolean hasColdCaches() {
+        return coldCaches;
     }
 
     SimConfig config() {

@@ -13,9 +13,19 @@ final class SoleVoter {
     private SoleVoter() {}
 
     static void run(long number) {
-        long seed = SimConfig.FIRST_KEEPER_SEED + 12 * number; // requests take several turns
-        SimConfig config = SimConfig.scriptedWithSeed(seed, 1, 1, FsyncPolicy.NO_SYNC, 6, 30 * MILLI);
-        Simulation simulation = new Simulation(config, null);
+        run(newSimulation(SimConfig.FIRST_KEEPER_SEED + 12 * number)); // requests take several turns
+    }
+
+    /** Here the voter is behind because it waits for its disk. */
+    static void runWithColdCaches(long number) {
+        run(newSimulation(SimConfig.FIRST_KEEPER_SEED + 12 * number + 8).withColdCaches());
+    }
+
+    private static Simulation newSimulation(long seed) {
+        return new Simulation(SimConfig.scriptedWithSeed(seed, 1, 1, FsyncPolicy.NO_SYNC, 6, 30 * MILLI), null);
+    }
+
+    private static void run(Simulation simulation) {
         simulation.runScript(() -> {
             simulation.world().runUntil(3 * SECOND);
             simulation.finish();

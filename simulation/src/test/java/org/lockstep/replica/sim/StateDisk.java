@@ -3,6 +3,7 @@ package org.lockstep.replica.sim;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -32,6 +33,8 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
     private final TreeMap<String, TreeSet<String>> children = new TreeMap<>();
     private final Map<Table, TreeMap<String, byte[]>> tables = new EnumMap<>(Table.class);
     private final NodeCodec codec = new NodeCodec();
+    private final Map<String, Long> lastWrites = new HashMap<>();
+    private long writes;
     private byte[] mark;
     private boolean complete;
     private byte[] contentDigest;
@@ -112,7 +115,18 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
         }
     }
 
+    /** How many znodes have been written so far. */
+    long writes() {
+        return writes;
+    }
+
+    /** What {@link #writes} was after the last write of this znode. */
+    long lastWriteOf(String path) {
+        return lastWrites.getOrDefault(path, 0L);
+    }
+
     private void put(String path, byte[] bytes) {
+        lastWrites.put(path, ++writes);
         if (bytes == null) {
             nodes.remove(path);
         } else {

@@ -61,6 +61,10 @@ public interface StateBase {
         return Long.MAX_VALUE;
     }
 
+    default Fetches fetches() {
+        return Fetches.NONE;
+    }
+
     /** The state machine has found a contradiction in what it read. A base that can be damaged should check itself. */
     default void suspect(RuntimeException symptom) {}
 

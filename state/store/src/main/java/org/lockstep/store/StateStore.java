@@ -20,6 +20,7 @@ import org.lockstep.files.DiskSpace;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.metrics.Meters;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.Fetches;
 import org.lockstep.state.IncomingState;
 import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
@@ -88,6 +89,7 @@ public final class StateStore implements Store {
         Meters.gauge(registry, "state.deltas", this::unmergedEntries);
         Meters.gauge(registry, "state.checked", () -> isChecked() ? 1L : 0L);
         Meters.gauge(registry, "state.files", () -> ofTables(TableStore::fileCount));
+        Meters.gauge(registry, "state.fetches", () -> ofTables(TableStore::fetchCount));
         Meters.gauge(registry, "state.merges", () -> ofTables(TableStore::sweeps));
         Meters.gauge(registry, "state.merge.backlog.bytes", () -> ofTables(TableStore::unmergedBytes));
         Meters.gauge(registry, "state.migration.pending", () -> isMigrationPending() ? 1L : 0L);
@@ -265,6 +267,11 @@ public final class StateStore implements Store {
         synchronized (switchLock) {
             return current.someChildren(path, from, visitor);
         }
+    }
+
+    @Override
+    public Fetches fetches() {
+        return current.fetches();
     }
 
     @Override

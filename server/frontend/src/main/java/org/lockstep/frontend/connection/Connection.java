@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.auth.AuthClient;
 import org.lockstep.frontend.stats.PipelineStats;
 import org.lockstep.frontend.stats.ServerStats;
+import org.lockstep.replica.FetchQueue;
 import org.lockstep.replica.FreshReads;
 import org.lockstep.state.acl.AclQuestion;
 import org.lockstep.state.acl.Identities;
@@ -71,6 +72,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     public boolean getsReplays;
     /** Null until it has asked for a persistent watch. */
     public @Nullable EventReceipts receipts;
+
+    /** Null until a read has needed the disk. */
+    public @Nullable FetchQueue fetches;
 
     // Kept by the read stage. The first two are values of ClientConnection.arrivalCount().
     /** Requests that had arrived by then are known to have done so while this server held its lease. */

@@ -54,6 +54,8 @@ public final class Request implements Pending {
     public Identities identities = Identities.NONE;
     /** What authentication providers have decided about the ACLs that this read has met. */
     public @Nullable AclDecisions decisions;
+    /** Whether other threads are bringing the znodes of this read into memory. */
+    public boolean awaitsFetch;
     /** What this read waits for so that it sees the writes that other servers have acknowledged. */
     public FreshReads.@Nullable Wait awaited;
     /** Whether this read may need other threads or several time slices. No later write is submitted meanwhile. */
@@ -98,6 +100,7 @@ public final class Request implements Pending {
         dispatched = false;
         stage = 0;
         awaited = null;
+        awaitsFetch = false;
         plan = null;
         asynchronous = false;
         removableZnodes = 0;

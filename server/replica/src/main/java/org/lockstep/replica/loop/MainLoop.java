@@ -68,4 +68,7 @@ public interface MainLoop extends Executor {
      * @param inBackground whether clients wait for it only when it falls behind
      */
     ExecutorService newWorker(String threadName, boolean inBackground);
+
+    /** Threads for tasks that only read the disk, several at once and in any order. They end when they are idle. */
+    Executor newReaders(String threadName, int threads);
 }

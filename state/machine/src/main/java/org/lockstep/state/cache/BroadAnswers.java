@@ -36,6 +36,11 @@ public final class BroadAnswers {
         return isDone(listings.get(path));
     }
 
+    /** As {@link #hasListing}, but false for one that was too large to keep. */
+    boolean hasNames(String path) {
+        return hasListing(path) && listings.get(path).names() != null;
+    }
+
     public boolean hasListingWithKinds(String path) {
         return hasListing(path) && listings.get(path).withKinds && !listings.get(path).isWorthRetrying();
     }

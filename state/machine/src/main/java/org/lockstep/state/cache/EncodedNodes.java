@@ -75,6 +75,10 @@ final class EncodedNodes {
         }
     }
 
+    boolean contains(String path) {
+        return slotOf(path) != NOT_FOUND;
+    }
+
     boolean isInUse() {
         return slots.length > 0;
     }

@@ -372,6 +372,22 @@ public final class Overlay {
         new ChildWalk(this, parent.path).goOn(Turn.ENDLESS, visitor);
     }
 
+    /** Whether the znode can be read, or is known not to exist, without the base. This changes nothing. */
+    public boolean hasZnode(String path) {
+        Entry entry = entries.get(path);
+        return entry == null ? encoded.contains(path) : entry.node() == null || !entry.node().isUnloaded();
+    }
+
+    /** As {@link #hasZnode}, for the names of its children too. */
+    public boolean hasChildNames(String path) {
+        Entry entry = entries.get(path);
+        Node node = entry == null ? encoded.get(path) : entry.node();
+        if (node == null) {
+            return entry != null;
+        }
+        return !node.isUnloaded() && (node.childCount == 0 || entry != null && entry.names != null || answers.hasNames(path));
+    }
+
     /** What the heap has for {@code path}, which may be that there is no such node; else null. */
     public Entry inHeap(String path) {
         return entries.get(path);

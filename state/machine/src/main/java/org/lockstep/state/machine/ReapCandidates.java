@@ -18,6 +18,11 @@ final class ReapCandidates {
         this.store = store;
     }
 
+    /** The paths that the next {@link #find} may look at. */
+    List<String> next() {
+        return store.reapables.stream().limit(SCAN_MAX).toList();
+    }
+
     void find(long nowMillis, long maxNeverUsedMillis, int limit, StateMachine.ReapVisitor visitor) {
         List<String> seen = new ArrayList<>();
         int found = 0;

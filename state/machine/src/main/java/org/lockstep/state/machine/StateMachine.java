@@ -27,6 +27,7 @@ import org.lockstep.state.cache.OverlayCheckpoint;
 import org.lockstep.state.journal.Journal;
 import org.lockstep.state.membership.Membership;
 import org.lockstep.state.migration.Migration;
+import org.lockstep.state.requests.FetchPlan;
 import org.lockstep.state.requests.KeeperExtensions;
 import org.lockstep.state.requests.LargeReplies;
 import org.lockstep.state.requests.LocalRequests;
@@ -96,6 +97,7 @@ public final class StateMachine {
     private final LocalRequests local;
     private final LargeReplies neverStreamed = LargeReplies.never();
     private final ReapCandidates reapCandidates;
+    private final PathDecoder paths = new PathDecoder();
     private final Migration migration;
     private final MembershipWrites membership;
 
@@ -121,7 +123,6 @@ public final class StateMachine {
         watches = new Watches(access);
         Tree tree = new Tree(store, new Quotas(store, options), new Events(watches, journal));
         barrierPaths = tree.barrierPaths;
-        PathDecoder paths = new PathDecoder();
         ordered = new OrderedRequests(tree, access, paths, options);
         plugged = access.plugged();
         writeQuestions = new WriteQuestions(store, access, paths);
@@ -377,6 +378,20 @@ public final class StateMachine {
     public StreamedReply readInSlices(ReadPlan plan, Identities identities, Watcher watcher, LargeReplies large)
             throws MalformedRecordException {
         return reads.readInSlices(plan, identities, watcher, large);
+    }
+
+    /** False while no request is likely to wait for the disk, so that a {@link FetchPlan} would be wasted. */
+    public boolean mayNeedFetches() {
+        return overlay.base().fetches().mayBeNeeded();
+    }
+
+    public FetchPlan newFetchPlan() {
+        return new FetchPlan(store, paths);
+    }
+
+    /** A plan for the znodes that the next call of {@link #reapCandidates} may look at. */
+    public FetchPlan planReaping() {
+        return newFetchPlan().ofZnodes(reapCandidates.next());
     }
 
     /** Whether so many znodes have been in use that {@link #prefetch} pays. */

@@ -168,7 +168,7 @@ public final class NodeStore {
     }
 
     /** The longest path with a quota that is {@code path} or above it; null when there is none. */
-    String quotaPathFor(String path) {
+    public String quotaPathFor(String path) {
         if (quotaPaths.isEmpty()) {
             return null;
         }

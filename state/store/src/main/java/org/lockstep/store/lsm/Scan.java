@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.store.table.Block;
+import org.lockstep.store.table.FileRange;
 import org.lockstep.store.table.KeyFilter;
 import org.lockstep.store.table.MergedCursor;
 import org.lockstep.store.table.Pacing;
@@ -12,6 +13,11 @@ import org.lockstep.store.table.Table;
 /** Reads the keys of a {@link Version} that have a value, in order. */
 @NullMarked
 final class Scan {
+    // Limits of about 64 MiB for the base, and of 16 MiB for one table. The rest of a longer listing is read in
+    // sequence, in time slices.
+    private static final int MAX_FETCHED_RANGES = 8;
+    private static final int MAX_FETCHED_BLOCKS = 8192;
+
     private final Version version;
     private final byte @Nullable [] prefix;
     private final byte @Nullable [] end;
@@ -32,6 +38,23 @@ final class Scan {
         this.pacing = pacing;
         this.range = version.rangeOf(from, from.length);
         this.cursor = open(from);
+    }
+
+    /** The first blocks that a scan of one group of keys would read from the disk; null if there are none. */
+    static @Nullable FileRange missingForGroup(Version version, byte[] group) {
+        byte[] end = Keys.after(group);
+        long hash = KeyFilter.hash(group, group.length);
+        int first = version.rangeOf(group, group.length);
+        int last = Math.min(version.rangeOf(end, end.length), first + MAX_FETCHED_RANGES - 1);
+        for (int range = first; range <= last; range++) {
+            for (Table table : version.tablesOf(range)) {
+                FileRange missed = table.mayContain(hash) ? table.missingBlocks(group, end, MAX_FETCHED_BLOCKS) : null;
+                if (missed != null) {
+                    return missed;
+                }
+            }
+        }
+        return null;
     }
 
     private MergedCursor open(byte[] from) {

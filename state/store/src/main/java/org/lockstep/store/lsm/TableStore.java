@@ -18,6 +18,7 @@ import org.lockstep.files.IoBudget;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.MetaPages;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.Fetches;
 import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.machine.StateMachine;
@@ -47,6 +48,7 @@ public final class TableStore implements Store {
     private final Versions versions;
     private final UncheckedMark unchecked;
     private final ZnodeReader reader;
+    private final TableFetches fetches;
     private final NodeKeys comparedKeys = new NodeKeys();
     private final Lookup writerLookup = new Lookup();
     private final NodeRecords writerRecords;
@@ -62,7 +64,6 @@ public final class TableStore implements Store {
     private volatile boolean mergeDue = true;
     private volatile boolean checked;
     private volatile boolean damaged;
-    private @Nullable Prefetch prefetch;
     private boolean failed;
 
     private interface Modification {
@@ -76,9 +77,15 @@ public final class TableStore implements Store {
         writerRecords = newRecords();
         IoBudget budget = directory.ioBudget();
         background = new Pacing(budget, () -> false);
-        checkpoints = new CheckpointRuns(versions, writerLookup, writerRecords, new Pacing(budget, () -> true));
+        Pacing urgent = new Pacing(budget, () -> true);
+        checkpoints = new CheckpointRuns(versions, writerLookup, writerRecords, urgent);
         merger = new Merger(versions, writerLookup, writerRecords, budget, this::currentSpace, nanoTime);
         reader = new ZnodeReader(newRecords(), null, merger::skipped);
+        fetches = new TableFetches(
+                versions,
+                reader,
+                () -> new ZnodeReader(newRecords(), urgent, (group, marks) -> {}),
+                () -> versions.pin(() -> Long.MAX_VALUE, false));
     }
 
     /**
@@ -123,8 +130,6 @@ public final class TableStore implements Store {
             do {
                 checked = !check.verifyNextPart();
             } while (!checked);
-        } else {
-            prefetch = Prefetch.start(versions.current());
         }
     }
 
@@ -190,6 +195,16 @@ public final class TableStore implements Store {
                 throw report(e);
             }
         }
+    }
+
+    @Override
+    public Fetches fetches() {
+        return fetches;
+    }
+
+    /** How often something was read from the disk ahead of a request. */
+    public long fetchCount() {
+        return fetches.count();
     }
 
     @Override
@@ -410,9 +425,7 @@ public final class TableStore implements Store {
 
     @Override
     public void close() {
-        if (prefetch != null) {
-            prefetch.close();
-        }
+        fetches.close();
         try (versions) {
             merger.close();
         } catch (IOException e) {

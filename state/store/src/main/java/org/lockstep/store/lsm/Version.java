@@ -143,12 +143,15 @@ record Version(
 
     /** @param pacing null for a read that a client waits for */
     byte[] read(LargeValue value, @Nullable Pacing pacing) {
-        return Objects.requireNonNull(values.get(ValueFile.numberOf(value)), "a znode refers to an unlisted value file")
-                .file()
-                .read(value, pacing);
+        return fileOf(value).read(value, pacing);
     }
 
-    /** Runs first, since they have the znodes that are most likely in use, and value files last. */
+    ValueFile fileOf(LargeValue value) {
+        return Objects.requireNonNull(values.get(ValueFile.numberOf(value)), "a znode refers to an unlisted value file")
+                .file();
+    }
+
+    /** In a list that the caller owns. */
     List<StoredFile> files() {
         List<StoredFile> files = new ArrayList<>();
         runs.forEach(run -> files.add(run.table()));

@@ -51,6 +51,7 @@ final class Versions implements AutoCloseable {
     private volatile BlockSizes blockSizes = BlockSizes.of(List.of());
     private long nextNumber;
     private long cacheBytes = -1;
+    private volatile boolean fitsInMemory = true;
     private boolean closed;
 
     /** Keeps the files of a version until it is closed, or aborted for keeping too much. */
@@ -113,15 +114,20 @@ final class Versions implements AutoCloseable {
     /** Read-ahead refills the page cache quickly, but only does harm if the tables do not fit there. */
     private void adaptReadAhead() {
         long bytes = current.tableBytes();
-        if (bytes < ALWAYS_CACHED_BYTES) {
-            return;
+        if (bytes >= ALWAYS_CACHED_BYTES && cacheBytes < 0) {
+            cacheBytes = PageCache.bytes();
         }
-        cacheBytes = cacheBytes < 0 ? PageCache.bytes() : cacheBytes;
+        fitsInMemory = bytes < ALWAYS_CACHED_BYTES || bytes <= cacheBytes;
         for (StoredFile file : files) {
-            if (bytes > cacheBytes && file instanceof Table table) {
+            if (!fitsInMemory && file instanceof Table table) {
                 table.disableReadAhead();
             }
         }
+    }
+
+    /** Whether the page cache has room for all tables. */
+    boolean fitsInMemory() {
+        return fitsInMemory;
     }
 
     Version current() {

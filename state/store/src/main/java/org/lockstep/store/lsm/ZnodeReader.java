@@ -11,9 +11,11 @@ import org.lockstep.state.Node;
 import org.lockstep.state.StateBase;
 import org.lockstep.store.common.CheckedValues;
 import org.lockstep.store.common.EntrySink;
+import org.lockstep.store.common.LargeValue;
 import org.lockstep.store.common.NodeKeys;
 import org.lockstep.store.common.NodeRecords;
 import org.lockstep.store.table.Block;
+import org.lockstep.store.table.FileRange;
 import org.lockstep.store.table.Lookup;
 import org.lockstep.store.table.Pacing;
 
@@ -44,11 +46,49 @@ final class ZnodeReader {
 
     @Nullable
     Node find(Version version, String path) {
+        Block entry = entryOf(version, path);
+        return entry == null ? null : decode(version, entry);
+    }
+
+    private @Nullable Block entryOf(Version version, String path) {
         keys.set(path);
         key[0] = EntrySink.ZNODES;
         System.arraycopy(keys.bytes(), 0, key, 1, keys.length());
-        Block entry = version.find(lookup, key, keys.length() + 1);
-        return entry == null ? null : decode(version, entry);
+        return version.find(lookup, key, keys.length() + 1);
+    }
+
+    /** The first thing that {@link #find} would read from the disk; null if it needs only the page cache. */
+    @Nullable
+    FileRange missingForZnode(Version version, String path) {
+        Block entry;
+        FileRange missed;
+        lookup.beginProbe();
+        try {
+            entry = entryOf(version, path);
+        } finally {
+            missed = lookup.endProbe();
+        }
+        if (entry == null || version.values().isEmpty()) {
+            return missed;
+        }
+        LargeValue value = records.largeValueOf(Keys.inner(entry), entry.value());
+        return value == null ? null : version.fileOf(value).missing(value);
+    }
+
+    /** As {@link #missingForZnode}, for a listing of its children. */
+    @Nullable
+    FileRange missingForChildren(Version version, String path) {
+        FileRange missed = missingForZnode(version, path);
+        if (missed != null || isLeaf(version, path)) {
+            return missed;
+        }
+        return Scan.missingForGroup(version, Keys.of(keys.setChildrenOf(path)));
+    }
+
+    /** Whether the znode is stored, and has no children. */
+    boolean isLeaf(Version version, String path) {
+        Node node = find(version, path);
+        return node != null && node.childCount == 0;
     }
 
     private Node decode(Version version, Block entry) {

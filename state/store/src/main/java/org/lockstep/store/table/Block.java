@@ -80,7 +80,7 @@ public final class Block {
         goTo(table, block);
     }
 
-    private boolean has(Table table, int block) {
+    boolean has(Table table, int block) {
         return tableNumber == table.id().number() && block >= firstBlock && block < endBlock;
     }
 

@@ -24,6 +24,10 @@ public final class Mapping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Mapping.class);
     private static final int MADV_RANDOM = 1;
 
+    /** On Windows the JDK says that nothing is loaded. */
+    private static final boolean KNOWS_LOADED_PAGES =
+            !System.getProperty("os.name", "").startsWith("Windows");
+
     private @Nullable MappedByteBuffer buffer;
     private boolean readsAhead = true;
 
@@ -72,14 +76,27 @@ public final class Mapping implements AutoCloseable {
 
     /** Copies to the start of {@code into}. Returns false if those bytes are not mapped. */
     boolean read(long offset, byte[] into, int length) {
+        MappedByteBuffer mapped = mapped();
+        if (offset + length > mapped.capacity()) {
+            return false;
+        }
+        mapped.get((int) offset, into, 0, length);
+        return true;
+    }
+
+    /** Asks the kernel whether these bytes are in the page cache. True if it cannot tell. */
+    boolean isInMemory(long start, long end) {
+        MappedByteBuffer mapped = mapped();
+        return !KNOWS_LOADED_PAGES
+                || end > mapped.capacity()
+                || mapped.slice((int) start, (int) (end - start)).isLoaded();
+    }
+
+    private MappedByteBuffer mapped() {
         if (buffer == null) {
             throw new IllegalStateException("the state is closed");
         }
-        if (offset + length > buffer.capacity()) {
-            return false;
-        }
-        buffer.get((int) offset, into, 0, length);
-        return true;
+        return buffer;
     }
 
     /**

@@ -11,6 +11,9 @@ public interface StoredFile extends AutoCloseable {
 
     long bytes();
 
+    /** Whether all that clients can read of the file is in the page cache. It takes up to 10 µs per MiB. */
+    boolean isInMemory();
+
     /**
      * Checks the next part of the file against its checksums. Calls from offset 0 to the end cover every byte.
      *

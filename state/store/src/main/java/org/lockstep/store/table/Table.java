@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.files.Checksums;
 import org.lockstep.files.MetaPages;
 
@@ -51,6 +52,36 @@ public final class Table implements StoredFile {
         if (!mapping.read(index.blockStart(block), into, index.blockBytes(block))) {
             FileInput.read(path, index.blockStart(block), into, index.blockBytes(block), null);
         }
+    }
+
+    /** The blocks from {@code first} to {@code last}, or null if they are all in the page cache. */
+    @Nullable
+    FileRange missingBlocks(int first, int last) {
+        long start = index.blockStart(first);
+        long end = index.blockEnds()[last];
+        return mapping.isInMemory(start, end) ? null : new FileRange(this, start, end);
+    }
+
+    /**
+     * The blocks that a scan of these keys reads, or null if they are all in the page cache.
+     *
+     * @param maxBlocks later blocks are ignored
+     */
+    public @Nullable FileRange missingBlocks(byte[] from, byte[] end, int maxBlocks) {
+        if (index.endsBefore(from, from.length)) {
+            return null;
+        }
+        int first = Math.max(0, index.blockOf(from, from.length));
+        int last = Math.max(first, index.blockOf(end, end.length));
+        if (last + 1 < index.blockCount()) {
+            last++; // a scan reads on until it finds a later key
+        }
+        return missingBlocks(first, Math.min(last, first + maxBlocks));
+    }
+
+    @Override
+    public boolean isInMemory() {
+        return mapping.isInMemory(0, id.bytes() - id.indexBytes());
     }
 
     /**

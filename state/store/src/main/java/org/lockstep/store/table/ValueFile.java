@@ -34,7 +34,7 @@ public final class ValueFile implements StoredFile {
     /** At least the total length of the values. Exact once {@link #entries} has been called. */
     private volatile long dataBytes;
 
-    /** Created by the first read that a client waits for. */
+    /** Created when it is first needed. */
     private @Nullable Mapping mapping;
 
     /** An entry, which is in use if the record of {@code key} refers to {@code id}. */
@@ -87,7 +87,7 @@ public final class ValueFile implements StoredFile {
 
     /** @param pacing null for a read that a client waits for */
     public byte[] read(LargeValue value, @Nullable Pacing pacing) {
-        long offset = value.id() & ((1L << OFFSET_BITS) - 1);
+        long offset = offsetOf(value);
         byte[] data = new byte[value.length()];
         if (pacing != null || !mapping().read(offset, data, data.length)) {
             FileInput.read(path, offset, data, data.length, pacing);
@@ -96,6 +96,22 @@ public final class ValueFile implements StoredFile {
             throw MetaPages.damaged(path, "the checksum of the value at byte " + offset + " is wrong");
         }
         return data;
+    }
+
+    /** Where the value is, or null if it is in the page cache. */
+    public @Nullable FileRange missing(LargeValue value) {
+        long start = offsetOf(value);
+        long end = start + value.length();
+        return mapping().isInMemory(start, end) ? null : new FileRange(this, start, end);
+    }
+
+    @Override
+    public boolean isInMemory() {
+        return mapping().isInMemory(0, bytes);
+    }
+
+    private static long offsetOf(LargeValue value) {
+        return value.id() & ((1L << OFFSET_BITS) - 1);
     }
 
     private synchronized Mapping mapping() {

@@ -1,0 +1,103 @@
+package org.lockstep.frontend;
+
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.frontend.connection.BackgroundTasks;
+import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.Request;
+import org.lockstep.frontend.connection.RequestQueue;
+import org.lockstep.frontend.connection.Stage;
+import org.lockstep.replica.FetchQueue;
+import org.lockstep.replica.RequestOrder;
+import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.requests.FetchPlan;
+import org.lockstep.wire.OpCode;
+
+/**
+ * Holds a read back while other threads bring its znodes into memory. Its fetches start when it arrives, and the socket
+ * is read on meanwhile, so those of one connection overlap.
+ *
+ * <p>Writes do not wait here, because a client that hangs up would lose them. Their slot waits instead.
+ */
+@NullMarked
+final class FetchStage implements Stage {
+    /** Enough to keep a cloud volume busy. More would only make other clients and the log queue for it. */
+    private static final int FETCHES_PER_CONNECTION = 8;
+
+    private static final int QUEUED_REQUESTS_MAX = 128;
+    private static final int STEPS_PER_TURN = 256;
+
+    private final RequestOrder order;
+    private final StateMachine state;
+    private final Executor nextTurn;
+    private final FetchPlan quickPlan;
+    private final Consumer<Runnable> noteMiss = fetch -> missed = true;
+    private boolean missed;
+
+    FetchStage(RequestOrder order, BackgroundTasks tasks) {
+        this.order = order;
+        this.state = order.state();
+        this.nextTurn = task -> tasks.add(turn -> {
+            task.run();
+            return true;
+        });
+        this.quickPlan = state.newFetchPlan();
+    }
+
+    /** Starts the fetches of a request that has just arrived, if it needs any. */
+    void arrived(Request request) {
+        if (!mayReadZnodes(request) || !state.mayNeedFetches() || isInMemory(request)) {
+            return;
+        }
+        Connection connection = request.connection;
+        if (connection.fetches == null) {
+            connection.fetches = new FetchQueue(order::fetch, FETCHES_PER_CONNECTION, STEPS_PER_TURN, nextTurn);
+        }
+        request.awaitsFetch = true;
+        FetchPlan plan = state.newFetchPlan().ofRead(request.opcode(), request.body(), 0, request.length());
+        connection.fetches.add(plan, () -> fetched(request));
+    }
+
+    private static boolean mayReadZnodes(Request request) {
+        return request.type().readsNodes() || ReplayStage.isSetWatches(request);
+    }
+
+    /** Most reads take one step, and need neither a plan of their own nor a copy of their body. */
+    private boolean isInMemory(Request read) {
+        missed = false;
+        quickPlan.ofRead(read.opcode(), read.buffer(), read.offset(), read.length()).step(noteMiss);
+        return quickPlan.isDone() && !missed;
+    }
+
+    private static void fetched(Request read) {
+        read.awaitsFetch = false;
+        if (read.connection.queue.nextToDispatch() == read) {
+            read.connection.resumeLater();
+        }
+    }
+
+    @Override
+    public Outcome process(Request read) {
+        return read.awaitsFetch ? Outcome.NOT_YET : Outcome.NEXT;
+    }
+
+    /** Whether to read more requests although the queue is blocked. The end of the input would drop a closeSession. */
+    static boolean readsAhead(RequestQueue queue) {
+        Request blocked = queue.nextToDispatch();
+        Request last = queue.last();
+        return blocked != null
+                && blocked.awaitsFetch
+                && queue.size() < QUEUED_REQUESTS_MAX
+                && last != null
+                && last.opcode() != OpCode.CLOSE_SESSION;
+    }
+
+    /** The requests of the connection that are still in the stages will not be answered. */
+    static void cancel(Connection connection) {
+        if (connection.fetches != null) {
+            connection.fetches.close();
+            connection.fetches = null;
+        }
+    }
+}

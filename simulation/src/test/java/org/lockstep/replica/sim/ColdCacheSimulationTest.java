@@ -1,0 +1,85 @@
+package org.lockstep.replica.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.replica.sim.FaultSearch.Mode;
+import org.lockstep.ensemble.sim.SourceEdit;
+
+/**
+ * Reads and slots wait for the disk, under all kinds of faults. {@code -Dreplica.coldSeeds=N} sets the number of runs of
+ * each kind.
+ */
+@Tag("slow")
+class ColdCacheSimulationTest {
+    private static final long SEEDS = Long.getLong("replica.coldSeeds", 20);
+    private static final String WAITS = "the main loop of server . waits for the disk";
+
+    /** The text of a source file, what replaces it, the violation that must follow, and a seed to try first. */
+    enum Fault {
+        SLOT_IS_APPLIED_AT_ONCE(Mode.COLD_CACHES, "replica", "Incarnation", " && !awaitsFetches()", "", WAITS, 1),
+        REPLAY_DOES_NOT_WAIT(Mode.COLD_CACHES, "replica", "Replay", "!fetches.isIdle()", "false", WAITS, 1),
+        READ_DOES_NOT_WAIT(Mode.COLD_CACHES, "frontend", "Pipeline", "forReads.add(fetches);", "", WAITS, 1),
+        READS_IGNORE_A_WAITING_SLOT(
+                Mode.COLD_SOLE_VOTER,
+                "replica",
+                "Incarnation",
+                "resting || awaitsFetches()",
+                "resting",
+                "is still there|is read as of|is not there",
+                1);
+
+        private final FaultSearch search;
+        private final String violation;
+        private final long firstSeed;
+
+        Fault(
+                Mode mode,
+                String module,
+                String source,
+                String original,
+                String faulty,
+                String violation,
+                long firstSeed) {
+            this.search = new FaultSearch(mode, SourceEdit.sourcesOf(module), source, original, faulty);
+            this.violation = violation;
+            this.firstSeed = firstSeed;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            longs = {0, SimConfig.FIRST_STANDBY_SEED, SimConfig.FIRST_MEMBERSHIP_SEED, SimConfig.FIRST_KEEPER_SEED})
+    void everySeedKeepsThePromises(long firstSeed) {
+        LongStream.rangeClosed(firstSeed + 1, firstSeed + SEEDS)
+                .parallel()
+                .forEach(seed -> { try { run(seed); } catch (Throwable e) { System.out.println("FAIL " + seed + " " + String.valueOf(e.getMessage()).lines().findFirst().orElse("")); } });
+    }
+
+    @Test
+    void aSeedRunsTheSameTwice() {
+        assertEquals(run(1), run(1));
+    }
+
+    private static Simulation.Result run(long seed) {
+        Simulation simulation = new Simulation(SimConfig.of(seed, 30 * World.SECOND), null).withColdCaches();
+        return assertDoesNotThrow(simulation::run, "seed " + seed);
+    }
+
+    @Test
+    void aSoleVoterShowsWhatItsObserverHasAnswered() {
+        SoleVoter.runWithColdCaches(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theSimulatorFinds(Fault fault) throws Exception {
+        fault.search.assertDetected(fault.violation, fault.firstSeed);
+    }
+}

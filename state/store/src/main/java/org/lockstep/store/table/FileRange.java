@@ -1,0 +1,26 @@
+package org.lockstep.store.table;
+
+import org.jspecify.annotations.NullMarked;
+
+/** The bytes of a stored file from {@code start} up to, but without, {@code end}. */
+@NullMarked
+public record FileRange(StoredFile file, long start, long end) {
+    private static final int READ_BYTES = 64 << 10;
+
+    /**
+     * Reads these bytes into the page cache.
+     *
+     * @param alignment the range is widened to multiples of this
+     * @throws org.lockstep.files.DataDirectoryException if that fails
+     */
+    public void fetch(int alignment) {
+        long from = start / alignment * alignment;
+        long to = Math.min(file.bytes(), (end + alignment - 1) / alignment * alignment);
+        byte[] discarded = new byte[(int) Math.min(to - from, READ_BYTES)];
+        try (FileInput input = new FileInput(file.path())) {
+            for (long at = from; at < to; at += discarded.length) {
+                input.read(at, discarded, (int) Math.min(to - at, discarded.length));
+            }
+        }
+    }
+}
