@@ -1,5 +1,6 @@
 package org.lockstep.bench;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -38,8 +39,14 @@ final class ColumnArguments {
     @Option(
             names = "--large-znodes",
             paramLabel = "N",
-            description = "The size to which cloud-large grows that tree (default: ${DEFAULT-VALUE}).")
+            description = "Size of the tree of cloud-large (default: ${DEFAULT-VALUE}).")
     private int largeZnodes = 10_000_000;
+
+    @Option(
+            names = "--large-tree-dir",
+            paramLabel = "DIR",
+            description = "Keep that tree in this directory, and reuse it in later runs with the same size and side.")
+    private @Nullable Path largeTreeDirectory;
 
     @Option(
             names = "--queue-items",
@@ -98,6 +105,7 @@ final class ColumnArguments {
                 phaseSeconds(),
                 scaled(small, scale),
                 scaled(large, scale),
+                largeTreeDirectory,
                 scaled(items, scale),
                 Arguments.integer("--queue-backlog", queueBacklog, 1, MAX_BACKLOG),
                 Arguments.integer("--volume-gib", volumeGibibytes, 1, 1024));

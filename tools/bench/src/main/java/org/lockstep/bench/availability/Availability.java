@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Churn;
 import org.lockstep.bench.load.ChurnTree;
-import org.lockstep.bench.machine.CpuLimits;
+import org.lockstep.bench.machine.Cgroups;
 import org.lockstep.bench.models.CloudVolumes;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Table;
@@ -21,9 +21,7 @@ import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.scenarios.Scenarios;
-import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.SnapshotPurge;
-import org.lockstep.bench.servers.StartScript;
 import org.lockstep.compat.servers.ServerOptions;
 
 /** Runs the selected {@link Trial}s on both sides, and scores them. */
@@ -118,7 +116,7 @@ public final class Availability {
                 churn(volumes::attach);
             }
         } else {
-            try (CpuLimits limits = new CpuLimits(SERVERS, LIMIT_CORES)) {
+            try (Cgroups limits = Cgroups.withCpuLimit(SERVERS, LIMIT_CORES)) {
                 churn(server -> server.commandPrefix(limits.commandPrefix(server.serverId() - 1)));
             }
         }
@@ -138,8 +136,7 @@ public final class Availability {
     }
 
     private void churn(Consumer<ServerOptions> settings) throws IOException {
-        Jvm jvm = StartScript.asStarted(contender.side(), contender.jvm(), contender.directory());
-        try (Service service = contender.start(jvm, settings).withLogName(trial.word())) {
+        try (Service service = contender.start(settings).withLogName(trial.word())) {
             churn(service);
         }
     }

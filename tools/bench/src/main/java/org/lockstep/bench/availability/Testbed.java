@@ -13,9 +13,7 @@ import org.lockstep.bench.models.DelayedNetwork;
 import org.lockstep.bench.models.SlowFsync;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Service;
-import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.Side;
-import org.lockstep.bench.servers.StartScript;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
@@ -52,12 +50,11 @@ final class Testbed implements Closeable {
         for (int server = 0; server < setup.servers(); server++) {
             disks.add(new SlowFsync(contender.directory()));
         }
-        Jvm jvm = StartScript.asStarted(contender.side(), contender.jvm(), contender.directory());
         network = setup.hasProxies() ? new DelayedNetwork(setup.servers(), contender.directory()) : null;
         try {
             service = contender
                     .withServers(setup.servers())
-                    .start(jvm, this::configure)
+                    .start(this::configure)
                     .withLogName(trial.word());
         } catch (IOException e) {
             closeNetwork();

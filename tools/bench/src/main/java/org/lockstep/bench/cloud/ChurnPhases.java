@@ -66,7 +66,7 @@ final class ChurnPhases implements Closeable {
     }
 
     /** Lets the servers finish the background work that a saturating load has left behind. */
-    void settle() throws IOException {
+    void rest() throws IOException {
         ServerProcess server = service.servers().get(0);
         for (int left = (int) (contender.plan().seconds(Phase.REST) * 1000); left > 0; left -= QUIET_MILLIS) {
             long before = ProcessFigures.writtenBytes(server.pid(), server.dataDir());
@@ -75,6 +75,10 @@ final class ChurnPhases implements Closeable {
                 break;
             }
         }
+    }
+
+    void settle() throws IOException {
+        rest();
         if (includes(Phase.SETTLE)) {
             new Churn(tree, Churn.Mix.CHURN, HIGH_RATE).run(0, contender.plan().seconds(Phase.SETTLE));
         }
@@ -82,7 +86,7 @@ final class ChurnPhases implements Closeable {
 
     Churn measure(Phase phase) throws IOException {
         int rate = switch (phase) {
-            case RATE_1000, COLD -> LOW_RATE;
+            case RATE_1000 -> LOW_RATE;
             case RATE_5000 -> HIGH_RATE;
             default -> Churn.SATURATED;
         };

@@ -2,18 +2,14 @@ package org.lockstep.bench.cloud;
 
 import java.io.IOException;
 import java.util.DoubleSummaryStatistics;
-import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Churn;
 import org.lockstep.bench.load.ChurnTree;
 import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.models.CloudVolumes;
-import org.lockstep.bench.models.LockedTables;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Service;
-import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.Phase;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.sizes.AtRest;
@@ -24,8 +20,6 @@ import org.lockstep.compat.servers.ServerProcess;
 /** The topics that measure a side on a {@link ChurnTree}. Each loads the tree once. */
 @NullMarked
 public final class ChurnTopics {
-    public static final int LARGE_HEAP_MEGABYTES = 512;
-
     private static final String LOW_RATE = "1,000 requests a second";
     private static final String HIGH_RATE = "5,000 requests a second";
     private static final int SAMPLE_MILLIS = 250;
@@ -37,8 +31,7 @@ public final class ChurnTopics {
     /** One server on a cloud volume: latency, throughput, a cold restart and the space that it takes. */
     public static void oneServer(Contender contender) throws IOException {
         try (CloudVolumes volumes = volumes(contender);
-                Service service =
-                        contender.start(forRestart(contender, contender.jvm(), Phase.KILL), volumes::attach)) {
+                Service service = contender.start(volumes::attach)) {
             ChurnPhases phases = new ChurnPhases(contender, service);
             try (phases) {
                 phases.growTo(contender.plan().znodes());
@@ -72,49 +65,6 @@ public final class ChurnTopics {
         }
     }
 
-    /** One server with a small heap, before and after its tree has grown, and then with a cold page cache. */
-    public static void largeTree(Contender contender) throws IOException {
-        Jvm jvm = forRestart(contender, contender.jvm().withHeap(LARGE_HEAP_MEGABYTES), Phase.COLD);
-        try (CloudVolumes volumes = volumes(contender);
-                Service service = contender.start(jvm, volumes::attach);
-                ChurnPhases phases = new ChurnPhases(contender, service)) {
-            phases.growTo(contender.plan().znodes());
-            phases.warmUp();
-            for (int znodes :
-                    List.of(contender.plan().znodes(), contender.plan().largeZnodes())) {
-                String size = String.format(Locale.ROOT, "%,d znodes", znodes);
-                phases.growTo(znodes);
-                phases.settle();
-                if (phases.includes(Phase.RATE_5000)) {
-                    measureWithReads(contender, phases, volumes, size + ", " + HIGH_RATE);
-                    if (znodes > contender.plan().znodes() && contender.side() == Side.LOCKSTEP) {
-                        LockedTables locked = new LockedTables(contender.directory(), volumes.dataDir(0));
-                        try (locked) {
-                            measureWithReads(contender, phases, volumes, "the same, with the tables locked in memory");
-                        }
-                    }
-                    phases.addRewrites("with " + size);
-                }
-                contender.add(size + ": data directory", "MiB", volumes.usedMebibytes(0));
-            }
-            if (phases.includes(Phase.COLD)) {
-                service.servers().get(0).kill();
-                restartCold(contender, service, volumes, phases.tree());
-                Churn cold = phases.measure(Phase.COLD);
-                contender.add("right afterwards, " + LOW_RATE + ": p99 of reads", "ms", cold.readMillis(99));
-                contender.add("right afterwards, " + LOW_RATE + ": p99 of writes", "ms", cold.writeMillis(99));
-            }
-        }
-    }
-
-    private static void measureWithReads(Contender contender, ChurnPhases phases, CloudVolumes volumes, String load)
-            throws IOException {
-        long before = ProcessFigures.readBytes(volumes.dataDir(0));
-        addLatencies(contender, load, phases.measure(Phase.RATE_5000));
-        double read = ProcessFigures.readBytes(volumes.dataDir(0)) - before;
-        contender.add(load + ": read from the volume", "MiB", read / (1 << 20));
-    }
-
     public static void localDisk(Contender contender) throws IOException {
         try (Service service = contender.start();
                 ChurnPhases phases = new ChurnPhases(contender, service)) {
@@ -132,11 +82,6 @@ public final class ChurnTopics {
                 contender.directory(),
                 contender.options().servers(),
                 contender.plan().volumeGibibytes());
-    }
-
-    /** A class archive takes a trial start, so it is made only if the phase that restarts the server will contender. */
-    private static Jvm forRestart(Contender contender, Jvm jvm, Phase phase) throws IOException {
-        return contender.plan().seconds(phase) > 0 ? contender.side().startingFast(contender.directory(), jvm) : jvm;
     }
 
     private static void fixedRates(Contender contender, ChurnPhases phases, CloudVolumes volumes) throws IOException {

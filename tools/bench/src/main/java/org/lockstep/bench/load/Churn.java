@@ -22,8 +22,6 @@ import org.lockstep.bench.client.Template;
 import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.JuteWriter;
-import org.lockstep.wire.Perms;
 
 /**
  * One run of load on a {@link ChurnTree}, without allocating per request. Six connections write and six others read, so
@@ -38,19 +36,11 @@ public final class Churn {
     private static final int READERS = 6;
     private static final int CLOSED_LOOP_DEPTH = 240;
     private static final int OPEN_LOOP_DEPTH = 1 << 14;
-    private static final int REQUEST_BYTES_MAX = ChurnTree.PATH_BYTES_MAX + ChurnTree.VALUE_BYTES + 64;
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int SELECT_MILLIS = 10;
     private static final int ERROR_OFFSET = 2 * Integer.BYTES + Long.BYTES;
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(40);
     private static final long LATENCY_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
-    private static final byte[] OPEN_ACL_AND_MODE = new JuteWriter()
-            .writeInt(1)
-            .writeInt(Perms.ALL)
-            .writeString("world")
-            .writeString("anyone")
-            .writeInt(0)
-            .toByteArray();
 
     public enum Mix {
         /** 50 % gets, 10 % sets, 20 % creates and 20 % deletes. */
@@ -103,7 +93,7 @@ public final class Churn {
         try (Selector selector = Selector.open()) {
             for (int i = 0; i < connections.length; i++) {
                 InetSocketAddress server = tree.servers().get(i % tree.servers().size());
-                connections[i] = new Connection(i, server, false, depth, REQUEST_BYTES_MAX, TIMEOUT_MILLIS);
+                connections[i] = new Connection(i, server, false, depth, ChurnTree.REQUEST_BYTES_MAX, TIMEOUT_MILLIS);
                 connections[i].channel.register(selector, SelectionKey.OP_READ, connections[i]);
             }
             System.gc(); // now, rather than in the middle of the measurement
@@ -221,19 +211,7 @@ public final class Churn {
         long znode = tree.choose(opcode);
         // All writes to one znode share a connection, which keeps them in order.
         Connection connection = connections[(int) (opcode == GET_DATA ? WRITERS + znode % READERS : znode % WRITERS)];
-        ByteBuffer out = connection.out;
-        int start = out.position();
-        out.putInt(0).putInt(connection.nextXid()).putInt(opcode);
-        tree.putPath(out, znode);
-        if (opcode == CREATE || opcode == SET_DATA) {
-            tree.putValue(out);
-        }
-        switch (opcode) {
-            case CREATE -> out.put(OPEN_ACL_AND_MODE);
-            case GET_DATA -> out.put((byte) 0);
-            default -> out.putInt(-1);
-        }
-        out.putInt(start, out.position() - start - Integer.BYTES);
+        tree.putRequest(connection.out, connection.nextXid(), opcode, znode);
         connection.stamp(plannedNanos);
         inFlight++;
     }

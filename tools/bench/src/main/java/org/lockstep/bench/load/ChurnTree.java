@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.client.BulkWriter;
+import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.Perms;
 
 /**
  * A large tree that keeps changing, as under a database's replicated tables. Its znodes have 100 random bytes and
@@ -19,32 +22,81 @@ import org.lockstep.wire.OpCode;
 public final class ChurnTree {
     public static final int VALUE_BYTES = 100;
 
-    static final int PATH_BYTES_MAX = 32;
+    private static final int PATH_BYTES_MAX = 32;
+    static final int REQUEST_BYTES_MAX = PATH_BYTES_MAX + VALUE_BYTES + 64;
 
     private static final String ROOT = "/churn";
     private static final int PARENTS = 2000;
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final byte[] HEX_DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     private static final int NAME_BYTES = 16;
+    private static final byte[] OPEN_ACL_AND_MODE = new JuteWriter()
+            .writeInt(1)
+            .writeInt(Perms.ALL)
+            .writeString("world")
+            .writeString("anyone")
+            .writeInt(0)
+            .toByteArray();
 
     private final List<InetSocketAddress> servers;
     private final byte[][] prefixes = new byte[PARENTS][];
-    private final SplittableRandom random = new SplittableRandom(1);
+    /** Without a seed, so that no copy asks for the znodes that another has brought into the cache. */
+    private final SplittableRandom random = new SplittableRandom();
+
     private final byte[] scratch = new byte[PATH_BYTES_MAX];
     private long oldest;
     private long next;
 
     /** Creates the parents. */
     public ChurnTree(List<InetSocketAddress> servers) throws IOException {
-        this.servers = servers;
+        this(servers, 0, 0);
         try (BenchClient client = connect();
                 BulkWriter bulk = client.bulk()) {
             bulk.create(ROOT, new byte[0]);
             for (int parent = 0; parent < PARENTS; parent++) {
                 bulk.create(parentPath(parent), new byte[0]);
-                prefixes[parent] = (parentPath(parent) + "/").getBytes(StandardCharsets.US_ASCII);
             }
         }
+    }
+
+    private ChurnTree(List<InetSocketAddress> servers, long oldest, long next) {
+        this.servers = servers;
+        this.oldest = oldest;
+        this.next = next;
+        Arrays.setAll(prefixes, parent -> (parentPath(parent) + "/").getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** A tree that has grown to this size and not changed since. It has no servers until {@link #at} names them. */
+    public static ChurnTree grownTo(int znodes) {
+        return new ChurnTree(List.of(), 0, znodes);
+    }
+
+    /** A copy of this object for servers that have the tree as it is now. */
+    public ChurnTree at(List<InetSocketAddress> newServers) {
+        return new ChurnTree(newServers, oldest, next);
+    }
+
+    /**
+     * Gets or sets of random znodes, for a thread of their own.
+     *
+     * @param first the position of the first of these znodes, counted from the oldest
+     */
+    public Workload requests(int opcode, long first, long count) {
+        ChurnTree copy = at(servers);
+        return new Workload() {
+            @Override
+            public void prepare(BenchClient client) {}
+
+            @Override
+            int requestBytesMax() {
+                return REQUEST_BYTES_MAX;
+            }
+
+            @Override
+            void append(ByteBuffer out, int connection, int xid) {
+                copy.putRequest(out, xid, opcode, copy.oldest + first + copy.random.nextLong(count));
+            }
+        };
     }
 
     public long size() {
@@ -96,14 +148,24 @@ public final class ChurnTree {
         };
     }
 
-    /** Appends a znode's path with its length. */
-    void putPath(ByteBuffer out, long number) {
+    /** Appends a request for the znode with this number. */
+    void putRequest(ByteBuffer out, int xid, int opcode, long number) {
+        int start = out.position();
         int length = spell(number);
-        out.putInt(length).put(scratch, 0, length);
+        out.putInt(0).putInt(xid).putInt(opcode).putInt(length).put(scratch, 0, length);
+        if (opcode == OpCode.CREATE || opcode == OpCode.SET_DATA) {
+            putValue(out);
+        }
+        switch (opcode) {
+            case OpCode.CREATE -> out.put(OPEN_ACL_AND_MODE);
+            case OpCode.GET_DATA -> out.put((byte) 0);
+            default -> out.putInt(-1);
+        }
+        out.putInt(start, out.position() - start - Integer.BYTES);
     }
 
     /** Appends a new value with its length. */
-    void putValue(ByteBuffer out) {
+    private void putValue(ByteBuffer out) {
         out.putInt(VALUE_BYTES);
         for (int i = 0; i < VALUE_BYTES / Long.BYTES; i++) {
             out.putLong(random.nextLong());

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 public final class ProcessFigures {
     private static final String WRITTEN = "write_bytes: ";
 
+    private static final int READS_FIELD = 0;
     private static final int READ_SECTORS_FIELD = 2;
     private static final int WRITTEN_SECTORS_FIELD = 6;
     private static final int SECTOR_BYTES = 512;
@@ -38,6 +39,11 @@ public final class ProcessFigures {
     /** The bytes read from the block device that holds {@code directory}, by anybody. */
     public static long readBytes(Path directory) throws IOException {
         return bytes(deviceCounters(directory), READ_SECTORS_FIELD);
+    }
+
+    /** The read requests that the block device of {@code directory} has completed. */
+    public static long reads(Path directory) throws IOException {
+        return counter(deviceCounters(directory), READS_FIELD);
     }
 
     /** The anonymous memory of a process, which excludes the page cache and shared mappings. */
@@ -74,7 +80,11 @@ public final class ProcessFigures {
     }
 
     private static long bytes(Path counters, int field) throws IOException {
-        return SECTOR_BYTES * Long.parseLong(Files.readString(counters).strip().split("\\s+", -1)[field]);
+        return SECTOR_BYTES * counter(counters, field);
+    }
+
+    private static long counter(Path counters, int field) throws IOException {
+        return Long.parseLong(Files.readString(counters).strip().split("\\s+", -1)[field]);
     }
 
     private static long cpuNanos(Path thread, String prefix) throws IOException {

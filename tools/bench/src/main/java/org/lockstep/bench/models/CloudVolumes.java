@@ -17,6 +17,9 @@ import org.lockstep.compat.servers.ServerOptions;
 /** An ext4 file system for each server, on the model of a cloud volume in cloud-volume.c. Needs root. */
 @NullMarked
 public final class CloudVolumes implements Closeable {
+    /** As in cloud-volume.c. */
+    public static final int IOPS = 3000;
+
     private static final String READ_AHEAD_SECTORS = "256";
 
     /** Mounting through a loop device of its own frees the device when the file system is unmounted. */

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.cloud.ChurnTopics;
+import org.lockstep.bench.cloud.LargeTree;
 import org.lockstep.bench.events.JournalCost;
 import org.lockstep.bench.events.MissedEvents;
 import org.lockstep.bench.machine.Machine;
@@ -29,7 +30,7 @@ import org.lockstep.bench.support.Choice;
 public enum ColumnTopic implements Choice {
     CLOUD("one server with a churning tree on a modelled cloud volume", ChurnTopics::oneServer),
     CLOUD_THREE("three such servers at 1,000 requests a second", ChurnTopics::threeServers),
-    CLOUD_LARGE("one with a small heap, while its tree grows tenfold", ChurnTopics::largeTree),
+    CLOUD_LARGE("a large tree after a reboot, and with memory for only half of it", LargeTree::measure),
     KEEP_CLIENTS("three servers restarted under 1,000 clients, Curator and ClickHouse", RestartComparison::measure),
     LOCAL_CHURN("one, saturated, on the local disk", ChurnTopics::localDisk),
     QUEUE("a queue's consumer, before and after a million items", QueueRecipe::measure),
@@ -85,12 +86,10 @@ public enum ColumnTopic implements Choice {
 
     private List<Phase> phases() {
         return switch (this) {
-            case CLOUD ->
-                EnumSet.range(Phase.WARM_UP, Phase.SHRINK).stream()
-                        .filter(phase -> phase != Phase.COLD)
-                        .toList();
+            case CLOUD -> List.copyOf(EnumSet.range(Phase.WARM_UP, Phase.SHRINK));
             case CLOUD_THREE -> List.of(Phase.WARM_UP, Phase.REST, Phase.SETTLE, Phase.RATE_1000);
-            case CLOUD_LARGE -> List.of(Phase.WARM_UP, Phase.REST, Phase.SETTLE, Phase.RATE_5000, Phase.COLD);
+            case CLOUD_LARGE ->
+                List.of(Phase.WARM_UP, Phase.REST, Phase.SETTLE, Phase.COLD, Phase.COLD_READS, Phase.COLD_MEMBER);
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
             case SMALL ->
                 List.of(Phase.WRITER, Phase.RATE_200, Phase.QUIET, Phase.IDLE, Phase.SESSIONS, Phase.STANDALONE);
@@ -122,7 +121,7 @@ public enum ColumnTopic implements Choice {
             default -> znodes + phases;
         };
         int heap = switch (this) {
-            case CLOUD_LARGE -> ChurnTopics.LARGE_HEAP_MEGABYTES;
+            case CLOUD_LARGE -> LargeTree.HEAP_MEGABYTES;
             case SMALL, SMALL_LIMITED -> SmallInstallation.HEAP_MEGABYTES;
             default -> options.heapMegabytes();
         };

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.Side;
+import org.lockstep.bench.servers.StartScript;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.FourLetterWord;
@@ -39,11 +40,11 @@ public final class Service implements Closeable {
     private final @Nullable EnsembleProcesses ensemble;
     private @Nullable String logName;
 
-    Service(Contender contender, Jvm jvm, Consumer<ServerOptions> settings) throws IOException {
+    Service(Contender contender, Jvm plainJvm, Consumer<ServerOptions> settings) throws IOException {
         this.contender = contender;
-        this.jvm = jvm;
         Side side = contender.side();
         int size = contender.options().servers();
+        jvm = StartScript.asStarted(side, plainJvm, size > 1, contender.directory());
         if (size == 1) {
             ensemble = null;
             servers = List.of(side.start(contender.directory(), contender.policy(), jvm, settings));

@@ -8,7 +8,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,31 +32,45 @@ public record StartScript(Path file, String classPath) {
     private static final Pattern APACHE_JAR = Pattern.compile(
             ".*/(zookeeper(-jute)?-\\d|netty-|slf4j-|logback-|metrics-core-|snappy-|commons-io-)[^/]*\\.jar");
 
+    private static final Map<String, List<String>> FLAGS = new HashMap<>();
+
     /** @param directory receives the script for Apache ZooKeeper */
     public static StartScript of(Side side, Jvm jvm, Path directory) throws IOException {
         return side == Side.APACHE ? apache(directory) : lockstep(jvm);
     }
 
     /**
-     * Gives Lockstep's JVM what its script would: only its own jars, its tuning, its class archive and asynchronous
-     * logging. Changes nothing for ZooKeeper, or if the benchmark does not run from zkBench.sh.
+     * Gives a Lockstep JVM what the script of its own build would: only its own jars, its tuning, its class archive and
+     * asynchronous logging. Changes nothing for ZooKeeper, or for a build without the script.
      */
-    public static Jvm asStarted(Side side, Jvm jvm, Path directory) throws IOException {
-        String jar = serverJar(jvm);
-        if (side == Side.APACHE || jar.isEmpty()) {
+    public static Jvm asStarted(Side side, Jvm jvm, boolean isEnsemble, Path directory) throws IOException {
+        Optional<Path> script = lockstepScript(jvm);
+        if (side == Side.APACHE || script.isEmpty()) {
             return jvm;
         }
-        String script = lockstep(jvm).file().toString();
-        Path config = Files.write(directory.resolve("flags.cfg"), List.of("dataDir=" + directory, "server.1="));
-        Command.run("bash", script, "prepare");
-        String command = Command.output("bash", script, "print-cmd", config.toString());
-        List<String> flags = Stream.of(command.split("(?<!\\\\)\\s"))
-                .filter(word -> word.startsWith("-XX:") && !word.matches(".*(OutOfMemory|HeapDump).*"))
-                .map(word -> word.replace("\\", ""))
-                .collect(Collectors.toList());
+        List<String> flags = new ArrayList<>(flags(script.get().toString(), isEnsemble, directory));
         flags.add("-Dlockstep.log.direct=false");
         flags.addAll(jvm.flags());
-        return new Jvm(jvm.heapMegabytes(), flags, jar, jvm.tls(), jvm.settings());
+        return new Jvm(jvm.heapMegabytes(), flags, serverJar(jvm), jvm.tls(), jvm.settings());
+    }
+
+    /** Runs each script only once, so that it does not add to the measured time of a restart. */
+    private static synchronized List<String> flags(String script, boolean isEnsemble, Path directory)
+            throws IOException {
+        String key = script + isEnsemble;
+        List<String> flags = FLAGS.get(key);
+        if (flags == null) {
+            List<String> lines = List.of("dataDir=" + directory, isEnsemble ? "server.1=" : "");
+            Path config = Files.write(directory.resolve("flags.cfg"), lines);
+            Command.run("bash", script, "prepare");
+            String command = Command.output("bash", script, "print-cmd", config.toString());
+            flags = Stream.of(command.split("(?<!\\\\)\\s"))
+                    .filter(word -> word.startsWith("-XX:") && !word.matches(".*(OutOfMemory|HeapDump).*"))
+                    .map(word -> word.replace("\\", ""))
+                    .toList();
+            FLAGS.put(key, flags);
+        }
+        return flags;
     }
 
     private static String serverJar(Jvm jvm) {
@@ -70,15 +89,18 @@ public record StartScript(Path file, String classPath) {
         return new StartScript(directory.resolve(APACHE_SCRIPT), jars);
     }
 
-    /** Finds the script of the installation or source tree that contains the server's jar. */
     private static StartScript lockstep(Jvm jvm) throws IOException {
-        for (Path home = Path.of(serverJar(jvm)).getParent(); home != null; home = home.getParent()) {
-            Path script = home.resolve("bin/zkServer.sh");
-            if (Files.exists(script)) {
-                return new StartScript(script, "");
-            }
-        }
-        throw new IOException("this benchmark needs bin/zkServer.sh. Run it with bin/zkBench.sh, and give --before a"
-                + " whole installation or source tree");
+        Path script = lockstepScript(jvm)
+                .orElseThrow(() -> new IOException("this benchmark needs bin/zkServer.sh. Run it with bin/zkBench.sh,"
+                        + " and give --before a whole installation or source tree"));
+        return new StartScript(script, "");
+    }
+
+    /** Finds the script of the installation or source tree that contains the server's jar. */
+    private static Optional<Path> lockstepScript(Jvm jvm) {
+        return Stream.iterate(Path.of(serverJar(jvm)).getParent(), Objects::nonNull, Path::getParent)
+                .map(home -> home.resolve("bin/zkServer.sh"))
+                .filter(Files::exists)
+                .findFirst();
     }
 }

@@ -14,6 +14,8 @@ public enum SizeLoad implements Choice {
     GET_500K(Group.TREE, "get, 500,000 znodes", Op.GET, 500_000, 100, 16, 16, 8),
     SET_500K(Group.TREE, "set, 500,000 znodes", Op.SET, 500_000, 100, 16, 16, 5),
     MIX_500K(Group.TREE, "90 % get, 500,000 znodes", Op.MIX, 500_000, 100, 16, 16, 6),
+    GET_1M(Group.TREE, "get, 1,000,000 znodes", Op.GET, 1_000_000, 100, 16, 16, 0),
+    SET_1M(Group.TREE, "set, 1,000,000 znodes", Op.SET, 1_000_000, 100, 16, 16, 0),
     ZIPF_1M(Group.TREE, "90 % get, Zipf, 1,000,000 znodes", Op.ZIPF, 1_000_000, 100, 16, 16, 0),
     MULTI(Group.CLIENTS, "multi of 10 sets", Op.MULTI, 1000, 100, 16, 16, 5),
     GET_2000_CLIENTS(Group.CLIENTS, "get, 2,000 connections", Op.GET, 1000, 100, 2000, 1, 2.5),

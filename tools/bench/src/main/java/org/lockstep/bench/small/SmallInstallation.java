@@ -11,7 +11,7 @@ import org.lockstep.bench.load.LoadLoop;
 import org.lockstep.bench.load.MixMeter;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.load.Workload;
-import org.lockstep.bench.machine.CpuLimits;
+import org.lockstep.bench.machine.Cgroups;
 import org.lockstep.bench.machine.CpuUsage;
 import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.runner.Contender;
@@ -53,7 +53,7 @@ public final class SmallInstallation {
     }
 
     public static void measureLimited(Contender contender) throws IOException {
-        try (CpuLimits limits = new CpuLimits(SERVERS, LIMIT_CORES)) {
+        try (Cgroups limits = Cgroups.withCpuLimit(SERVERS, LIMIT_CORES)) {
             new SmallInstallation(contender, limits::commandPrefix).ensembles(Phase.LIMITED_200);
         }
     }
