@@ -27,6 +27,7 @@ public final class ChurnTree {
 
     private static final String ROOT = "/churn";
     private static final int PARENTS = 2000;
+    private static final int SORTED_ZNODES_MAX = 10_000_000;
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final byte[] HEX_DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     private static final int NAME_BYTES = 16;
@@ -108,10 +109,22 @@ public final class ChurnTree {
         try (BenchClient client = connect();
                 BulkWriter bulk = client.bulk()) {
             while (size() < znodes) {
-                random.nextBytes(value);
-                bulk.create(path(next++), value);
+                long[] batch = byParent(next, (int) Math.min(znodes - size(), SORTED_ZNODES_MAX));
+                for (long parentAndOffset : batch) {
+                    random.nextBytes(value);
+                    bulk.create(path(next + (int) parentAndOffset), value);
+                }
+                next += batch.length;
             }
         }
+    }
+
+    /** Siblings are stored together, so a server loads them faster one parent at a time. */
+    private static long[] byParent(long first, int count) {
+        long[] batch = new long[count];
+        Arrays.setAll(batch, offset -> (long) parent(first + offset) << Integer.SIZE | offset);
+        Arrays.sort(batch);
+        return batch;
     }
 
     /** A znode that exists even if the latest writes were lost. */
@@ -179,13 +192,17 @@ public final class ChurnTree {
 
     /** Writes a znode's path to the scratch array, and returns its length. */
     private int spell(long number) {
-        byte[] prefix = prefixes[Math.floorMod(hash(~number), PARENTS)];
+        byte[] prefix = prefixes[parent(number)];
         System.arraycopy(prefix, 0, scratch, 0, prefix.length);
         long name = hash(number);
         for (int digit = 0; digit < NAME_BYTES; digit++, name >>>= 4) {
             scratch[prefix.length + digit] = HEX_DIGITS[(int) name & 15];
         }
         return prefix.length + NAME_BYTES;
+    }
+
+    private static int parent(long number) {
+        return Math.floorMod(hash(~number), PARENTS);
     }
 
     /** Every step can be undone, so no two numbers have the same hash. */
