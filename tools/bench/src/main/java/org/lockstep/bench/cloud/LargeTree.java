@@ -100,7 +100,7 @@ public final class LargeTree {
             }
             Files.move(unfinished, built);
         }
-        return built;
+        return built.toRealPath();
     }
 
     private static long stateBytes(Path dataDir) throws IOException {
