@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The simulator of whole servers: simulate.sh FROM COUNT [trace] [real-log]. Exit code 1 when a seed fails.
+# The simulator of whole servers: simulate.sh FROM COUNT [trace] [real-log] [cold]. Exit code 1 when a seed fails.
 # MAVEN_FLAGS is passed on; LOG_LEVEL=INFO shows what the servers log between the steps of a trace.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."

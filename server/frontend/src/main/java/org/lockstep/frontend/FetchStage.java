@@ -12,13 +12,12 @@ import org.lockstep.replica.FetchQueue;
 import org.lockstep.replica.RequestOrder;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.FetchPlan;
-import org.lockstep.wire.OpCode;
 
 /**
  * Holds a read back while other threads bring its znodes into memory. Its fetches start when it arrives, and the socket
  * is read on meanwhile, so those of one connection overlap.
  *
- * <p>Writes do not wait here, because a client that hangs up would lose them. Their slot waits instead.
+ * <p>A write waits here only behind a read. Its own znodes are fetched for its slot, on every server.
  */
 @NullMarked
 final class FetchStage implements Stage {
@@ -82,15 +81,15 @@ final class FetchStage implements Stage {
         return read.awaitsFetch ? Outcome.NOT_YET : Outcome.NEXT;
     }
 
-    /** Whether to read more requests although the queue is blocked. The end of the input would drop a closeSession. */
+    /** Whether the queue is blocked by a fetch. */
+    static boolean blocks(RequestQueue queue) {
+        Request next = queue.nextToDispatch();
+        return next != null && next.awaitsFetch;
+    }
+
+    /** Whether to read more requests although the queue is blocked. */
     static boolean readsAhead(RequestQueue queue) {
-        Request blocked = queue.nextToDispatch();
-        Request last = queue.last();
-        return blocked != null
-                && blocked.awaitsFetch
-                && queue.size() < QUEUED_REQUESTS_MAX
-                && last != null
-                && last.opcode() != OpCode.CLOSE_SESSION;
+        return blocks(queue) && queue.size() < QUEUED_REQUESTS_MAX;
     }
 
     /** The requests of the connection that are still in the stages will not be answered. */

@@ -168,6 +168,7 @@ final class Pipeline {
         } else if (connection.channel.isPaused(Pause.BLOCKED)) {
             connection.resumeReading(Pause.BLOCKED);
         }
+        connection.channel.deferClose(FetchStage.blocks(queue));
     }
 
     /** Returns whether a request has left the stages. */

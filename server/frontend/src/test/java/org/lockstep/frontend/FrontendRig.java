@@ -36,6 +36,7 @@ import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Command;
+import org.lockstep.state.Fetches;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.StateOptions;
@@ -53,6 +54,7 @@ import org.lockstep.wire.door.SpinBeforeSleep;
  * deadlines go by a clock that stands still unless it is told to go on.
  */
 final class FrontendRig implements AutoCloseable {
+    static final String COLD = "/cold";
     private static final int TICK_MILLIS = 100;
     private static final long START_MILLIS = 1_000_000;
     /** How much may wait for the clients of one server together. */
@@ -97,6 +99,8 @@ final class FrontendRig implements AutoCloseable {
         private Role role = Role.STARTING;
         final int id;
         final StateMachine state = new StateMachine(new EmptyBase(), StateOptions.DEFAULTS);
+        /** For each fetch that has begun, what ends it. Paths that start with {@link #COLD} need one. */
+        final List<Runnable> fetches = new ArrayList<>();
         final LostWrites lostWrites = LostWrites.decode(null);
         final MetricRegistry metrics = new MetricRegistry();
         final ScriptedReads fresh = new ScriptedReads(() -> nowNanos,
@@ -344,8 +348,7 @@ final class FrontendRig implements AutoCloseable {
 
         @Override
         public void fetch(Runnable fetch, Runnable done) {
-            fetch.run();
-            loop.execute(done);
+            fetches.add(done);
         }
 
         @Override
@@ -574,7 +577,22 @@ final class FrontendRig implements AutoCloseable {
     }
 
     /** Nothing was ever checkpointed. */
-    private static final class EmptyBase implements StateBase {
+    private static final class EmptyBase implements StateBase, Fetches {
+        @Override
+        public Fetches fetches() {
+            return this;
+        }
+
+        @Override
+        public boolean mayBeNeeded() {
+            return true;
+        }
+
+        @Override
+        public Runnable ofZnode(String path) {
+            return path.startsWith(COLD) ? () -> {} : null;
+        }
+
         @Override
         public Node find(String path) {
             return null;

@@ -169,6 +169,10 @@ final class RawClient implements Closeable {
         }
     }
 
+    void endOutput() throws IOException {
+        socket.shutdownOutput();
+    }
+
     /** Ends the connection at once, whatever is on its way. */
     void abort() throws IOException {
         socket.setSoLinger(true, 0);

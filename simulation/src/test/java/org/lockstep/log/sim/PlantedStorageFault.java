@@ -77,6 +77,7 @@ enum PlantedStorageFault {
             TABLES,
             "znode .* is wrong",
             edit("store/lsm/RunMerge", "out.add(entry);", "if (!entry.isDeleted()) { out.add(entry); }")),
+    FETCH_KEEPS_ITS_FILES(TABLES, "a fetch has left a trace", edit("store/lsm/TableFetches", "pin.endRead();", "")),
     MOVING_VALUES_LOSES_THE_POSITION(
             TABLES, "the state is at", edit("store/lsm/ValueCleaner", "version.mark()", "null")),
     RECEIVED_TABLES_DELETED_AS_LEFTOVERS(

@@ -36,6 +36,7 @@ final class StateThreads implements AutoCloseable {
     private DataFiles directory;
     private StateStore state;
     private boolean awaitsTransfer;
+    private Runnable pendingFetch;
     private long nanos;
 
     StateThreads(Random random, Workload workload, VolatileDisk disk, History history) {
@@ -155,10 +156,22 @@ final class StateThreads implements AutoCloseable {
         if (random.nextInt(100) == 0) {
             return new Step(() -> history.state.verify(state), false);
         }
+        if (random.nextInt(100) == 0) {
+            return new Step(this::fetch, false);
+        }
         if (state.isMergeDue() && random.nextDouble() < mergeShare) {
             return new Step(state::mergeStep, false);
         }
         return isAhead(stable) ? new Step(() -> checkpoint(stable), false) : null;
+    }
+
+    /** Runs the fetch that was made the last time, perhaps for files or a state that are gone by now. */
+    private void fetch() {
+        if (pendingFetch != null) {
+            pendingFetch.run();
+            Violation.require(!state.isPinned() && !state.isDamaged(), "a fetch has left a trace");
+        }
+        pendingFetch = state.fetches().ofSubtree("/", Integer.MAX_VALUE);
     }
 
     private boolean isAhead(Position stable) {

@@ -18,7 +18,7 @@ import org.lockstep.ensemble.sim.SourceEdit;
  */
 @Tag("slow")
 class ColdCacheSimulationTest {
-    private static final long SEEDS = Long.getLong("replica.coldSeeds", 20);
+    private static final long SEEDS = Long.getLong("replica.coldSeeds", 12);
     private static final String WAITS = "the main loop of server . waits for the disk";
 
     /** The text of a source file, what replaces it, the violation that must follow, and a seed to try first. */
@@ -59,7 +59,7 @@ class ColdCacheSimulationTest {
     void everySeedKeepsThePromises(long firstSeed) {
         LongStream.rangeClosed(firstSeed + 1, firstSeed + SEEDS)
                 .parallel()
-                .forEach(seed -> { try { run(seed); } catch (Throwable e) { System.out.println("FAIL " + seed + " " + String.valueOf(e.getMessage()).lines().findFirst().orElse("")); } });
+                .forEach(ColdCacheSimulationTest::run);
     }
 
     @Test

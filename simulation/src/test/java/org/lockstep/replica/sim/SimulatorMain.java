@@ -2,7 +2,7 @@ package org.lockstep.replica.sim;
 
 import java.util.List;
 
-/** Runs seeds: {@code FROM COUNT [trace] [real-log]}. Prints what each came to; exit code 1 when one fails. */
+/** Runs seeds: {@code FROM COUNT [trace] [real-log] [cold]}. Prints what each came to; exit code 1 when one fails. */
 public final class SimulatorMain {
     private static final long RUN_NANOS = 30 * World.SECOND;
 
@@ -18,7 +18,8 @@ public final class SimulatorMain {
         for (long seed = from; seed < from + count; seed++) {
             try {
                 SimConfig config = SimConfig.of(seed, RUN_NANOS);
-                Simulation.Result result = new Simulation(config, traces ? System.out : null, realLog).run();
+                Simulation simulation = new Simulation(config, traces ? System.out : null, realLog);
+                Simulation.Result result = (List.of(args).contains("cold") ? simulation.withColdCaches() : simulation).run();
                 System.out.println("seed " + seed + ": " + result);
             } catch (RuntimeException | StackOverflowError e) {
                 failed++;

@@ -22,6 +22,11 @@ public final class MapBase implements StateBase, Checkpoint.Sink {
     public long scans;
     public byte[] contentDigest;
     public int suspicions;
+    public Fetches fetches = Fetches.NONE;
+    /** Hears of each path that is looked up. */
+    public Consumer<String> onFind = path -> {};
+    /** Hears of each path whose children are listed. */
+    public Consumer<String> onScan = path -> {};
 
     public MapBase() {
         for (Table table : Table.values()) {
@@ -41,6 +46,7 @@ public final class MapBase implements StateBase, Checkpoint.Sink {
     @Override
     public synchronized Node find(String path) {
         finds++;
+        onFind.accept(path);
         byte[] bytes = nodes.get(path);
         try {
             return bytes == null ? null : decoder.decode(bytes, 0, bytes.length);
@@ -52,6 +58,7 @@ public final class MapBase implements StateBase, Checkpoint.Sink {
     @Override
     public synchronized void forEachChild(String path, Consumer<String> visitor) {
         scans++;
+        onScan.accept(path);
         children.getOrDefault(path, new TreeMap<>()).keySet().forEach(visitor);
     }
 
@@ -94,6 +101,11 @@ public final class MapBase implements StateBase, Checkpoint.Sink {
     @Override
     public byte[] contentDigest() {
         return contentDigest;
+    }
+
+    @Override
+    public Fetches fetches() {
+        return fetches;
     }
 
     @Override

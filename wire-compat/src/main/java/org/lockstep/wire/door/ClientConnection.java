@@ -100,6 +100,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean answersWord;
     /** Whether a handover has paused the input, so that requests must outlast the client's hang-up. */
     private boolean keepsInput;
+    private boolean defersClose;
     private boolean inputEnded;
     private boolean allowsLargeMultiReads;
     private boolean knowsReadOnly = true;
@@ -436,6 +437,21 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** While this is set, the connection stays open if the client hangs up, so that its last requests are not lost. */
+    public void deferClose(boolean value) {
+        if (value == defersClose) {
+            return;
+        }
+        defersClose = value;
+        if (value) {
+            channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        } else if (inputEnded) {
+            keepsInput = true;
+            flush();
+            input.reportIfHandled();
+        }
+    }
+
     // ---- moving to another process
 
     /** Whether the socket could move to another process. The state of a TLS engine cannot. */
@@ -457,7 +473,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** No pause is in force, and every complete request has been passed on. */
     void onInputHandled() {
         keepsInput = false;
-        if (inputEnded) {
+        if (inputEnded && !defersClose) {
             countDrop();
             close();
         }
@@ -671,7 +687,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
                 onClientClosed.run();
             }
             inputEnded = true;
-            if (!keepsInput || isClosing()) {
+            if (!keepsInput && !defersClose || isClosing()) {
                 countDrop();
                 close();
             }

@@ -106,9 +106,13 @@ final class ConnectionInput {
         }
         if (pauses == 0 && !connection.isClosing()) {
             setReading(true);
-            if (!parsing && !frames.hasFrame()) {
-                connection.onInputHandled();
-            }
+            reportIfHandled();
+        }
+    }
+
+    void reportIfHandled() {
+        if (pauses == 0 && !connection.isClosing() && !parsing && !frames.hasFrame()) {
+            connection.onInputHandled();
         }
     }
 

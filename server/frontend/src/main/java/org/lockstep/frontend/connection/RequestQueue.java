@@ -142,10 +142,6 @@ public final class RequestQueue {
         return first;
     }
 
-    public @Nullable Request last() {
-        return last;
-    }
-
     /** The oldest request that has not left the stages, if any. */
     public @Nullable Request nextToDispatch() {
         return nextToDispatch;

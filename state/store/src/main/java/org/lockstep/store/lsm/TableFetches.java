@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -89,32 +90,24 @@ final class TableFetches implements Fetches, AutoCloseable {
     }
 
     private @Nullable Runnable fetchOf(Probe probe, String path) {
-        synchronized (versions.readLock) {
-            try {
-                if (probe.missing(mainReader, versions.current(), path) == null) {
-                    return null;
-                }
-            } catch (RuntimeException | InternalError e) {
-                return null; // the read itself will report it
-            }
-        }
-        return () -> fetch(version -> readMissing(probe, version, path));
+        return holds(version -> probe.missing(mainReader, version, path) != null)
+                ? () -> fetch(version -> readMissing(probe, version, path))
+                : null;
     }
 
-    /** Only a walk can tell where a subtree is, so every parent needs a fetch. */
+    /** Only a walk can tell where a subtree is, so all but a leaf need a fetch. */
     @Override
     public @Nullable Runnable ofSubtree(String path, int maxDescendants) {
-        if (maxDescendants <= 1 || ofChildren(path) == null && !hasChildren(path)) {
-            return ofZnode(path);
-        }
-        return () -> fetch(version -> walk(version, path, maxDescendants));
+        return holds(version -> mainReader.missingForZnode(version, path) != null || !mainReader.isLeaf(version, path))
+                ? () -> fetch(version -> walk(version, path, maxDescendants))
+                : null;
     }
 
-    private boolean hasChildren(String path) {
+    /** False if the test fails, because the read that follows will report why. */
+    private boolean holds(Predicate<Version> test) {
         synchronized (versions.readLock) {
             try {
-                Node node = mainReader.find(versions.current(), path);
-                return node != null && node.childCount > 0;
+                return test.test(versions.current());
             } catch (RuntimeException | InternalError e) {
                 return false;
             }

@@ -1,0 +1,189 @@
+package org.lockstep.store;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.files.DataDirectoryException;
+import org.lockstep.state.AclList;
+import org.lockstep.state.Checkpoint;
+import org.lockstep.state.Fetches;
+import org.lockstep.state.Node;
+
+/** Fetches against the real page cache. It needs GNU dd, and a temporary directory on a disk. */
+@Tag("slow")
+class FetchesTest {
+    private static final int CHILDREN = 300;
+
+    @TempDir
+    Path temp;
+
+    private TinyStore tiny;
+    private Fetches fetches;
+
+    @BeforeEach
+    void openColdState() throws Exception {
+        tiny = new TinyStore(temp.resolve("state"), SharedSettings.LEVEL_TABLES);
+        Map<String, Node> nodes = new HashMap<>();
+        nodes.put("/top", node(2, 0));
+        for (String parent : List.of("/top/a", "/top/b")) {
+            nodes.put(parent, node(CHILDREN, 0));
+            for (int i = 0; i < CHILDREN; i++) {
+                nodes.put(parent + "/" + i, node(0, 100));
+            }
+        }
+        write(nodes);
+        write(Map.of("/large", node(0, 3 * Node.LARGE_DATA_BYTES), "/top/a/7", node(0, 50)));
+        tiny.reopen(); // the kernel keeps pages that are mapped
+        evict();
+        fetches = tiny.store.fetches();
+    }
+
+    @AfterEach
+    void close() {
+        tiny.close();
+    }
+
+    private static Node node(int children, int dataBytes) {
+        return new Node(1, 2, 3, 4, 5, 6, 7, 8, children, 0, AclList.OPEN, new byte[dataBytes]);
+    }
+
+    private void write(Map<String, Node> nodes) {
+        tiny.store.write(new Checkpoint() {
+            @Override
+            public byte[] mark() {
+                return new byte[1];
+            }
+
+            @Override
+            public int nodeCount() {
+                return nodes.size();
+            }
+
+            @Override
+            public void writeTo(Sink sink) {
+                nodes.forEach(sink::node);
+            }
+        });
+    }
+
+    private void evict() throws Exception {
+        List<String> command = new ArrayList<>(
+                List.of("sh", "-ec", "for file; do dd if=\"$file\" iflag=nocache count=0 status=none; done", "sh"));
+        tiny.files().forEach(file -> command.add(file.toString()));
+        assertEquals(0, new ProcessBuilder(command).start().waitFor());
+    }
+
+    private static void runElsewhere(Runnable fetch) throws InterruptedException {
+        assertNotNull(fetch);
+        Thread thread = new Thread(fetch);
+        thread.start();
+        thread.join();
+    }
+
+    @Test
+    void aFetchedZnodeNeedsNoDisk() throws Exception {
+        for (String path : List.of("/top/a/7", "/top/b/100", "/large")) {
+            runElsewhere(fetches.ofZnode(path));
+            assertNull(fetches.ofZnode(path), path);
+            assertNotNull(tiny.store.find(path));
+        }
+        assertEquals(3, tiny.gauge("state.fetches"));
+        assertNotNull(fetches.ofChildren("/top/b"), "the rest is still on the disk");
+    }
+
+    @Test
+    void aFetchedListingNeedsNoDisk() throws Exception {
+        runElsewhere(fetches.ofChildren("/top/a"));
+
+        assertNull(fetches.ofChildren("/top/a"));
+        assertAllInMemory("/top/a");
+    }
+
+    @Test
+    void aFetchedSubtreeNeedsNoDisk() throws Exception {
+        runElsewhere(fetches.ofSubtree("/top", Integer.MAX_VALUE));
+
+        assertAllInMemory("/top/a");
+        assertAllInMemory("/top/b");
+        assertNull(fetches.ofSubtree("/top/a/1", Integer.MAX_VALUE), "a leaf needs no walk");
+    }
+
+    private void assertAllInMemory(String parent) {
+        for (int i = 0; i < CHILDREN; i++) {
+            assertNull(fetches.ofZnode(parent + "/" + i));
+        }
+    }
+
+    @Test
+    void aLateFetchReadsTheFilesThatHaveReplacedItsOwn() throws Exception {
+        Runnable fetch = fetches.ofZnode("/top/b/100");
+        write(Map.of("/top/b/100", node(0, 2 * Node.LARGE_DATA_BYTES)));
+        evict();
+
+        runElsewhere(fetch);
+
+        assertNull(fetches.ofZnode("/top/b/100"));
+        assertFalse(tiny.store.isPinned());
+    }
+
+    @Test
+    void damageIsLeftToTheReadThatFollows() throws Exception {
+        Runnable fetch = fetches.ofZnode("/top/b/100");
+        for (Path file : tiny.files()) {
+            Files.write(file, new byte[(int) Files.size(file)]);
+        }
+
+        fetch.run();
+
+        assertNull(fetches.ofZnode("/top/b/100"));
+        assertFalse(tiny.store.isDamaged());
+        assertThrows(DataDirectoryException.class, () -> tiny.store.find("/top/b/100"));
+    }
+
+    @Test
+    void aClosedStateFetchesNothing() {
+        Runnable fetch = fetches.ofZnode("/top/b/100");
+        tiny.close();
+
+        assertDoesNotThrow(fetch::run);
+        assertNull(fetches.ofZnode("/top/b/100"));
+    }
+
+    @Test
+    @Timeout(60)
+    void aBusyServerSkipsFetchesOnlyWhileEverythingIsInMemory() throws Exception {
+        for (int i = 0; i < 200; i++) {
+            assertTrue(fetches.mayBeNeeded());
+            TimeUnit.MILLISECONDS.sleep(1);
+        }
+        tiny.store.check();
+        awaitNeed(false);
+        evict();
+        awaitNeed(true);
+    }
+
+    private void awaitNeed(boolean expected) throws InterruptedException {
+        while (fetches.mayBeNeeded() != expected) {
+            TimeUnit.MILLISECONDS.sleep(1);
+        }
+    }
+}
