@@ -1,14 +1,14 @@
 package org.lockstep.fsync;
 
 /**
- * When a slot counts as secured by a member, and so what a client's reply promises. docs/fsync-policy.md has the whole table.
+ * When a slot is fsynced, and so what a client's reply promises. docs/fsync-policy.md has the whole table.
  *
  * <p>Whoever needs to know something of a policy asks it here, so that another one would be another constant and its column there.
  */
 public enum FsyncPolicy {
-    /** Secured is flushed to the medium: nothing acknowledged is lost, whatever fails. */
+    /** Every member appends a slot, and a majority fsyncs it, before the reply: a power loss of all loses nothing acknowledged. */
     DURABLE("durable", 0, false, false),
-    /** Secured is in the page cache: survives kill -9 of all; a power loss of all may lose the unsynced tail. */
+    /** Every member appends a slot before the reply: it survives kill -9 of all, but a power loss of all may lose it. */
     NO_SYNC("no-sync", 2, true, false),
     /** As {@link #NO_SYNC}, and a completed {@code sync} puts everything ordered before it on the medium. */
     WRITE_BARRIER("write-barrier", 1, true, true);
@@ -47,7 +47,7 @@ public enum FsyncPolicy {
 
     /**
      * Whether a flush must begin because the medium is {@code behind} what is secured by as much as it may be, in time or in bytes.
-     * Never under a policy that is not lazy: there nothing is secured before it is flushed.
+     * Never under a policy that is not lazy: there every append starts an fsync anyway.
      */
     public boolean isFlushDue(long behind, long behindMax) {
         return lazy && behind >= behindMax;

@@ -3,8 +3,8 @@ package org.lockstep.wire;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The server's memory budget: the percentage of the heap and of direct memory that each kind of data may take. Every
- * limit that grows with the JVM's memory comes from here, so that all of them can be reached at the same time.
+ * The server's memory budget: the percentage of the heap and of direct memory that each kind of data may take. The
+ * shares fit together. Unsynced slots ({@code Backlog}) and recursive removals ({@code RequestIntake}) come on top.
  *
  * <p>The rest of the heap is for the garbage collector, the connections themselves and the peers' send windows. The
  * rest of direct memory is for the log, the peers, TLS, and the unused parts of pooled buffers.

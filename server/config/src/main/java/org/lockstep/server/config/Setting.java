@@ -76,8 +76,8 @@ public enum Setting {
     LEAVE_OUT_REQUESTS(CLIENTS, "leaveOutRequests", text("comma-separated"), "–", RESTART,
         "[Poison requests](operations.md#poison-requests) to skip, as named in the log. Must match on all servers"),
     LONE_CLIENT_SPIN(CLIENTS, "loneClientSpinMicros", number(0, 10_000), "100", RESTART,
-        "How long (µs) servers busy-wait for a single synchronous client's next request, to cut its latency. It uses up to"
-            + " one idle core (somewhat more in a `durable` ensemble) until 10 ms after the last request. 0: off"),
+        "How long (µs) servers busy-wait for a single synchronous client's next request, to cut its latency. It uses"
+            + " about one idle core meanwhile. 0: off"),
     THROTTLE_TOKENS(CLIENTS, "connection_throttle_tokens", limit(), "0", RESTART,
         "Burst size of the connection [rate limiter](operations.md#throttles)"),
     THROTTLE_FILL_TIME(CLIENTS, "connection_throttle_fill_time", number(1, Integer.MAX_VALUE), "1", RESTART,
@@ -361,12 +361,10 @@ public enum Setting {
         "Only shown by `conf`; see `slowTimeout`"),
     FAILURE_TIMEOUT(ENSEMBLE, "failureTimeout", number(100, 600_000), "1000", RESTART,
         "A server without progress for this long (ms) is removed from the view. Must be at least 8 times `heartbeatMillis`,"
-            + " or elections would interrupt each other. The read lease, which a failover waits for, can grow to 0.8 times this, and"
-            + " at most to 800 ms"),
+            + " or elections would interrupt each other. An idle server can be removed after three quarters of that time"),
     LAG_TIMEOUT(ENSEMBLE, "lagTimeout", text("auto, off, or 50 to `failureTimeout`"), "auto", RESTART,
         "A member that delays commits this long (ms) becomes [standby](operations.md#standby-voters). `auto` is four times"
-            + " the others' usual delay, at least 25, and longer if disks are slow or all servers pause. Unless `off`, it also shortens the read"
-            + " lease, to as little as 24 ms"),
+            + " the others' usual delay, at least 25, and longer if disks are slow or all servers pause. `off` also lengthens the read lease"),
     STANDBY(ENSEMBLE, "standby", either("true", "false"), "false", RESTART,
         "Keep this voter out of the view unless the view needs it"),
     HEARTBEAT_MILLIS(ENSEMBLE, "heartbeatMillis", number(25, 60_000), "50", RESTART,

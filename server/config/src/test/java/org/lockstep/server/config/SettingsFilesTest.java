@@ -50,7 +50,7 @@ class SettingsFilesTest {
 
         ## Memory budget
 
-        Each kind of data has a fixed share, and all shares can be full at once. They total 90% of the heap and 36% of direct memory
+        Each kind of data has a fixed share. The shares total 90% of the heap and 36% of direct memory
         (`-XX:MaxDirectMemorySize`, counted up to the heap's size).
 
         | data | share of the heap | when full |
@@ -68,8 +68,8 @@ class SettingsFilesTest {
         | Audit log queue | 1% | Entries are dropped and counted |
         | Admin responses | 3%, and 6% of direct memory | Long lists are streamed; the longest idle connection is closed |
 
-        [Recursive removals](clickhouse.md#recursive-removals) can exceed the share of changes until the next checkpoint: those in flight on all servers
-        may take about a third of the heap.
+        Two things come on top, so do not plan to fill every share at once. Under a non-durable policy, writes that wait for a slow disk may take an eighth of the heap.
+        [Recursive removals](clickhouse.md#recursive-removals) may take about a third of it until the next checkpoint.
 
         Waiting requests are served in order of arrival, and other clients' pings and small requests pass them. Their sessions do not
         expire, but a client may reconnect after waiting for most of its session timeout. While others wait for memory, a client that
@@ -80,6 +80,8 @@ class SettingsFilesTest {
 
         ## Built-in limits
 
+        ClickHouse's requests have [their own](clickhouse.md#limits).
+
         | resource | limit | when exceeded |
         |---|---|---|
         | Queued requests of one client | 1,024, or 4 MiB | Its socket is not read |
@@ -87,8 +89,6 @@ class SettingsFilesTest {
         | A listing or a znode's data | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
         | Events of one replay | 50,000 | The oldest are [skipped](compatibility.md#persistent-watches-after-a-reconnect) |
         | The response to a `multiRead` | 16 MiB, not counting streamed listings | MARSHALLINGERROR, logged |
-        | [ClickHouse's](clickhouse.md#limits) `multiRead` | A request of 5% of the heap, at most 256 MiB; a response of 2 GiB | It is disconnected; MARSHALLINGERROR. Both are logged |
-        | A recursive removal | 125,000 znodes | NOTEMPTY, logged |
         | Open files | `ulimit -n`, less [a reserve](monitoring.md#open-files) | New clients are refused |
         | Concurrent streamed responses | 64 | Further ones wait |
         | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |
