@@ -77,9 +77,9 @@ class FetchStageTest {
         for (int i = 0; i < reads; i++) {
             get(COLD + i);
         }
+        server.awaitQueued(client, 128);
         server.awaitPaused(client);
         assertEquals(8, runningFetches());
-        assertEquals(128, server.queued(client));
 
         for (int i = 0; i < reads; i++) {
             FrontendRig.await(() -> runningFetches() > 0);
@@ -131,6 +131,7 @@ class FetchStageTest {
         for (int i = 0; i < reads; i++) {
             get(COLD + i);
         }
+        server.awaitQueued(client, 128);
         client.endOutput();
 
         for (int i = 0; i < reads; i++) {

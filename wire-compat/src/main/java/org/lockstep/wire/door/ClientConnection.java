@@ -452,6 +452,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    boolean hasInputEnded() {
+        return inputEnded;
+    }
+
     // ---- moving to another process
 
     /** Whether the socket could move to another process. The state of a TLS engine cannot. */

@@ -117,6 +117,9 @@ final class ConnectionInput {
     }
 
     void setReading(boolean value) {
+        if (value && connection.hasInputEnded()) {
+            return; // Netty would fail, and close the socket
+        }
         if (ioReader == null) {
             socket.config().setAutoRead(value);
         } else {
