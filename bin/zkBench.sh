@@ -20,21 +20,53 @@ if [[ ! -x "$java" ]]; then
     exit 1
 fi
 
-if [[ -z "$(jar_of)" || ! -d "$root/tools/bench/target/lib" ]]; then
-    echo "zkBench: not built yet, running mvn package ..." >&2
-    (cd "$root" && mvn -q -B -DskipTests -pl tools/bench -am package) >&2
-else
+build() {
+    echo "zkBench: $1, running mvn package ..." >&2
+    # Maven would leave the jars of an earlier version on the class path.
+    rm -rf "$root/tools/bench/target/lib" "$root"/tools/bench/target/bench-*.jar
+    (cd "$root" && mvn -q -B -DskipTests -pl tools/bench,tools/cli -am package) >&2
+}
+
+# Prints the modules whose sources are newer than their jar.
+outdated_modules() {
+    local module built
     for module in "$root"/{*,*/*,server/*/*}/src/main; do
-        built="$({ find "${module%/src/main}/target" -maxdepth 1 -name '*.jar' ! -name '*-tests.jar' 2>/dev/null || true; } | head -n 1)"
+        built="$({ find "${module%/src/main}/target" -maxdepth 1 -name '*.jar' ! -name '*-tests.jar' 2>/dev/null || true; } | sort | tail -n 1)"
         if [[ -n "$built" && -n "$(find "$module" -type f -newer "$built" | head -n 1)" ]]; then
-            echo "zkBench: WARNING: files in ${module#"$root"/} are newer than the jar being measured." \
-                "Rebuild with: mvn -q -DskipTests -pl tools/bench -am package" >&2
+            echo "${module#"$root"/}"
         fi
+    done
+}
+
+# Prints the commit of the sources, with "-dirty" if anything but the manual has changed.
+source_commit() {
+    local commit changes
+    commit=$(sh "$root/.mvn/commit.sh")
+    if [[ -e $root/.git ]] && changes=$(cd "$root" && git diff --name-only HEAD -- . ':!docs' ':!*.md' \
+        && git ls-files --others --exclude-standard -- '*/src/main/*'); then
+        commit=${commit%-dirty}${changes:+-dirty}
+    fi
+    echo "$commit"
+}
+
+properties=(-Dzkbench.serverJar="$root/server/main/target/lockstep-server.jar")
+jars=("$root"/tools/bench/target/bench-*.jar)
+if [[ ${#jars[@]} != 1 || ! -f ${jars[0]} || ! -d "$root/tools/bench/target/lib" ]]; then
+    build "not built yet"
+fi
+if [[ " $* " == *" --report"[\ =]* ]]; then
+    # A report names a commit, so it must not measure older jars.
+    [[ -z $(outdated_modules) && ! $root/pom.xml -nt $(jar_of) ]] || build "the sources are newer than the jars"
+    properties+=(-Dzkbench.commit="$(source_commit)")
+else
+    for module in $(outdated_modules); do
+        echo "zkBench: WARNING: files in $module are newer than the jar being measured." \
+            "Rebuild with: mvn -q -DskipTests -pl tools/bench -am package" >&2
     done
 fi
 
 # One thread works and its garbage is little: the plainest collector takes the least from the server under test.
 # shellcheck disable=SC2086  # JVMFLAGS holds several words
 exec "$java" -XX:+UseSerialGC -Xms128m -Xmx512m -XX:MaxDirectMemorySize=1g -Dlogback.configurationFile=logback-bench.xml \
-    -Dzkbench.serverJar="$root/server/main/target/lockstep-server.jar" ${JVMFLAGS:-} \
+    "${properties[@]}" ${JVMFLAGS:-} \
     -cp "$(jar_of):$root/tools/bench/target/lib/*" org.lockstep.bench.ZkBench "$@"

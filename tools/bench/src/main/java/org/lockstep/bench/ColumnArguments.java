@@ -68,8 +68,8 @@ final class ColumnArguments {
 
     static List<String> help() {
         List<String> lines = new ArrayList<>(List.of(
-                "These topics run only when named, or with --report. Their sides run one after the other, and --sides",
-                "takes any of " + columnWords() + ". With --report, the other columns stay."));
+                "These topics run when named, and some with --report. Their sides run one after the other, and --sides",
+                "takes any of " + columnWords() + "."));
         for (ColumnTopic topic : ColumnTopic.values()) {
             lines.add(String.format(Locale.ROOT, "  %-19s %s", topic.word(), topic.description()));
         }

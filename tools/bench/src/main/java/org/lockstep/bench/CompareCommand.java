@@ -76,8 +76,8 @@ final class CompareCommand implements BenchCommand {
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Run all topics, rewrite the tables in DIR/performance.md, and copy their headline results to"
-                    + " DIR/performance.svg and DIR/../README.md. Takes about 135 minutes.")
+            description = "Measure the tables of DIR/performance.md, rewrite them, and copy their headline results to"
+                    + " DIR/../README.md. Takes about 40 minutes.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")
@@ -206,9 +206,10 @@ final class CompareCommand implements BenchCommand {
                 "",
                 "Benchmarks for one server: " + String.join(" ", standardNames(1)),
                 "Benchmarks for ensembles: " + String.join(" ", standardNames(3)),
-                "Topics of --report: " + String.join(" ", ReportTopic.words()),
+                "Topics of --report: " + String.join(" ", Report.PUBLISHED),
+                "Topics that --report only prints, when they are named: " + String.join(" ", unpublishedTopics()),
                 "--report DIR --only " + Report.HEADLINES + " measures nothing, and only copies the headline results.",
-                "--only " + ReportTopic.ONE_SERVER.word() + " measures the rows of the report's first table.",
+                "--only " + ReportTopic.ONE_SERVER.word() + " measures the report's rows for one server, and no-sync.",
                 "--only " + BarrierCost.NAME + " compares no-sync with and without barrierPaths.",
                 "--only " + KeeperComparison.NAME + " measures keeperExtensions, and needs .ci/slow --install.",
                 "",
@@ -226,7 +227,7 @@ final class CompareCommand implements BenchCommand {
             lines.add(String.format(Locale.ROOT, "  %-19s %s", trial.word(), trial.description()));
         }
         lines.addAll(List.of(
-                "--only faults runs the first eight, regions the next three, and standbys the six after them.",
+                "--only faults runs the first ten, regions the next three, and standbys the six after them.",
                 "A fault is repeated --rounds times, and watched for --seconds or until writes resume.",
                 "The last two need root, and cloud-volumes also fuse3, libfuse3-dev and up to 12 GB of memory.",
                 "",
@@ -355,7 +356,7 @@ final class CompareCommand implements BenchCommand {
 
     /** The names of the benchmarks to run, or of the report's topics. */
     private Set<String> selection(int size) throws UsageException {
-        List<String> standard = report == null ? standardNames(size) : ReportTopic.words();
+        List<String> standard = report == null ? standardNames(size) : Report.PUBLISHED;
         Set<String> selected = only == null ? new LinkedHashSet<>(standard) : named("--only", only, standard);
         if (skip != null) {
             selected.removeAll(named("--skip", skip, standard));
@@ -388,6 +389,7 @@ final class CompareCommand implements BenchCommand {
     private Set<String> named(String option, String value, List<String> standard) throws UsageException {
         Set<String> known = new LinkedHashSet<>(standard);
         if (report != null) {
+            known.addAll(ReportTopic.words());
             known.add(Report.HEADLINES);
             return choose(option, value, known);
         }
@@ -432,6 +434,12 @@ final class CompareCommand implements BenchCommand {
                         ? List.of(Scenario.KILL.word(), Scenario.FREEZE.word(), Contest.REJOIN)
                         : List.of(Contest.HEAP, Contest.RESTART));
         return names;
+    }
+
+    private static List<String> unpublishedTopics() {
+        return ReportTopic.words().stream()
+                .filter(topic -> !Report.PUBLISHED.contains(topic))
+                .toList();
     }
 
     private static List<String> sizeWords() {

@@ -7,9 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.PacedClient;
+import org.lockstep.bench.load.Bench;
+import org.lockstep.bench.load.BenchOptions;
+import org.lockstep.bench.load.Op;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.scenarios.HotZnode;
 import org.lockstep.bench.scenarios.Scenarios;
@@ -29,7 +33,9 @@ final class GapTrial implements Closeable {
 
     private static final Target READ_GAP_TARGET = Target.valueAtMost(50);
     private static final Target PAUSES_P99_TARGET = Target.ratioAtMost(1.5);
-    /** Enough if the fault closes connections. Otherwise Lockstep's lag timeout counts, which takes 8 s to settle. */
+    /** Lockstep's lag timeout takes 8 s to settle. */
+    private static final double CALM_SECONDS = 9;
+    /** Enough if the fault closes connections, and the gap comes from slow disks or links. */
     private static final double SHORT_WARMUP_SECONDS = 2;
 
     private static final int SETTLE_MILLIS = 300;
@@ -97,14 +103,10 @@ final class GapTrial implements Closeable {
         }
         testbed.restartSlowStandbys();
         testbed.requireComplete();
+        double calmSeconds = isWarm ? 0 : warmUp(trial);
+        isWarm = true;
         testbed.slowDown();
-        int millis = SETTLE_MILLIS + SETTLE_DELAYS * trial.delayMillis();
-        if (!isWarm) {
-            double seconds = contender.options().warmupSeconds();
-            boolean isShort = trial.fault().endsProcess() && trial.setup() != Setup.HEALTHY;
-            millis = Math.max(millis, (int) (1000 * (isShort ? Math.min(seconds, SHORT_WARMUP_SECONDS) : seconds)));
-            isWarm = true;
-        }
+        int millis = Math.max(SETTLE_MILLIS + SETTLE_DELAYS * trial.delayMillis(), (int) (1000 * calmSeconds));
         Sleep.millis(millis);
         if (!testbed.awaitComplete(RETURN_LIMIT)) {
             contender.log("%s: a server is out of the view before the fault", trial.word());
@@ -112,6 +114,22 @@ final class GapTrial implements Closeable {
         for (Clients clients : all) {
             clients.awaitFirstReply();
         }
+    }
+
+    /** Saturates the servers for the JIT compiler, and returns how many seconds of calm must follow. */
+    private double warmUp(Trial trial) throws IOException {
+        double seconds = contender.options().warmupSeconds();
+        if (trial.fault().endsProcess() && trial.setup() != Setup.HEALTHY) {
+            return Math.min(seconds, SHORT_WARMUP_SECONDS);
+        }
+        if (seconds > 0) {
+            Bench.run(BenchOptions.of(service.addresses(), Op.MIX)
+                    .withShape(15, 4)
+                    .withReadPercent(50)
+                    .withTimes(seconds * Runner.ENSEMBLE_WARMUP_FACTOR, 0));
+            testbed.requireComplete();
+        }
+        return Math.min(seconds, CALM_SECONDS);
     }
 
     private void failOnce(Trial trial) throws IOException {
@@ -129,7 +147,7 @@ final class GapTrial implements Closeable {
     }
 
     private void inflict(Trial trial) throws IOException {
-        victim = testbed.nextVictim();
+        victim = testbed.nextVictim(trial);
         List<Integer> healthy = testbed.healthy(victim);
         takeGaps(healthy);
         Sleep.millis(SETTLE_MILLIS);
@@ -175,7 +193,7 @@ final class GapTrial implements Closeable {
     /** The pauses go on through all rounds. The gaps cover them all, because the longest is usually at the first. */
     private void pauses(Trial trial) throws IOException {
         prepare(trial);
-        int paused = testbed.nextVictim();
+        int paused = testbed.nextVictim(trial);
         List<Integer> healthy = testbed.healthy(paused);
         HotZnode.prepare(service.address(healthy.get(0)));
         double seconds = contender.options().seconds();

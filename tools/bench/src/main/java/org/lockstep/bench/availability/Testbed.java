@@ -124,8 +124,20 @@ final class Testbed implements Closeable {
         }
     }
 
-    /** Unless the setup names one, the voters take turns. ZooKeeper's leader never fails. */
-    int nextVictim() throws IOException {
+    /** Unless the trial or its setup names one, the voters take turns, without ZooKeeper's leader. */
+    int nextVictim(Trial next) throws IOException {
+        if (setup == Setup.HEALTHY) {
+            int leader = service.ensemble().leader(PATIENCE);
+            if (leader < 0) {
+                throw new IOException("no server reports the mode leader");
+            }
+            if (next.hitsLeader()) {
+                return leader;
+            }
+            if (!isLockstep) {
+                Collections.rotate(voters, -voters.indexOf(leader));
+            }
+        }
         if (setup.isLastTheVictim()) {
             return last();
         }
@@ -190,9 +202,18 @@ final class Testbed implements Closeable {
     boolean isComplete() {
         String members = Integer.toString(setup.voters() - (setup.hasStandby() ? 1 : 0));
         return service.isServing()
+                && hasOneLeader()
                 && (!isLockstep
                         || members.equals(metric(0, "zk_lockstep_view_members"))
                                 && (setup.hasStandby() ? "1" : "0").equals(metric(last(), "zk_lockstep_standby")));
+    }
+
+    /** A leader that was frozen goes on calling itself that for a moment. */
+    private boolean hasOneLeader() {
+        return IntStream.range(0, setup.voters())
+                        .filter(server -> service.ensemble().mode(server).equals("leader"))
+                        .count()
+                == 1;
     }
 
     boolean awaitComplete(Duration limit) throws IOException {

@@ -12,10 +12,12 @@ import org.lockstep.bench.support.Choice;
 @NullMarked
 public enum Trial implements Choice {
     // A restart takes CPU time from the other servers, which lengthens Lockstep's lag timeout. So freezes come first.
-    MEMBER_FREEZE(Setup.HEALTHY, 0, Fault.FREEZE, zk -> 60, "SIGSTOP"),
-    MEMBER_PAUSES(Setup.HEALTHY, 0, Fault.PAUSES, zk -> Double.NaN, "a pause of 200 ms each second"),
-    MEMBER_STOP(Setup.HEALTHY, 0, Fault.STOP, zk -> 1.2 * zk, "planned stop"),
-    MEMBER_KILL(Setup.HEALTHY, 0, Fault.KILL, zk -> 60, "kill -9"),
+    MEMBER_FREEZE(Setup.HEALTHY, 0, Fault.FREEZE, zk -> 60, "SIGSTOP of a follower"),
+    MEMBER_PAUSES(Setup.HEALTHY, 0, Fault.PAUSES, zk -> Double.NaN, "a follower pauses for 200 ms each second"),
+    LEADER_FREEZE(Setup.HEALTHY, 0, Fault.FREEZE, zk -> 60, "SIGSTOP of the leader"),
+    MEMBER_STOP(Setup.HEALTHY, 0, Fault.STOP, zk -> 1.2 * zk, "planned stop of a follower"),
+    MEMBER_KILL(Setup.HEALTHY, 0, Fault.KILL, zk -> 60, "kill -9 of a follower"),
+    LEADER_KILL(Setup.HEALTHY, 0, Fault.KILL, zk -> 60, "kill -9 of the leader"),
     SLOW_RESTART(Setup.VICTIM_DISK_SLOW, 400, Fault.STOP, zk -> zk + 150, "a server with fsyncs of 400 ms stops"),
     SLOW_SURVIVOR(
             Setup.ONE_OF_FIVE_DISKS_SLOW,
@@ -44,6 +46,9 @@ public enum Trial implements Choice {
 
     /** Selects every trial but the last two, which need root and ten minutes per side. */
     public static final String ALL = "availability";
+
+    /** The faults that the performance page shows. They share one ensemble. */
+    public static final List<String> ON_HEALTHY_SERVERS = words(EnumSet.range(MEMBER_FREEZE, LEADER_KILL));
 
     /** The names that select several trials. All but {@link #ALL} are also topics of the report. */
     public static final Map<String, List<String>> GROUPS = Map.of(
@@ -107,6 +112,11 @@ public enum Trial implements Choice {
     /** The longest gap between writes that Lockstep may have, given ZooKeeper's. NaN if there is no limit. */
     double gapLimitMillis(double zooKeeperMillis) {
         return gapLimit.applyAsDouble(zooKeeperMillis);
+    }
+
+    /** Lockstep has no leader; its member of rank 0 reports that mode. */
+    boolean hitsLeader() {
+        return this == LEADER_FREEZE || this == LEADER_KILL;
     }
 
     /** Whether the gap during the failed server's return is a result too. */

@@ -8,6 +8,7 @@ import org.lockstep.bench.load.Churn;
 import org.lockstep.bench.load.ChurnTree;
 import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.Phase;
 import org.lockstep.bench.servers.Side;
@@ -60,8 +61,9 @@ final class ChurnPhases implements Closeable {
     /** The tree is loaded with multis, and a fixed rate would take minutes to get the other requests compiled. */
     void warmUp() throws IOException {
         if (includes(Phase.WARM_UP)) {
+            int factor = service.servers().size() == 1 ? 1 : Runner.ENSEMBLE_WARMUP_FACTOR;
             new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED)
-                    .run(0, contender.plan().seconds(Phase.WARM_UP));
+                    .run(0, factor * contender.plan().seconds(Phase.WARM_UP));
         }
     }
 

@@ -21,6 +21,7 @@ import org.lockstep.bench.machine.Cgroups;
 import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.models.CloudVolumes;
 import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.Phase;
 import org.lockstep.bench.support.Background;
@@ -73,16 +74,18 @@ public final class LargeTree {
         Command.run("sync", "-f", volume.dataDir(0).toString());
         double mebibytes = stateBytes(built) / (double) (1 << 20);
         contender.add(String.format(Locale.ROOT, "state of %,d znodes", tree.size()), "MiB", mebibytes);
-        if (seconds(Phase.COLD) > 0) {
-            rebootStandalone();
-        }
-        if (seconds(Phase.COLD_READS) > 0) {
-            withLittleMemory((int) Math.max(MIN_MEMORY_MEBIBYTES, mebibytes / 2));
-        }
+        int memory = (int) Math.max(MIN_MEMORY_MEBIBYTES, mebibytes / 2);
+        boolean isComplete = attempt(Phase.COLD, unused -> rebootStandalone());
+        isComplete &= attempt(Phase.COLD_READS, unused -> withLittleMemory(memory));
         // This comes last, because the directory then belongs to an ensemble.
-        if (seconds(Phase.COLD_MEMBER) > 0) {
-            rebootMember();
+        isComplete &= attempt(Phase.COLD_MEMBER, unused -> rebootMember());
+        if (!isComplete) {
+            throw new IOException("a phase failed");
         }
+    }
+
+    private boolean attempt(Phase phase, Runner.Step<Runner> part) {
+        return seconds(phase) == 0 || contender.runner().attempt(contender.name() + ", " + phase.word(), part);
     }
 
     /** Returns a stopped server's data directory with the tree. */
@@ -184,7 +187,9 @@ public final class LargeTree {
     private void measureColdReads(Service service) throws IOException {
         double runIn = seconds(Phase.SETTLE);
         double seconds = seconds(Phase.COLD_READS);
-        BenchOptions load = oneConnection(service).withTimes(seconds, runIn);
+        BenchOptions load = BenchOptions.of(service.addresses(), Op.MIX)
+                .withShape(1, CLOSED_LOOP_DEPTH)
+                .withTimes(seconds, runIn);
         BenchOptions paced = load.withShape(1, OPEN_LOOP_DEPTH);
         Background<BenchResult> hotGets = run(paced.withRate(HOT_GETS_PER_SECOND), hotGets());
         Background<BenchResult> hotSets = run(paced.withRate(HOT_SETS_PER_SECOND), hotSets());
@@ -244,10 +249,6 @@ public final class LargeTree {
 
     private Workload hotSets() {
         return tree.requests(OpCode.SET_DATA, HOT_ZNODES, HOT_ZNODES);
-    }
-
-    private static BenchOptions oneConnection(Service service) {
-        return BenchOptions.of(service.addresses(), Op.MIX).withShape(1, CLOSED_LOOP_DEPTH);
     }
 
     private static Background<BenchResult> run(BenchOptions load, Workload requests) {

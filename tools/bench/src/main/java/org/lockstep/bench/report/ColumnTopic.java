@@ -11,7 +11,6 @@ import org.lockstep.bench.cloud.ChurnTopics;
 import org.lockstep.bench.cloud.LargeTree;
 import org.lockstep.bench.events.JournalCost;
 import org.lockstep.bench.events.MissedEvents;
-import org.lockstep.bench.machine.Machine;
 import org.lockstep.bench.recipes.LockRecipe;
 import org.lockstep.bench.recipes.QueueRecipe;
 import org.lockstep.bench.restart.RestartComparison;
@@ -21,11 +20,10 @@ import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ColumnOptions;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Phase;
-import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.small.SmallInstallation;
 import org.lockstep.bench.support.Choice;
 
-/** The topics whose sides run one after the other, so that any of them can be measured alone. */
+/** The topics whose sides run one after the other, with a column for each. */
 @NullMarked
 public enum ColumnTopic implements Choice {
     CLOUD("one server with a churning tree on a modelled cloud volume", ChurnTopics::oneServer),
@@ -38,7 +36,7 @@ public enum ColumnTopic implements Choice {
     MISSED_EVENTS("persistent watches, through random cuts and a rolling restart", MissedEvents::measure),
     JOURNAL_COST("saturated writes with the event journal off and on, in turn", JournalCost::measure),
     SMALL("three small servers: start time, a light load and idle cost", SmallInstallation::measure),
-    SMALL_LIMITED("the same in cgroups of a quarter core each; needs root", SmallInstallation::measureLimited);
+    SMALL_LIMITED("that start and load with a quarter core each; needs root", SmallInstallation::measureLimited);
 
     private static final int ENSEMBLE_SIZE = 3;
 
@@ -72,16 +70,9 @@ public enum ColumnTopic implements Choice {
     }
 
     List<Column> defaultColumns() {
-        return switch (this) {
-            case CLOUD -> Column.POLICIES;
-            case CLOUD_LARGE, JOURNAL_COST -> List.of(Column.LOCKSTEP);
-            default -> List.of(Column.APACHE, Column.LOCKSTEP);
-        };
-    }
-
-    /** Only the table of all policies names the default one. */
-    String title(Column column) {
-        return column == Column.LOCKSTEP && this != CLOUD ? Side.LOCKSTEP.title() : column.title();
+        return this == CLOUD_LARGE || this == JOURNAL_COST
+                ? List.of(Column.LOCKSTEP)
+                : List.of(Column.APACHE, Column.LOCKSTEP);
     }
 
     private List<Phase> phases() {
@@ -93,20 +84,25 @@ public enum ColumnTopic implements Choice {
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
             case SMALL ->
                 List.of(Phase.WRITER, Phase.RATE_200, Phase.QUIET, Phase.IDLE, Phase.SESSIONS, Phase.STANDALONE);
-            case SMALL_LIMITED -> List.of(Phase.WRITER, Phase.LIMITED_200, Phase.QUIET, Phase.IDLE, Phase.SESSIONS);
+            case SMALL_LIMITED -> List.of(Phase.LIMITED_200);
             default -> List.of();
         };
+    }
+
+    private double seconds(Phase phase, ColumnOptions plan) {
+        boolean isLonger = this == CLOUD_THREE && phase == Phase.WARM_UP;
+        return plan.seconds(phase) * (isLonger ? Runner.ENSEMBLE_WARMUP_FACTOR : 1);
     }
 
     void measure(Contender contender) throws IOException {
         measurement.run(contender);
     }
 
-    String conditions(ComparisonOptions options, Machine machine) {
+    String durations(ComparisonOptions options) {
         ColumnOptions plan = options.scenarios().columns();
         String phases = phases().stream()
                 .filter(phase -> plan.seconds(phase) > 0)
-                .map(phase -> phase.word() + " " + Conditions.seconds(plan.seconds(phase)))
+                .map(phase -> phase.word() + " " + Conditions.seconds(seconds(phase, plan)))
                 .collect(Collectors.joining(", ", "Phases in seconds: ", "."));
         String rounds = Conditions.rounds(options, options.warmupSeconds());
         String znodes = String.format(Locale.ROOT, "Znodes: %,d. ", plan.znodes());
@@ -115,8 +111,8 @@ public enum ColumnTopic implements Choice {
             case MISSED_EVENTS -> "Pause between restarts: " + Conditions.seconds(options.seconds()) + " s.";
             case JOURNAL_COST -> "Servers per side: " + options.servers() + ". " + rounds;
             case QUEUE -> znodes + String.format(Locale.ROOT, "Backlog: %,d. ", plan.queueBacklog()) + rounds;
-            case CLOUD_LARGE -> phases;
-            case SMALL, SMALL_LIMITED -> "Rounds: " + options.rounds() + ". " + phases;
+            case CLOUD_LARGE, SMALL_LIMITED -> phases;
+            case SMALL -> "Starts: " + options.rounds() + ". " + phases;
             case KEEP_CLIENTS -> RestartComparison.conditions(options);
             default -> znodes + phases;
         };
@@ -125,6 +121,6 @@ public enum ColumnTopic implements Choice {
             case SMALL, SMALL_LIMITED -> SmallInstallation.HEAP_MEGABYTES;
             default -> options.heapMegabytes();
         };
-        return Conditions.describe(options, machine, heap, timing);
+        return timing + " " + Conditions.heap(heap);
     }
 }

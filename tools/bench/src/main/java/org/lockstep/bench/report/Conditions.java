@@ -10,21 +10,26 @@ import org.lockstep.bench.machine.Machine;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.server.admin.Version;
 
-/** States how a table was measured. Each table has its own statement, because a run may measure only some topics. */
+/** States how a run was made. The page says so once, and again below each table that comes from another run. */
 @NullMarked
 final class Conditions {
+    /** For a report, zkBench.sh names the commit. It ignores changes of the manual, which the report itself makes. */
+    private static final String COMMIT = System.getProperty("zkbench.commit", Version.commit());
+
+    private static final LocalDate START = LocalDate.now(ZoneOffset.UTC);
+
     private Conditions() {}
 
-    static String describe(ComparisonOptions options, Machine machine, int heapMegabytes, String timing) {
+    static String describe(ComparisonOptions options, Machine machine) {
         List<String> lines = new ArrayList<>(List.of(
-                "Run of %s: Lockstep %s and Apache ZooKeeper %s on JDK %s, with %s MB of heap per server."
+                "Run of %s: Lockstep %s (commit %s) and Apache ZooKeeper %s on JDK %s."
                         .formatted(
-                                LocalDate.now(ZoneOffset.UTC),
-                                Version.withCommit(),
+                                START,
+                                Version.lockstep(),
+                                COMMIT,
                                 Version.zooKeeper(),
-                                System.getProperty("java.version"),
-                                heapMegabytes),
-                "Machine: " + machine.describe() + ". " + timing));
+                                System.getProperty("java.version")),
+                "Machine: " + machine.describe() + "."));
         if (!options.apacheJvm().isEmpty() || !options.lockstepJvm().isEmpty()) {
             lines.add("Extra JVM flags: `%s` for Apache ZooKeeper, `%s` for Lockstep."
                     .formatted(options.apacheJvm(), options.lockstepJvm()));
@@ -36,8 +41,20 @@ final class Conditions {
             lines.add("The numbers of znodes and clients were multiplied by "
                     + options.scenarios().scale() + ".");
         }
-        lines.addAll(machine.warnings());
+        lines.addAll(warnings(machine));
         return String.join("\n", lines);
+    }
+
+    static List<String> warnings(Machine machine) {
+        List<String> warnings = new ArrayList<>(machine.warnings());
+        if (COMMIT.endsWith("-dirty")) {
+            warnings.add("WARNING: the sources had uncommitted changes, so the results belong to no commit.");
+        }
+        return warnings;
+    }
+
+    static String heap(int megabytes) {
+        return "Heap per server: " + megabytes + " MB.";
     }
 
     static String rounds(ComparisonOptions options, double warmupSeconds) {

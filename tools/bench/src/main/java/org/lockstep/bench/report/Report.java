@@ -4,20 +4,29 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.machine.Machine;
 import org.lockstep.bench.models.CloudVolumes;
+import org.lockstep.bench.results.Scoreboard;
+import org.lockstep.bench.results.TableStyle;
+import org.lockstep.bench.results.Tables;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ComparisonOptions;
+import org.lockstep.bench.servers.Side;
+import org.lockstep.bench.support.Choice;
 
 /**
- * Measures the topics of the performance page and prints their tables. The page is saved after each topic or column,
- * and one that fails does not stop the later ones.
+ * Measures the topics of the performance page and prints their tables. The page is saved after each topic, and one
+ * that fails does not stop the later ones.
  *
  * @param files null if the tables are only printed
  */
@@ -31,24 +40,36 @@ public record Report(
     /** For {@code --only}: selects no topic, so that the run only copies the headline results. */
     public static final String HEADLINES = "headlines";
 
+    /** The tables of the page. The most important are measured first, in case a run is cut short. */
+    public static final List<String> PUBLISHED = Stream.<Choice>of(
+                    ColumnTopic.CLOUD_LARGE,
+                    ReportTopic.THREE_SERVERS,
+                    ColumnTopic.CLOUD_THREE,
+                    ReportTopic.FAULTS,
+                    ColumnTopic.SMALL,
+                    ColumnTopic.SMALL_LIMITED,
+                    ColumnTopic.CLOUD,
+                    ReportTopic.ONE_SERVER,
+                    ReportTopic.REGIONS,
+                    ReportTopic.FSYNC_POLICIES,
+                    ReportTopic.SIZES)
+            .map(Choice::word)
+            .toList();
+
+    private static final String INCOMPLETE = "**This table is incomplete, because the measurement failed.**";
+
+    private record Result(String table, String durations, boolean isComplete) {}
+
     /** Returns whether every selected topic was measured completely. */
     public boolean run() throws IOException {
+        Conditions.warnings(machine).forEach(progress::println);
+        if (files != null && options.only().containsAll(PUBLISHED)) {
+            files.clear(Conditions.describe(options, machine));
+        }
         if (files != null) {
             files.writeHeadlines();
         }
-        machine.warnings().forEach(progress::println);
-        long startNanos = System.nanoTime();
-        List<String> failed = new ArrayList<>();
-        for (ReportTopic topic : ReportTopic.values()) {
-            if (options.only().contains(topic.word())) {
-                if (!measure(topic)) {
-                    failed.add(topic.word());
-                }
-                long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
-                progress.println("zkBench: saved " + topic.word() + " after " + seconds + " s");
-            }
-        }
-        failed.addAll(runColumnTopics());
+        List<String> failed = measure(Stream.concat(PUBLISHED.stream(), ReportTopic.words().stream()));
         if (!failed.isEmpty()) {
             progress.println("zkBench: the report is incomplete. Failed topics: " + String.join(", ", failed));
         }
@@ -56,65 +77,80 @@ public record Report(
     }
 
     /** Measures the selected {@link ColumnTopic}s, and returns the names of those in which a side failed. */
-    public List<String> runColumnTopics() throws IOException {
+    public List<String> runColumnTopics() {
+        return measure(ColumnTopic.words().stream());
+    }
+
+    private List<String> measure(Stream<String> topics) {
+        long startNanos = System.nanoTime();
         List<String> failed = new ArrayList<>();
-        for (ColumnTopic topic : ColumnTopic.values()) {
-            if (!options.only().contains(topic.word())) {
-                continue;
+        for (String topic : topics.distinct().filter(options.only()::contains).toList()) {
+            long topicNanos = System.nanoTime();
+            try {
+                if (!measure(topic)) {
+                    failed.add(topic);
+                }
+            } catch (IOException | RuntimeException e) {
+                progress.println("zkBench: topic " + topic + " failed: " + e);
+                failed.add(topic);
             }
-            if (topic.needsRoot() && !CloudVolumes.isRoot()) {
-                progress.println("zkBench: skipped " + topic.word() + ": its volumes or cgroups need root");
-            } else if (!measure(topic)) {
-                failed.add(topic.word());
-            }
+            progress.printf(
+                    "zkBench: %s took %d s; %d s in all%n", topic, secondsSince(topicNanos), secondsSince(startNanos));
         }
         return failed;
     }
 
-    private boolean measure(ReportTopic topic) throws IOException {
-        try (Runner runner = Runner.open(options, progress)) {
-            boolean complete = runner.attempt("topic " + topic.word(), topic::measure);
-            String table = topic.table(runner);
-            String section = complete ? table : table + "\n\nThis table is incomplete because the measurement failed.";
-            print(topic.word(), section);
-            save(topic.word(), section + "\n\n" + topic.conditions(options, machine));
-            return complete;
+    /** Returns false if the topic failed. One that is skipped has not. */
+    private boolean measure(String name) throws IOException {
+        int index = ColumnTopic.words().indexOf(name);
+        if (index >= 0 && ColumnTopic.values()[index].needsRoot() && !CloudVolumes.isRoot()) {
+            progress.println("zkBench: skipped " + name + ": its volumes or cgroups need root");
+            return true;
         }
-    }
-
-    private boolean measure(ColumnTopic topic) throws IOException {
-        ColumnTable table = new ColumnTable(topic, files == null ? "" : files.read(topic.word()));
-        List<Column> chosen = options.scenarios().columns().columns();
-        boolean complete = true;
-        for (Column column : chosen.isEmpty() ? topic.defaultColumns() : chosen) {
-            complete &= measure(topic, column, table);
-            save(topic.word(), table.markdown());
+        Result result = index >= 0
+                ? measure(ColumnTopic.values()[index])
+                : measure(ReportTopic.values()[ReportTopic.words().indexOf(name)]);
+        String section = result.table() + "\n\n" + (result.isComplete() ? "" : INCOMPLETE + " ") + result.durations();
+        String run = Conditions.describe(options, machine);
+        if (files == null || !files.read(ReportFiles.RUN).equals(run)) {
+            section += "\n" + run;
         }
-        print(topic.word(), table.markdown());
-        return complete;
-    }
-
-    private boolean measure(ColumnTopic topic, Column column, ColumnTable table) throws IOException {
-        long startNanos = System.nanoTime();
-        try (Runner runner = Runner.open(options.withServers(topic.servers(options)), progress)) {
-            Contender contender = runner.in(topic.word() + "-" + column.word())
-                    .column(topic.word() + ", " + column.word(), column.side(), column.policy());
-            boolean complete = runner.attempt(contender.name(), unused -> topic.measure(contender));
-            String warning = complete ? "" : " The measurement failed before its end.";
-            table.put(column, contender.board(), topic.conditions(options, machine) + warning);
-            contender.log("ended after %.0f s", (System.nanoTime() - startNanos) / 1e9);
-            return complete;
-        }
-    }
-
-    private void print(String topic, String section) {
-        out.printf("%s%n%n%s%n%n", topic, section);
-    }
-
-    private void save(String topic, String section) throws IOException {
+        out.printf("%s%n%n%s%n%n", name, section);
         if (files != null) {
-            files.writePage(Map.of(topic, section));
+            files.writePage(Map.of(name, section));
             files.writeHeadlines();
         }
+        return result.isComplete();
+    }
+
+    private Result measure(ReportTopic topic) throws IOException {
+        try (Runner runner = Runner.open(options, progress)) {
+            boolean isComplete = runner.attempt("topic " + topic.word(), topic::measure);
+            return new Result(topic.table(runner), topic.durations(options), isComplete);
+        }
+    }
+
+    private Result measure(ColumnTopic topic) throws IOException {
+        List<Column> chosen = options.scenarios().columns().columns();
+        Set<Column> columns = EnumSet.copyOf(chosen.isEmpty() ? topic.defaultColumns() : chosen);
+        boolean isOnePolicy = columns.stream().allMatch(column -> column.policy().equals(Column.LOCKSTEP.policy()));
+        Map<String, Scoreboard> boards = new LinkedHashMap<>();
+        boolean isComplete = true;
+        for (Column column : columns) {
+            long startNanos = System.nanoTime();
+            try (Runner runner = Runner.open(options.withServers(topic.servers(options)), progress)) {
+                Contender contender = runner.in(topic.word() + "-" + column.word())
+                        .column(topic.word() + ", " + column.word(), column.side(), column.policy());
+                boolean isPlain = column == Column.LOCKSTEP && isOnePolicy;
+                boards.put(isPlain ? Side.LOCKSTEP.title() : column.title(), contender.board());
+                isComplete &= runner.attempt(contender.name(), unused -> topic.measure(contender));
+                contender.log("ended after %d s", secondsSince(startNanos));
+            }
+        }
+        return new Result(Tables.columns(TableStyle.PAGE, boards), topic.durations(options), isComplete);
+    }
+
+    private static long secondsSince(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos).toSeconds();
     }
 }

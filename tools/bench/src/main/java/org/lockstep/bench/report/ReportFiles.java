@@ -3,17 +3,22 @@ package org.lockstep.bench.report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.report.Headlines.Headline;
 import org.lockstep.bench.support.UsageException;
 
-/** The performance page, its chart and the README's table. Only the text between markers is ever replaced. */
+/** The performance page and the README's table. Only the text between markers is ever replaced. */
 @NullMarked
 public final class ReportFiles {
+    /** The section that names the commit, the machine and the date. */
+    static final String RUN = "run";
+
+    static final String UNMEASURED = "Not measured.";
+
     private static final String END = "<!-- /zkBench -->";
 
     private final Path page;
@@ -30,7 +35,7 @@ public final class ReportFiles {
                     + ": contains no writable performance.md. Name the docs directory, or a copy of it.");
         }
         String text = Files.readString(page);
-        for (String name : ReportTopic.words()) {
+        for (String name : Stream.concat(Stream.of(RUN), Report.PUBLISHED.stream()).toList()) {
             if (!section(name).matcher(text).find()) {
                 throw new UsageException("--report " + directory + ": performance.md needs the line " + start(name)
                         + ", followed by " + END);
@@ -46,19 +51,33 @@ public final class ReportFiles {
         return text.replace(start(name), "").replace(END, "").strip();
     }
 
-    /** Rewrites these sections, and leaves the others as they are. */
+    /** Empties all tables for a new run, so that none of an older one stays if it is cut short. */
+    void clear(String run) throws IOException {
+        Map<String, String> sections = new HashMap<>(Map.of(RUN, run));
+        Report.PUBLISHED.forEach(topic -> sections.put(topic, UNMEASURED));
+        writePage(sections);
+    }
+
+    /** Rewrites those of these sections that the page has, and leaves the others as they are. */
     void writePage(Map<String, String> sections) throws IOException {
         replace(page, sections);
     }
 
-    /** Draws the chart from the page's tables, and rewrites the table of a README one directory up, if it has one. */
+    /** Rewrites the table of a README one directory up, if it has one, from the page's tables. */
     void writeHeadlines() throws IOException {
-        List<Headline> headlines = Headlines.read(Files.readString(page));
-        Files.writeString(page.resolveSibling("performance.svg"), RatioChart.draw(headlines));
         Path readme = page.resolveSibling("../README.md");
         if (Files.isRegularFile(readme) && Files.readString(readme).contains(start(Report.HEADLINES))) {
-            replace(readme, Map.of(Report.HEADLINES, Headlines.table(headlines)));
+            replace(readme, Map.of(Report.HEADLINES, Headlines.table(tables())));
         }
+    }
+
+    /** The text of each published topic. */
+    Map<String, String> tables() throws IOException {
+        Map<String, String> tables = new HashMap<>();
+        for (String topic : Report.PUBLISHED) {
+            tables.put(topic, read(topic));
+        }
+        return tables;
     }
 
     private static void replace(Path file, Map<String, String> sections) throws IOException {

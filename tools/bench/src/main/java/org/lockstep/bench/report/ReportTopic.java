@@ -15,7 +15,6 @@ import org.lockstep.bench.availability.Trial;
 import org.lockstep.bench.greedy.Greed;
 import org.lockstep.bench.greedy.Greedy;
 import org.lockstep.bench.greedy.GreedyTable;
-import org.lockstep.bench.machine.Machine;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.TableStyle;
 import org.lockstep.bench.results.Tables;
@@ -35,7 +34,7 @@ import org.lockstep.bench.throughput.FsyncPolicies;
 import org.lockstep.bench.throughput.Storm;
 import org.lockstep.bench.throughput.Throughput;
 
-/** The tables of the performance page that each come from a single run, in the order in which they are measured. */
+/** The topics of {@code --report} that are no {@link ColumnTopic}. {@link Report#PUBLISHED} says which the page has. */
 @NullMarked
 public enum ReportTopic implements Choice {
     ONE_SERVER,
@@ -64,7 +63,10 @@ public enum ReportTopic implements Choice {
     private static final List<Greed> GREEDY_KINDS =
             List.of(Greed.LIST, Greed.CHANGING, Greed.WATCHES, Greed.UNREAD, Greed.MULTIS, Greed.EPHEMERALS);
 
-    /** The names of all tables, including those of the {@link ColumnTopic}s. */
+    private static final Set<String> MANY_CLIENTS =
+            Set.of(SizeLoad.GET_2000_CLIENTS.word(), SizeLoad.SET_2000_CLIENTS.word(), SizeLoad.FAN_OUT.word());
+
+    /** The names of these topics, followed by those of the {@link ColumnTopic}s. */
     public static List<String> words() {
         return Stream.concat(Stream.of(values()).map(ReportTopic::word), ColumnTopic.words().stream())
                 .toList();
@@ -74,17 +76,17 @@ public enum ReportTopic implements Choice {
         ComparisonOptions options = runner.options();
         Runner ensembles = runner.with(options.withServers(ENSEMBLE_SIZE));
         switch (this) {
-            case ONE_SERVER -> Throughput.runOneServer(runner);
+            case ONE_SERVER -> Throughput.runDurable(runner);
             case MEMORY -> new AtRest(runner, true, true).withoutArchivedStart().run();
             case THREE_SERVERS ->
                 Throughput.runShared(ensembles, Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_CREATE_DURABLE);
-            case FSYNC_POLICIES -> FsyncPolicies.run(ensembles);
+            case FSYNC_POLICIES -> FsyncPolicies.run(runner.with(halved(ensembles.options())));
             case FAULTS, REGIONS, STANDBYS -> {
-                Set<String> trials = Set.copyOf(requireNonNull(Trial.GROUPS.get(word())));
-                Availability.run(runner.with(ensembles.options().withOnly(trials)));
+                List<String> trials = this == FAULTS ? Trial.ON_HEALTHY_SERVERS : Trial.GROUPS.get(word());
+                Availability.run(runner.with(halved(ensembles.options()).withOnly(Set.copyOf(requireNonNull(trials)))));
             }
             case SICK_SERVER -> Scenarios.run(runner.with(forSickServer(options)));
-            case SIZES -> Sizes.run(runner.with(options.withOnly(Set.copyOf(SizeLoad.words()))));
+            case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
             case GROWTH -> new Growth(runner).run();
             case IO_THREADS -> IoThreadCost.run(runner);
             case TLS -> {
@@ -113,7 +115,7 @@ public enum ReportTopic implements Choice {
         };
     }
 
-    String conditions(ComparisonOptions options, Machine machine) {
+    String durations(ComparisonOptions options) {
         double warmup = options.warmupSeconds();
         String timing = switch (this) {
             case GROWTH ->
@@ -123,8 +125,10 @@ public enum ReportTopic implements Choice {
                                 seconds(options.seconds()),
                                 seconds(options.seconds() * Growth.SET_SECONDS_FACTOR),
                                 seconds(warmup));
-            case ONE_SERVER, FAULTS, REGIONS, STANDBYS, SIZES, IO_THREADS, TLS -> Conditions.rounds(options, warmup);
-            case THREE_SERVERS, FSYNC_POLICIES -> Conditions.rounds(options, warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
+            case ONE_SERVER, SIZES, IO_THREADS, TLS -> Conditions.rounds(options, warmup);
+            case THREE_SERVERS -> Conditions.rounds(options, warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
+            case FAULTS, REGIONS, STANDBYS, FSYNC_POLICIES ->
+                Conditions.rounds(halved(options), warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
             case MEMORY -> "Rounds: " + options.rounds() + ".";
             case SICK_SERVER ->
                 "Turns of %s s. Warm-up: %s s. \"After the start\" covers %s s."
@@ -139,7 +143,12 @@ public enum ReportTopic implements Choice {
                                 seconds(forStalls(options).warmupSeconds()));
         };
         int heap = this == GROWTH ? Growth.HEAP_MEGABYTES : options.heapMegabytes();
-        return Conditions.describe(options, machine, heap, timing);
+        return timing + " " + Conditions.heap(heap);
+    }
+
+    /** For topics with many measurements in each round. */
+    private static ComparisonOptions halved(ComparisonOptions options) {
+        return options.withTiming(options.rounds(), options.seconds() / 2, options.warmupSeconds());
     }
 
     private static ComparisonOptions forSickServer(ComparisonOptions options) {

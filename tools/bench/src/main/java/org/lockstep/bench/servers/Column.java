@@ -14,8 +14,8 @@ public enum Column implements Choice {
     NO_SYNC("`no-sync`", Side.LOCKSTEP, "no-sync"),
     WRITE_BARRIER("`write-barrier`", Side.LOCKSTEP, "write-barrier");
 
-    /** Both systems with each of their policies. */
-    public static final List<Column> POLICIES = List.of(APACHE, APACHE_NO_SYNC, LOCKSTEP, NO_SYNC, WRITE_BARRIER);
+    /** Lockstep with each of its policies. */
+    public static final List<Column> POLICIES = List.of(LOCKSTEP, NO_SYNC, WRITE_BARRIER);
 
     private final String title;
     private final Side side;

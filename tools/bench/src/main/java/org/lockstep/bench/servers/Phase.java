@@ -6,26 +6,26 @@ import org.lockstep.bench.support.Choice;
 /** The parts of a run on a churning tree and of one on a small installation, each in their order. */
 @NullMarked
 public enum Phase implements Choice {
-    WARM_UP(10, "unmeasured saturated load for the JIT compiler, after the tree is loaded"),
+    WARM_UP(15, "unmeasured saturated load for the JIT compiler; twice as long in cloud-three"),
     REST(20, "longest wait for the disk to fall quiet"),
-    SETTLE(10, "unmeasured load at 5,000 requests a second"),
-    RATE_1000(60, "open loop at 1,000 requests a second"),
-    RATE_5000(120, "open loop at 5,000 requests a second"),
-    RUN_IN(40, "unmeasured saturated load"),
-    SATURATED(30, "saturated load"),
-    SETS(20, "saturated random sets"),
+    SETTLE(5, "unmeasured load at 5,000 requests a second; in cloud-large, the next phase's load"),
+    RATE_1000(20, "open loop at 1,000 requests a second"),
+    RATE_5000(20, "open loop at 5,000 requests a second"),
+    RUN_IN(15, "unmeasured saturated load"),
+    SATURATED(15, "saturated load"),
+    SETS(0, "saturated random sets"),
     KILL(3, "saturated load until kill -9, before a restart with a cold page cache"),
-    SHRINK(120, "longest wait for the data directory to shrink after all znodes are deleted"),
+    SHRINK(0, "longest wait for the data directory to shrink after all znodes are deleted"),
     COLD(10, "1,000 requests a second after a restart with a cold page cache (cloud-large)"),
     COLD_READS(15, "gets of cold znodes beside clients of hot ones, with little memory (cloud-large)"),
     COLD_MEMBER(10, "1,000 requests a second after one of three servers restarts cold (cloud-large)"),
-    WRITER(6, "one synchronous writer on new servers, quiet and beside two busy loops"),
-    RATE_200(60, "open loop at 200 requests a second on new servers, half of them writes (small)"),
+    WRITER(6, "one synchronous writer on new servers, quiet and beside two busy loops (small)"),
+    RATE_200(40, "open loop at 200 requests a second on new servers, half of them writes (small)"),
     LIMITED_200(15, "the same (small-limited)"),
-    QUIET(3, "unmeasured wait before each of the next three"),
+    QUIET(8, "unmeasured wait before each of the next three"),
     IDLE(10, "no clients"),
     SESSIONS(5, "1,000 sessions that only ping"),
-    STANDALONE(5, "a standalone server without clients (small)");
+    STANDALONE(0, "a standalone server without clients (small)");
 
     private final double defaultSeconds;
     private final String description;

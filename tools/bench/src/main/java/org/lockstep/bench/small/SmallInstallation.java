@@ -48,20 +48,25 @@ public final class SmallInstallation {
 
     public static void measure(Contender contender) throws IOException {
         SmallInstallation installation = new SmallInstallation(contender, server -> List.of());
-        installation.ensembles(Phase.RATE_200);
+        installation.ensembles();
         installation.standalone();
     }
 
     public static void measureLimited(Contender contender) throws IOException {
         try (Cgroups limits = Cgroups.withCpuLimit(SERVERS, LIMIT_CORES)) {
-            new SmallInstallation(contender, limits::commandPrefix).ensembles(Phase.LIMITED_200);
+            SmallInstallation installation = new SmallInstallation(contender, limits::commandPrefix);
+            try (ScriptedEnsemble ensemble = installation.prepare(SERVERS, "start")) {
+                contender.add(START, "s", ensemble.start());
+                installation.createZnodes(ensemble);
+                installation.lightLoad(ensemble, installation.seconds(Phase.LIMITED_200));
+            }
         }
     }
 
     /** Each start has new servers. The writer gets its own, because it would warm up the code for the light load. */
-    private void ensembles(Phase lightLoad) throws IOException {
+    private void ensembles() throws IOException {
         boolean hasWriter = seconds(Phase.WRITER) > 0;
-        int starts = Math.max(contender.options().rounds(), hasWriter && seconds(lightLoad) > 0 ? 2 : 1);
+        int starts = Math.max(contender.options().rounds(), hasWriter && seconds(Phase.RATE_200) > 0 ? 2 : 1);
         for (int start = 1; start <= starts; start++) {
             try (ScriptedEnsemble ensemble = prepare(SERVERS, "start" + start)) {
                 contender.add(START, "s", ensemble.start());
@@ -74,7 +79,7 @@ public final class SmallInstallation {
                     SingleWriter.measure(contender, ensemble.addresses(), SingleWriter.COLD, SERVERS, window);
                 }
                 if (start == starts) {
-                    lightLoad(ensemble, seconds(lightLoad));
+                    lightLoad(ensemble, seconds(Phase.RATE_200));
                     idle(ensemble, IDLE, Phase.IDLE);
                     idleSessions(ensemble);
                 }

@@ -15,8 +15,8 @@ import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
 
 /**
- * Measures Lockstep's three fsync policies, and Apache ZooKeeper with and without fsync. Only one ensemble
- * runs at a time, because the heartbeats of a dozen idle servers would slow the measured ones.
+ * Measures Lockstep's three fsync policies. Only one ensemble runs at a time, because the heartbeats of idle servers
+ * would slow the measured ones.
  */
 @NullMarked
 public final class FsyncPolicies {

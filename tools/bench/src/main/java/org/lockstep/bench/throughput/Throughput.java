@@ -73,8 +73,13 @@ public final class Throughput {
     }
 
     /** Runs the workloads of the performance page's table for one server. */
-    public static void runOneServer(Runner runner) throws IOException {
+    public static void runDurable(Runner runner) throws IOException {
         runShared(runner, Contest.GET, Contest.SET_DURABLE, Contest.SET_DURABLE_ALONE, Contest.CREATE_DURABLE);
+    }
+
+    /** Runs those, and sets without fsync. */
+    public static void runOneServer(Runner runner) throws IOException {
+        runDurable(runner);
         runShared(runner, Contest.SET_NO_SYNC);
     }
 
