@@ -30,6 +30,10 @@ public final class CloudVolumes implements Closeable {
     private static final String REMOUNT = "set -e; device=$(findmnt -no SOURCE \"$1\"); exec 3<\"$device\";"
             + " umount \"$1\"; blockdev --flushbufs \"$device\"; mount \"$device\" \"$1\"";
 
+    /** A file system keeps its cache through a remount if another mount namespace has a copy of the mount. */
+    private static final String EVICT =
+            "sync -f \"$1\" && find \"$1\" -type f -exec dd if={} iflag=nocache count=0 status=none ';'";
+
     private record Volume(Path mountPoint, FileStore store, long emptyBytes) {}
 
     private final List<Volume> volumes = new ArrayList<>();
@@ -75,7 +79,9 @@ public final class CloudVolumes implements Closeable {
 
     /** Empties a volume's page cache, as a reboot does. No process may be using it. */
     public void remount(int server) throws IOException {
-        Command.run("sh", "-c", REMOUNT, "sh", volumes.get(server).mountPoint().toString());
+        String mountPoint = volumes.get(server).mountPoint().toString();
+        Command.run("sh", "-c", EVICT, "sh", mountPoint);
+        Command.run("sh", "-c", REMOUNT, "sh", mountPoint);
     }
 
     @Override
