@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.Op;
+import org.lockstep.bench.report.Report;
 import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ColumnOptions;
 import org.lockstep.bench.servers.ComparisonOptions;
@@ -101,6 +102,12 @@ class ArgumentsTest {
         ComparisonOptions options = CommandLines.comparison(List.of("--only", "barrier-paths"));
         assertEquals(List.of(Side.LOCKSTEP, Side.BARRIERS), List.of(options.baseline(), options.candidate()));
         assertThrows(UsageException.class, () -> CommandLines.comparison(List.of("--only", "barrier-paths,get")));
+    }
+
+    @Test
+    void aReportMeasuresATopicThatThePageLacksOnlyWhenItIsNamed() throws UsageException {
+        assertEquals(Set.copyOf(Report.PUBLISHED), CommandLines.comparison(List.of("--report", ".", "--skip", "tls")).only());
+        assertEquals(Set.of("tls"), CommandLines.comparison(List.of("--report", ".", "--only", "tls")).only());
     }
 
     @Test

@@ -28,6 +28,16 @@ class FaultScenariosTest {
         assertEquals(0, result.candidate("kill -9: acknowledged writes lost"), table);
     }
 
+    /** Only an election keeps ZooKeeper's writers waiting this long. */
+    @Test
+    @Tag("release")
+    void theLeaderIsTheVictimOfItsTrial(@TempDir Path directory) throws Exception {
+        ShortComparison result =
+                ShortComparison.run(directory, "--servers 3 --sides apache --server-heap 128 --only leader-kill");
+
+        assertTrue(result.candidate("leader-kill: longest gap between writes") >= 200, result.output());
+    }
+
     @Test
     @Tag("release")
     void theRegionsAreApartAndTheirServerFailsAndReturns(@TempDir Path directory) throws Exception {

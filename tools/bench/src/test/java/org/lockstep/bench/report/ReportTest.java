@@ -14,9 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import javax.xml.parsers.DocumentBuilderFactory;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +27,7 @@ import org.lockstep.bench.availability.Availability;
 import org.lockstep.bench.greedy.Greed;
 import org.lockstep.bench.greedy.GreedyScores;
 import org.lockstep.bench.greedy.GreedyTable;
-import org.lockstep.bench.report.Headlines.Headline;
+import org.lockstep.bench.report.Headlines.Source;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Scoreboard;
 import org.lockstep.bench.results.Tables;
@@ -38,8 +37,6 @@ import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.support.UsageException;
 import org.lockstep.bench.throughput.FsyncPolicies;
-import org.w3c.dom.Element;
-import org.w3c.dom.NodeList;
 
 /** {@code --report}, on a copy of the real performance page. */
 class ReportTest {
@@ -62,10 +59,10 @@ class ReportTest {
     void aRunReplacesOnlyTheResultsOfItsTopics() throws Exception {
         String prose = prose();
         ReportFiles files = ReportFiles.open(docs);
-        files.writePage(Map.of("tls", "first run", "memory", "<0.01 $1"));
+        files.writePage(Map.of("cloud", "first run", "small", "<0.01 $1"));
         assertTrue(Files.readString(page).contains("<0.01 $1"));
 
-        files.writePage(Map.of("memory", "second run"));
+        files.writePage(Map.of("small", "second run", "tls", "a topic that the page lacks"));
         String text = Files.readString(page);
         assertTrue(text.contains("second run") && text.contains("first run"), text);
         assertFalse(text.contains("$1"), text);
@@ -73,10 +70,26 @@ class ReportTest {
     }
 
     @Test
+    void aFullRunLeavesNoTableOfAnEarlierOne() throws Exception {
+        ReportFiles files = ReportFiles.open(docs);
+        files.writePage(Map.of("cloud", "an earlier table"));
+
+        files.clear("a new run");
+
+        List<String> sections = Pattern.compile("(?s)<!-- zkBench \\S+ -->(.*?)<!-- /zkBench -->")
+                .matcher(Files.readString(page))
+                .results()
+                .map(section -> section.group(1).strip())
+                .distinct()
+                .toList();
+        assertEquals(List.of("a new run", ReportFiles.UNMEASURED), sections);
+    }
+
+    @Test
     void aMissingEndMarkerIsRejected() throws IOException {
         Files.writeString(page, Files.readString(page).replaceFirst("<!-- /zkBench -->", ""));
         UsageException error = assertThrows(UsageException.class, () -> ReportFiles.open(docs));
-        assertTrue(error.getMessage().contains("<!-- zkBench one-server -->"), error.getMessage());
+        assertTrue(error.getMessage().contains("<!-- zkBench run -->"), error.getMessage());
     }
 
     @Test
@@ -128,9 +141,6 @@ class ReportTest {
                         "| kill -9: longest gap between writes (ms) | – | – | – | – | 20.0 | 10.0 |",
                         "| kill -9: acknowledged writes lost | – | 0 | – |"),
                 tables.lines().filter(line -> line.startsWith("| kill")).toList());
-        assertEquals(
-                List.of(new Headline("Write pause, leader killed", "20.0", "10.0", "ms", true)),
-                Headlines.read("## One sick server\n" + tables));
     }
 
     @Test
@@ -146,50 +156,50 @@ class ReportTest {
 
         assertEquals(
                 List.of(
-                        "| `member-kill`: kill -9 (ms) | 20.0 | 40.0 | – | 10.0 |",
+                        "| `member-kill`: kill -9 of a follower (ms) | 20.0 | 40.0 | – | 10.0 |",
                         "| `slow-kill`: the server returns (ms) | – | 500 | – | – |",
                         "| member-pauses: p99 of reads (ms) | 8.00 | – | – |"),
                 tables.lines().filter(line -> line.contains("(ms)")).toList());
         assertEquals(
-                List.of(new Headline("Write pause, follower killed", "20.0", "40.0", "ms", true)),
-                Headlines.read("## A failing follower\n" + tables));
+                List.of("| Write pause, follower killed (ms) | 20.0 | 40.0 | **worse** |"),
+                headlines(Map.of("faults", tables)));
     }
 
     @Test
-    void theChartAndTheReadmeShowTheFiguresOfThePage() throws Exception {
+    void theReadmeShowsTheFiguresOfThePage() throws Exception {
         Path readme = Files.writeString(
-                directory.resolve("README.md"), Files.readString(README).replace("| better |", "| outdated |"));
-        ReportFiles.open(docs).writeHeadlines();
-        assertEquals(
-                Set.copyOf(Headlines.labels()),
-                Headlines.read(Files.readString(page)).stream()
-                        .map(Headline::label)
-                        .collect(Collectors.toSet()));
+                directory.resolve("README.md"), Files.readString(README).replace("| ZooKeeper |", "| outdated |"));
+        ReportFiles files = ReportFiles.open(docs);
+        files.writeHeadlines();
+
         String remedy = "Run: bin/zkBench.sh --compare --report docs --only headlines";
         assertEquals(Files.readString(readme), Files.readString(README), remedy);
-        assertEquals(
-                Files.readString(docs.resolve("performance.svg")),
-                Files.readString(Path.of("../../docs/performance.svg")),
-                remedy);
+        Map<String, String> tables = files.tables();
+        List<Source> missing = Stream.concat(Headlines.TYPICAL.stream(), Headlines.LOSSES.stream())
+                .filter(source -> !ReportFiles.UNMEASURED.equals(tables.get(source.topic().word())))
+                .filter(source -> source.find(tables).isEmpty())
+                .toList();
+        assertEquals(List.of(), missing);
     }
 
     @Test
-    void barsAreLogarithmicAndLossesPointLeft() throws Exception {
-        Files.writeString(
-                docs.resolve("performance.svg"),
-                RatioChart.draw(List.of(
-                        new Headline("A & <B>", "10.0", "1,000", "ops/s", false),
-                        new Headline("faster", "100", "10.0", "ms", false),
-                        new Headline("slower", "10.0", "100", "ms", false))));
-        List<Integer> lefts = bars("x");
-        List<Integer> widths = bars("width");
-        int center = lefts.get(0);
-        int decade = widths.get(1);
-        assertEquals(List.of(2 * decade, decade, decade), widths);
-        assertEquals(List.of(center, center, center - decade), lefts);
+    void theHeadlinesEndWithTheWorstLossAndIgnoreOtherColumns() {
+        String small = """
+                | | Apache ZooKeeper | Lockstep |
+                |---|--:|--:|
+                | start until all three serve (s) | 4.00 (3.00–5.00) | 8.00 |
+                | 200 requests a second: p50 of writes (ms) | 2.00 | 2.10 |
+                | idle: CPU (millicores) | 2.00 | 10.0 |""";
+
+        assertEquals(
+                List.of(
+                        "| Median write, 200 requests a second after a start (ms) | 2.00 | 2.10 | the same |",
+                        "| Idle CPU per server (millicores) | 2.00 | 10.0 | **worse** |"),
+                headlines(Map.of("small", small)));
+        assertEquals(List.of(), headlines(Map.of("small", small.replace("Apache ZooKeeper", "Lockstep before"))));
     }
 
-    /** Standalone servers take the place of the report's five ensembles. */
+    /** Standalone servers take the place of the report's three ensembles. */
     @Tag("release")
     @Test
     @Tag("slow")
@@ -202,32 +212,28 @@ class ReportTest {
             table = ReportTopic.FSYNC_POLICIES.table(runner);
         }
         assertEquals("""
-                | | Apache ZooKeeper | ZooKeeper, `forceSync=no` | `durable` | `no-sync` | `write-barrier` |
-                |---|--:|--:|--:|--:|--:|
-                | set (ops/s) | N | N | N | N | N |
-                | set, p99 (µs) | N | N | N | N | N |
-                | set, single client, p50 (µs) | N | N | N | N | N |
-                | set and `sync`, single client, p50 (µs) | N | N | N | N | N |
-                | set outside a barrier path (ops/s) | – | – | – | N | N |
-                | set inside it, p50 (µs) | – | – | – | N | N |""", table.replaceAll("\\| [\\d,.]+", "| N"));
+                | | `durable` | `no-sync` | `write-barrier` |
+                |---|--:|--:|--:|
+                | set (ops/s) | N | N | N |
+                | set, p99 (µs) | N | N | N |
+                | set, single client, p50 (µs) | N | N | N |
+                | set and `sync`, single client, p50 (µs) | N | N | N |
+                | set outside a barrier path (ops/s) | – | N | N |
+                | set inside it, p50 (µs) | – | N | N |""", table.replaceAll("\\| [\\d,.]+", "| N"));
     }
 
-    /** jcmd cannot attach to Apache ZooKeeper, so the memory topic fails between two that succeed. */
-    @Tag("release")
+    /** ZooKeeper's JVM does not start, so only the topic without it succeeds. */
     @Test
     @Tag("slow")
-    void aFailedTopicLosesNeitherEarlierNorLaterResults() throws Exception {
-        int code = report("--only one-server,memory,three-servers --rounds 1 --seconds 0.1 --warmup 0"
-                + " --server-heap 256 --apache-jvm -XX:+DisableAttachMechanism");
-        String text = Files.readString(page).split("<!-- zkBench fsync-policies -->")[0];
+    void aFailedTopicIsMarkedAndDoesNotStopTheNext() throws Exception {
+        int code = report("--only one-server,io-threads --rounds 1 --seconds 0.1 --warmup 0 --scale 0.002"
+                + " --server-heap 256 --apache-jvm -XX:+NoSuchFlag");
+
         String log = progress.toString(StandardCharsets.UTF_8);
         assertEquals(ZkBench.EXIT_FAILED, code, log);
-        assertTrue(log.strip().endsWith("Failed topics: memory"), log);
-        assertTrue(text.contains("This table is incomplete"), text);
-        String row = "\\| create, durable \\(ops/s\\) \\| [\\d,.]+ \\| [\\d,.]+ \\|.*";
-        assertEquals(2, text.lines().filter(line -> line.matches(row)).count(), text);
-        String chart = Files.readString(docs.resolve("performance.svg"));
-        assertTrue(chart.contains("leader killed") && !chart.contains("First start"), chart);
+        assertTrue(log.contains("io-threads took") && log.strip().endsWith("Failed topics: one-server"), log);
+        String section = ReportFiles.open(docs).read("one-server");
+        assertTrue(section.contains("This table is incomplete") && section.contains("Run of "), section);
     }
 
     private int report(String options) {
@@ -241,17 +247,8 @@ class ReportTest {
         return Files.readString(page).replaceAll("(?s)<!-- zkBench .*?<!-- /zkBench -->", "");
     }
 
-    /** One attribute of each of the chart's bars. */
-    private List<Integer> bars(String attribute) throws Exception {
-        NodeList bars = DocumentBuilderFactory.newInstance()
-                .newDocumentBuilder()
-                .parse(docs.resolve("performance.svg").toFile())
-                .getElementsByTagName("rect");
-        List<Integer> values = new ArrayList<>();
-        for (int i = 0; i < bars.getLength(); i++) {
-            values.add(Integer.parseInt(((Element) bars.item(i)).getAttribute(attribute)));
-        }
-        return values;
+    private static List<String> headlines(Map<String, String> tables) {
+        return Headlines.table(tables).lines().skip(2).toList();
     }
 
     private static Score throughput() {
