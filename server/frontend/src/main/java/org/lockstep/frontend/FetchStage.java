@@ -46,9 +46,16 @@ final class FetchStage implements Stage {
 
     /** Starts the fetches of a request that has just arrived, if it needs any. */
     void arrived(Request request) {
-        if (!mayReadZnodes(request) || !state.mayNeedFetches() || isInMemory(request)) {
+        if (!mayReadZnodes(request) || !state.mayNeedFetches()) {
             return;
         }
+        if (missesAtOnce(request) || !quickPlan.isDone()) {
+            fetch(request);
+        }
+        request.mayBeEvicted = blocks(request.connection.queue);
+    }
+
+    private void fetch(Request request) {
         Connection connection = request.connection;
         if (connection.fetches == null) {
             connection.fetches = new FetchQueue(order::fetch, FETCHES_PER_CONNECTION, STEPS_PER_TURN, nextTurn);
@@ -63,10 +70,10 @@ final class FetchStage implements Stage {
     }
 
     /** Most reads take one step, and need neither a plan of their own nor a copy of their body. */
-    private boolean isInMemory(Request read) {
+    private boolean missesAtOnce(Request read) {
         missed = false;
         quickPlan.ofRead(read.opcode(), read.buffer(), read.offset(), read.length()).step(noteMiss);
-        return quickPlan.isDone() && !missed;
+        return missed;
     }
 
     private static void fetched(Request read) {
@@ -78,6 +85,12 @@ final class FetchStage implements Stage {
 
     @Override
     public Outcome process(Request read) {
+        if (read.mayBeEvicted && !read.awaitsFetch) {
+            read.mayBeEvicted = false; // only once, so that the read ends however short memory is
+            if (missesAtOnce(read)) {
+                fetch(read);
+            }
+        }
         return read.awaitsFetch ? Outcome.NOT_YET : Outcome.NEXT;
     }
 

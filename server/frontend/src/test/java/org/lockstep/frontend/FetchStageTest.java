@@ -89,6 +89,25 @@ class FetchStageTest {
     }
 
     @Test
+    void whatIsEvictedWhileAReadQueuesIsFetchedOnceMore() throws Exception {
+        get(COLD + 1);
+        get(COLD + 2);
+        server.awaitQueued(client, 2);
+        endNewestFetch();
+        rig.run(server.cached::clear);
+
+        endNewestFetch();
+        assertEquals(ErrorCode.NO_NODE, client.answer().err());
+        assertEquals(1, runningFetches());
+
+        rig.run(() -> {
+            server.fetches.remove(0).run();
+            server.cached.clear();
+        });
+        assertEquals(ErrorCode.NO_NODE, client.answer().err());
+    }
+
+    @Test
     void watchesAreRestoredOnlyAfterAllTheirFetches() throws Exception {
         List<String> paths = IntStream.range(0, 1000)
                 .mapToObj(i -> (i % 100 == 0 ? COLD : "/warm") + i)

@@ -11,7 +11,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -98,7 +100,9 @@ final class FrontendRig implements AutoCloseable {
     final class Server implements RequestOrder, AppliedRequest {
         private Role role = Role.STARTING;
         final int id;
-        final StateMachine state = new StateMachine(new EmptyBase(), StateOptions.DEFAULTS);
+        /** The paths that have been fetched. */
+        final Set<String> cached = new HashSet<>();
+        final StateMachine state = new StateMachine(new EmptyBase(cached), StateOptions.DEFAULTS);
         /** For each fetch that has begun, what ends it. Paths that start with {@link #COLD} need one. */
         final List<Runnable> fetches = new ArrayList<>();
         final LostWrites lostWrites = LostWrites.decode(null);
@@ -348,7 +352,10 @@ final class FrontendRig implements AutoCloseable {
 
         @Override
         public void fetch(Runnable fetch, Runnable done) {
-            fetches.add(done);
+            fetches.add(() -> {
+                fetch.run();
+                done.run();
+            });
         }
 
         @Override
@@ -577,7 +584,7 @@ final class FrontendRig implements AutoCloseable {
     }
 
     /** Nothing was ever checkpointed. */
-    private static final class EmptyBase implements StateBase, Fetches {
+    private record EmptyBase(Set<String> cached) implements StateBase, Fetches {
         @Override
         public Fetches fetches() {
             return this;
@@ -590,7 +597,7 @@ final class FrontendRig implements AutoCloseable {
 
         @Override
         public Runnable ofZnode(String path) {
-            return path.startsWith(COLD) ? () -> {} : null;
+            return path.startsWith(COLD) && !cached.contains(path) ? () -> cached.add(path) : null;
         }
 
         @Override

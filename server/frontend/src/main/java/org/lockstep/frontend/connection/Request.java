@@ -56,6 +56,8 @@ public final class Request implements Pending {
     public @Nullable AclDecisions decisions;
     /** Whether other threads are bringing the znodes of this read into memory. */
     public boolean awaitsFetch;
+    /** Whether this read has queued for the disk since its znodes were looked for. */
+    public boolean mayBeEvicted;
     /** What this read waits for so that it sees the writes that other servers have acknowledged. */
     public FreshReads.@Nullable Wait awaited;
     /** Whether this read may need other threads or several time slices. No later write is submitted meanwhile. */
@@ -101,6 +103,7 @@ public final class Request implements Pending {
         stage = 0;
         awaited = null;
         awaitsFetch = false;
+        mayBeEvicted = false;
         plan = null;
         asynchronous = false;
         removableZnodes = 0;
