@@ -71,6 +71,18 @@ class FreshReadsTest {
         assertEquals(FreshReads.NOTHING, awaitedFor("/a"));
     }
 
+    /** The voter that has joined may answer the write while this one still applies the end of its own view. */
+    @Test
+    void aSoleVotersReadWaitsForAWriteOfTheNextView() {
+        reads.viewBegan(ALONE);
+        reads.followRequested();
+        tell(0, OpCode.SYNC, new JuteWriter().writeString("/"));
+        Position write = new Position(2, 3, 1);
+        receive(write, OpCode.DELETE, new JuteWriter().writeString("/a").writeInt(-1));
+
+        assertEquals(Order.of(write), awaitedFor("/a"));
+    }
+
     /** A slot can be held back, such as for a poison request, while the member already takes part in the next view. */
     @Test
     void readsWaitForAnUnappliedWriteOfTheLastViewUntilTheNextBegins() {
@@ -173,10 +185,14 @@ class FreshReadsTest {
     }
 
     private void receive(long index, int opcode, JuteWriter body) {
+        receive(new Position(1, index, 0), opcode, body);
+    }
+
+    private void receive(Position position, int opcode, JuteWriter body) {
         BatchWriter batch = new BatchWriter();
         batch.begin(0);
         batch.add(opcode, 1, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
-        reads.received(List.of(new Effect.Secure(new Slot(new Position(1, index, 0), batch.toByteArray()))));
+        reads.received(List.of(new Effect.Secure(new Slot(position, batch.toByteArray()))));
     }
 
     private long awaitedFor(String path) {
