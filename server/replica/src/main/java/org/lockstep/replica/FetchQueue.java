@@ -4,8 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.state.requests.FetchPlan;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out {@link FetchPlan}s. It begins them in order and keeps a limited number of fetches running, so that no user
@@ -13,6 +17,8 @@ import org.lockstep.state.requests.FetchPlan;
  */
 @NullMarked
 public final class FetchQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(FetchQueue.class);
+
     /** Runs a fetch on another thread. */
     public interface Readers {
         /** @param done runs afterwards, in a task of the main event loop */
@@ -41,7 +47,12 @@ public final class FetchQueue {
 
     /** @param done runs when all fetches of the plan have ended, possibly within this call, and out of order */
     public void add(FetchPlan plan, Runnable done) {
-        unplanned.add(new Job(plan, done));
+        addLazily(() -> plan, done);
+    }
+
+    /** As {@link #add}, for a long queue: the plan is made only when its turn has come. */
+    void addLazily(Supplier<FetchPlan> newPlan, Runnable done) {
+        unplanned.add(new Job(newPlan, done));
         plan();
     }
 
@@ -58,8 +69,8 @@ public final class FetchQueue {
                 return;
             }
             Job job = unplanned.element();
-            steps += job.plan.step(job);
-            if (job.plan.isDone()) {
+            steps += job.step();
+            if (job.planned) {
                 unplanned.remove();
                 job.endIfDone();
             }
@@ -77,13 +88,29 @@ public final class FetchQueue {
     }
 
     private final class Job implements Consumer<Runnable> {
-        final FetchPlan plan;
+        private final Supplier<FetchPlan> newPlan;
         private final Runnable done;
+        private @Nullable FetchPlan plan;
+        private boolean planned;
         private int fetches;
 
-        Job(FetchPlan plan, Runnable done) {
-            this.plan = plan;
+        Job(Supplier<FetchPlan> newPlan, Runnable done) {
+            this.newPlan = newPlan;
             this.done = done;
+        }
+
+        /** A plan that fails is given up. Only applying a request may crash a server, because that can be skipped. */
+        int step() {
+            try {
+                plan = plan == null ? newPlan.get() : plan;
+                int steps = plan.step(this);
+                planned = plan.isDone();
+                return steps;
+            } catch (RuntimeException e) {
+                LOG.debug("Cannot plan the fetches of a request", e);
+                planned = true;
+                return 1;
+            }
         }
 
         @Override
@@ -101,7 +128,7 @@ public final class FetchQueue {
         }
 
         void endIfDone() {
-            if (fetches == 0 && plan.isDone() && !closed) {
+            if (fetches == 0 && planned && !closed) {
                 done.run();
             }
         }

@@ -37,7 +37,7 @@ final class SlotFetches {
         if (!closed && state.mayNeedFetches()) {
             waiting.add(slot);
             adding = true;
-            queue.add(state.newFetchPlan().ofSlot(slot.payload()), () -> fetched(slot));
+            queue.addLazily(() -> state.newFetchPlan().ofSlot(slot.payload()), () -> fetched(slot));
             adding = false;
         }
     }
