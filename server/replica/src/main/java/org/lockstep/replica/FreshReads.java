@@ -194,6 +194,11 @@ public final class FreshReads {
         return shared && lease.test(clock.getAsLong());
     }
 
+    /** Whether another server may have applied slots that this one has not, even in a view of its own. */
+    public boolean isFollowed() {
+        return followed;
+    }
+
     /** Whether no view without this server can have been decided by now. Unlike {@link #isLeased}, whatever reads need. */
     public boolean isCertainlyMember() {
         return lease.test(clock.getAsLong());

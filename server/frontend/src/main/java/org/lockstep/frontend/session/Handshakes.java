@@ -198,8 +198,9 @@ public final class Handshakes {
             expireAsLost(connection, request);
             return false;
         }
-        if (sessions.isAlone() && !state.hasSession(sessionId) && !state.isFollower()) {
-            // With others in the view, only the order knows.
+        boolean knowsAllSessions = sessions.isAlone() && !order.freshReads().isFollowed();
+        if (knowsAllSessions && !state.hasSession(sessionId) && !state.isFollower()) {
+            // With other servers, only the order knows: even an observer can be ahead of this one.
             connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
             return false;
         }

@@ -254,7 +254,7 @@ public final class Sessions implements SessionListener {
         return new SessionOwner(view.self().serverId(), view.self().incarnation());
     }
 
-    /** Whether no other server can have ordered anything that is not applied here. */
+    /** Whether this server is the only member of its view. */
     boolean isAlone() {
         return view.isMember() && view.members().size() == 1;
     }
