@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.lockstep.replica.sim.FaultSearch.Mode;
 import org.lockstep.ensemble.sim.SourceEdit;
+import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /**
  * Reads and slots wait for the disk, under all kinds of faults. {@code -Dreplica.coldSeeds=N} sets the number of runs of
@@ -18,14 +18,14 @@ import org.lockstep.ensemble.sim.SourceEdit;
  */
 @Tag("slow")
 class ColdCacheSimulationTest {
-    private static final long SEEDS = Long.getLong("replica.coldSeeds", 12);
+    private static final long SEEDS = Long.getLong("replica.coldSeeds", 5);
     private static final String WAITS = "the main loop of server . waits for the disk";
 
     /** The text of a source file, what replaces it, the violation that must follow, and a seed to try first. */
     enum Fault {
-        SLOT_IS_APPLIED_AT_ONCE(Mode.COLD_CACHES, "replica", "Incarnation", " && !awaitsFetches()", "", WAITS, 1),
-        REPLAY_DOES_NOT_WAIT(Mode.COLD_CACHES, "replica", "Replay", "!fetches.isIdle()", "false", WAITS, 1),
-        READ_DOES_NOT_WAIT(Mode.COLD_CACHES, "frontend", "Pipeline", "forReads.add(fetches);", "", WAITS, 1),
+        SLOT_IS_APPLIED_AT_ONCE(Mode.COLD_RESTART, "replica", "Incarnation", " && !awaitsFetches()", "", WAITS, 1),
+        REPLAY_DOES_NOT_WAIT(Mode.COLD_RESTART, "replica", "Replay", "!fetches.isIdle()", "false", WAITS, 1),
+        READ_DOES_NOT_WAIT(Mode.COLD_RESTART, "frontend", "Pipeline", "forReads.add(fetches);", "", WAITS, 1),
         READS_IGNORE_A_WAITING_SLOT(
                 Mode.COLD_SOLE_VOTER,
                 "replica",

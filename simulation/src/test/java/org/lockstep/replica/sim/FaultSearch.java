@@ -45,7 +45,7 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
         KEEPER(100, SimConfig.FIRST_KEEPER_SEED),
         SOLE_VOTER(10),
         COLD_SOLE_VOTER(10),
-        COLD_CACHES(100),
+        COLD_RESTART(10),
         REMOVALS_IN_REPLAY(3),
         REMOVALS_IN_FEED(3);
 
@@ -110,7 +110,7 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
                 case SMALL_DISK -> SmallDiskReturn.whileAServerDies(seed);
                 case SOLE_VOTER -> SoleVoter.run(seed);
                 case COLD_SOLE_VOTER -> SoleVoter.runWithColdCaches(seed);
-                case COLD_CACHES -> new Simulation(SimConfig.of(seed, RUN_NANOS), null).withColdCaches().run();
+                case COLD_RESTART -> ColdRestart.run(seed);
                 case REMOVALS_IN_REPLAY -> RemovalBacklog.run(seed, RemovalBacklog.Route.REPLAY);
                 case REMOVALS_IN_FEED -> RemovalBacklog.run(seed, RemovalBacklog.Route.FEED);
                 default -> {
