@@ -24,14 +24,21 @@ final class DiskReaders implements FetchQueue.Readers {
     @Override
     public void run(Runnable fetch, Runnable done) {
         threads.execute(() -> {
-            fetch.run();
             try {
-                loop.execute(fatal.guard("work after a fetch", done));
-            } catch (RejectedExecutionException e) {
-                if (!loop.isEnding()) {
-                    throw e;
-                }
+                fetch.run();
+            } finally {
+                report(done);
             }
         });
+    }
+
+    private void report(Runnable done) {
+        try {
+            loop.execute(fatal.guard("work after a fetch", done));
+        } catch (RejectedExecutionException e) {
+            if (!loop.isEnding()) {
+                throw e;
+            }
+        }
     }
 }

@@ -39,6 +39,8 @@ final class Client {
     private final Map<String, Boolean> nodes = new TreeMap<>();
     private WireLine connection;
     private int server;
+    /** 0 for a random one. */
+    private int chosenServer;
     private long sessionId;
     private long zxidSeen;
     private long heardAt;
@@ -100,6 +102,16 @@ final class Client {
         onlyPings = true;
     }
 
+    /** Gives up its connection, and from now on connects only to that server. */
+    void moveTo(int serverId) {
+        chosenServer = serverId;
+        if (connection != null) {
+            connection.close();
+            connection = null;
+        }
+        connect();
+    }
+
     /** Whether it sends requests. */
     boolean isActive() {
         return !silent && !onlyPings;
@@ -142,7 +154,7 @@ final class Client {
         if (silent || connection != null) {
             return;
         }
-        server = 1 + world.random().nextInt(simulation.servers());
+        server = chosenServer > 0 ? chosenServer : 1 + world.random().nextInt(simulation.servers());
         heardAt = world.now();
         welcome = false;
         closing = false;

@@ -9,7 +9,8 @@ import org.lockstep.state.StateBase;
 
 /**
  * A stored state whose page cache is empty when a process opens it. The main loop must not read a client's znode that
- * was neither fetched nor written since. Znodes in the cache often get a needless fetch, so that waits stay frequent.
+ * was neither fetched nor written since, unless the server is stopping or a fetch has hung. Znodes in the cache often
+ * get a needless fetch, so that waits stay frequent.
  */
 final class ColdCache implements StateBase, Fetches {
     private final World world;
@@ -47,7 +48,12 @@ final class ColdCache implements StateBase, Fetches {
 
     private void requireCached(String path, boolean isCached) {
         boolean isSystem = path.equals("/") || path.startsWith("/zookeeper");
-        if (!isCached && !isSystem && machine.process().isCaller() && !machine.isStopping() && !isInFetchedSubtree(path)) {
+        if (isCached || isSystem || !machine.process().isCaller() || isInFetchedSubtree(path)) {
+            return;
+        }
+        if (machine.isStopping() || machine.process().hasHadLongFetch()) {
+            machine.waitForStateRead();
+        } else {
             SimulationFailure failure = new SimulationFailure(
                     "the main loop of server " + machine.serverId() + " waits for the disk to read " + path);
             world.after(0, () -> { // the front end would only close a connection

@@ -27,6 +27,7 @@ final class Machine {
     private long restartGraceNanos;
     private long clockNanos;
     private long wallNanos;
+    private long stateReadsHangUntil;
     private boolean dead;
     /** Pages whose flush has failed are at risk until the next view is installed, so the power often fails in between. */
     private boolean powerFailsSoon;
@@ -105,10 +106,23 @@ final class Machine {
         return isSlow ? world.random().nextLong(5 * World.SECOND) : diskNanos();
     }
 
-    /** How long the next fetch takes: sometimes longer than a view change. */
+    /** How long the next fetch takes: sometimes longer than a view change, and rarely longer than a session lasts. */
     long fetchNanos() {
+        if (world.now() < stateReadsHangUntil) {
+            return stateReadsHangUntil - world.now();
+        }
         boolean isSlow = world.now() < config.calmNanos() && world.oneIn(15);
-        return isSlow ? world.random().nextLong(World.SECOND) : diskNanos();
+        return isSlow ? world.random().nextLong((world.oneIn(20) ? 5 : 1) * World.SECOND) : diskNanos();
+    }
+
+    /** For so long no cache miss of the state is served. The log works as before. */
+    void hangStateReads(long nanos) {
+        stateReadsHangUntil = world.now() + nanos;
+    }
+
+    /** The main loop has missed the cache. */
+    void waitForStateRead() {
+        standStill(stateReadsHangUntil - world.now());
     }
 
     boolean isStopping() {

@@ -14,11 +14,15 @@ final class SimProcess implements MainLoop {
     /** What one look at the clock costs: time passes while the loop works, else it would never be late. */
     private static final long LOOK_NANOS = 300;
     private static final long SLOW_NANOS = 12 * World.MILLI;
+    /** A little below the server's own limit, because the loop's clock runs ahead of the world's. */
+    private static final long LONG_FETCH_NANOS = 1800 * World.MILLI;
 
     private final World world;
     private final Machine machine;
     private final FatalHandler fatal;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private final ArrayDeque<Long> fetchStarts = new ArrayDeque<>();
+    private boolean hadLongFetch;
     private boolean awake;
     private boolean running;
     private long spentNanos;
@@ -175,7 +179,22 @@ final class SimProcess implements MainLoop {
 
     @Override
     public Executor newReaders(String threadName, int threads) {
-        return task -> new SimWorker(world, this, false, machine::fetchNanos, fatal).execute(task);
+        return task -> {
+            Long start = world.now();
+            fetchStarts.add(start);
+            new SimWorker(world, this, false, machine::fetchNanos, fatal).execute(() -> {
+                task.run();
+                execute(() -> {
+                    hadLongFetch = hasHadLongFetch();
+                    fetchStarts.remove(start);
+                });
+            });
+        };
+    }
+
+    /** Whether this process has had a reason to read the disk on its main loop. */
+    boolean hasHadLongFetch() {
+        return hadLongFetch || !fetchStarts.isEmpty() && world.now() - fetchStarts.peek() >= LONG_FETCH_NANOS;
     }
 
     @Override
