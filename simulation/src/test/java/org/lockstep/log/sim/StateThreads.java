@@ -154,10 +154,7 @@ final class StateThreads implements AutoCloseable {
             state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), RESERVE_BYTES, 0, 1);
         }
         if (random.nextInt(100) == 0) {
-            return new Step(() -> history.state.verify(state), false);
-        }
-        if (random.nextInt(100) == 0) {
-            return new Step(this::fetch, false);
+            return new Step(this::fetchAndVerify, false);
         }
         if (state.isMergeDue() && random.nextDouble() < mergeShare) {
             return new Step(state::mergeStep, false);
@@ -166,12 +163,13 @@ final class StateThreads implements AutoCloseable {
     }
 
     /** Runs the fetch that was made the last time, perhaps for files or a state that are gone by now. */
-    private void fetch() {
+    private void fetchAndVerify() {
         if (pendingFetch != null) {
             pendingFetch.run();
             Violation.require(!state.isPinned() && !state.isDamaged(), "a fetch has left a trace");
         }
         pendingFetch = state.fetches().ofSubtree("/", Integer.MAX_VALUE);
+        history.state.verify(state);
     }
 
     private boolean isAhead(Position stable) {
