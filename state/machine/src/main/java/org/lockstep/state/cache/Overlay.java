@@ -217,7 +217,8 @@ public final class Overlay {
         if (entry != null) {
             return entry.node();
         }
-        return findInBase(path);
+        Node cached = encoded.get(path);
+        return cached != null ? cached : findInBase(path);
     }
 
     private Node findInBase(String path) {

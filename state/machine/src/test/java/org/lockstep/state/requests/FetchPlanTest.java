@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Fetches;
@@ -185,6 +186,25 @@ class FetchPlanTest {
         cache.fetch(rig.machine.newFetchPlan().ofRead(OpCode.GET_CHILDREN, body, 0, body.length));
 
         assertEquals(Set.of(), cache.znodes);
+    }
+
+    @Test
+    void watchesOnCachedZnodesNeedNoDisk() {
+        StateOptions options = KeeperRequests.options(true, 64 << 10);
+        Rig writer = new Rig(options);
+        List<String> paths = IntStream.range(0, 200).mapToObj(i -> "/n" + i).toList();
+        paths.forEach(path -> writer.create(path, "data"));
+        Rig rig = restart(writer, options);
+        for (String path : paths) {
+            rig.read(OpCode.GET_DATA, KeeperRequests.read(OpCode.GET_DATA, path, false).body(), new Recorder());
+        }
+        assertTrue(rig.machine.wantsPrefetch(), "some are cached in encoded form");
+
+        Cache cache = new Cache(rig.base);
+        byte[] watches = Rig.body(out -> out.writeLong(0).writeStrings(paths).writeInt(0).writeInt(0));
+        cache.fetch(rig.machine.newFetchPlan().ofRead(OpCode.SET_WATCHES, watches, 0, watches.length));
+        rig.read(OpCode.SET_WATCHES, watches, new Recorder());
+        assertEquals(List.of(), cache.misses);
     }
 
     @Test
