@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class Block {
     static final int DELETED = -1;
 
-    private static final int READ_AHEAD_BYTES = 64 << 10;
+    static final int READ_AHEAD_BYTES = 64 << 10;
 
     /** A short listing makes no system call. */
-    private static final int MAPPED_BLOCKS = 16;
+    static final int MAPPED_BLOCKS = 16;
 
     private static final long NO_TABLE = -1;
 

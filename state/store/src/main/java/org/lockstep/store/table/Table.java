@@ -76,6 +76,12 @@ public final class Table implements StoredFile {
         if (last + 1 < index.blockCount()) {
             last++; // a scan reads on until it finds a later key
         }
+        if (last - first >= Block.MAPPED_BLOCKS) {
+            long readAheadEnd = index.blockEnds()[last] + Block.READ_AHEAD_BYTES;
+            while (last + 1 < index.blockCount() && index.blockEnds()[last + 1] <= readAheadEnd) {
+                last++;
+            }
+        }
         return missingBlocks(first, Math.min(last, first + maxBlocks));
     }
 
