@@ -27,6 +27,7 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Fetches;
 import org.lockstep.state.Node;
+import org.lockstep.store.common.StateSnapshot;
 
 /** Fetches against the real page cache. It needs GNU dd, and a temporary directory on a disk. */
 @Tag("slow")
@@ -166,6 +167,32 @@ class FetchesTest {
 
         assertDoesNotThrow(fetch::run);
         assertNull(fetches.ofZnode("/top/b/100"));
+    }
+
+    @Test
+    void theLastReaderOfAClosedStateUnmapsItsFiles() throws Exception {
+        try (StateSnapshot snapshot = tiny.store.snapshot(Long.MAX_VALUE)) {
+            List<String> names = new ArrayList<>();
+            snapshot.forEachChild("/top/a", name -> {
+                tiny.close();
+                names.add(name);
+            });
+            assertEquals(CHILDREN, names.size());
+        }
+        assertFalse(Files.readString(Path.of("/proc/self/maps")).contains(temp + "/"), "they keep their disk space");
+    }
+
+    @Test
+    void aLongPathDoesNotMultiplyTheHeapOfAListingsStep() {
+        String parent = "/" + "p".repeat(10_000);
+        Map<String, Node> nodes = new HashMap<>(Map.of(parent, node(CHILDREN, 0)));
+        for (int i = 0; i < CHILDREN; i++) {
+            nodes.put(parent + "/" + i, node(0, 0));
+        }
+        write(nodes);
+        try (StateSnapshot snapshot = tiny.store.snapshot(Long.MAX_VALUE)) {
+            assertEquals(7, snapshot.children(parent, null, 64 << 10).size());
+        }
     }
 
     @Test

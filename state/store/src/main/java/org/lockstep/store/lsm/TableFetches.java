@@ -35,6 +35,10 @@ final class TableFetches implements Fetches, AutoCloseable {
 
     private static final long MAX_SUBTREE_BYTES = 64 << 20;
     private static final int MAX_SUBTREE_PARENTS = 10_000;
+
+    /** A parent with a longer path counts as several, so that a walk keeps about 2 MB on the heap. */
+    private static final int PARENT_PATH_CHARS = 128;
+
     private static final int ZNODE_BYTES = 64;
     private static final int CHILDREN_STEP_BYTES = 64 << 10;
 
@@ -144,7 +148,8 @@ final class TableFetches implements Fetches, AutoCloseable {
                 after = child.getKey();
                 znodesLeft--;
                 bytesLeft -= ZNODE_BYTES + after.length() + child.getValue().dataLength();
-                if (child.getValue().childCount > 0 && parentsLeft-- > 0) {
+                if (child.getValue().childCount > 0 && parentsLeft > 0) {
+                    parentsLeft -= 1 + after.length() / PARENT_PATH_CHARS;
                     parents.add(after);
                 }
             }

@@ -41,6 +41,9 @@ final class Versions implements AutoCloseable {
     private final TableNames names;
     private final TableLimits limits;
     private final Set<StoredFile> files = new HashSet<>();
+    /** The files that readers were still using when this was closed. Guarded by {@link #readLock}. */
+    private final Set<StoredFile> unclosedFiles = new HashSet<>();
+
     private final List<Pin> pins = new CopyOnWriteArrayList<>();
 
     /** Null while the state is being built: commits are not durable then. */
@@ -52,7 +55,7 @@ final class Versions implements AutoCloseable {
     private long nextNumber;
     private long cacheBytes = -1;
     private volatile boolean fitsInMemory = true;
-    private boolean closed;
+    private volatile boolean closed;
 
     /** Keeps the files of a version until it is closed, or aborted for keeping too much. */
     final class Pin implements AutoCloseable {
@@ -74,10 +77,15 @@ final class Versions implements AutoCloseable {
             return reading;
         }
 
-        synchronized void endRead() {
-            reading = false;
-            if (ended) {
-                pins.remove(this);
+        void endRead() {
+            synchronized (this) {
+                reading = false;
+                if (ended) {
+                    pins.remove(this);
+                }
+            }
+            if (closed) {
+                closeUnpinnedFiles();
             }
         }
 
@@ -296,13 +304,22 @@ final class Versions implements AutoCloseable {
         synchronized (readLock) {
             closed = true;
             pins.forEach(Pin::close);
-            // A reader that is still at work keeps its files, until the garbage collector unmaps them.
-            pins.forEach(pin -> pin.version.files().forEach(files::remove));
-            files.forEach(StoredFile::close);
+            unclosedFiles.addAll(files);
             files.clear();
+            closeUnpinnedFiles();
         }
         if (manifest == null) {
             deleteUncommitted();
+        }
+    }
+
+    /** A file that stays mapped keeps its disk space, which the state that replaces this one may need. */
+    private void closeUnpinnedFiles() {
+        synchronized (readLock) {
+            Set<StoredFile> unpinned = new HashSet<>(unclosedFiles);
+            pins.forEach(pin -> pin.version.files().forEach(unpinned::remove));
+            unpinned.forEach(StoredFile::close);
+            unclosedFiles.removeAll(unpinned);
         }
     }
 }

@@ -144,7 +144,7 @@ final class ZnodeReader {
             keys.set(child);
             Node node = decode(version, entry);
             found.put(child, node);
-            bytes += entry.entryBytes() + (node.hasLargeData() ? node.dataLength() : 0);
+            bytes += child.length() + entry.entryBytes() + (node.hasLargeData() ? node.dataLength() : 0);
         }
         return found;
     }
