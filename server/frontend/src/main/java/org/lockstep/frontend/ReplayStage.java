@@ -178,6 +178,10 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         if (!connection.getsReplays) {
             if (replay.hasWatches() && replay.afterZxid() < state.lastZxid()) {
                 gaps.countWithoutReplay();
+                if (request.silent) { // a write has passed it in an earlier stage
+                    closeAfterMissedEvents(connection);
+                    return Outcome.DONE;
+                }
             }
             endRestore(request);
             return Outcome.NEXT;
@@ -263,10 +267,15 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
                 return;
             }
             gaps.report(connection, job.replay);
-            if (job.request.silent) { // it was kept across a restart, and only a disconnect makes its caches reload
-                connection.close(Refusal.NOT_SERVING, "it has missed watch events during the restart");
+            if (job.request.silent) {
+                closeAfterMissedEvents(connection);
             }
         }
+    }
+
+    /** For a connection that was kept across a restart: only a disconnect makes its caches reload. */
+    private static void closeAfterMissedEvents(Connection connection) {
+        connection.close(Refusal.NOT_SERVING, "it has missed watch events during the restart");
     }
 
     /** All replays together fill only a part of the output limit, so that they get no client disconnected. */

@@ -264,6 +264,18 @@ class ReplayStageTest {
     }
 
     @Test
+    void withoutAJournalAKeptConnectionIsClosedIfAWritePassesItsFetches() throws Exception {
+        setJournalBytes(0);
+        setRestoringWatches(true);
+        setWatches(writer.lastZxid, List.of(FrontendRig.COLD), List.of("/a"));
+        server.awaitQueued(listener, 1);
+        writer.create("/a/missed", 0);
+
+        rig.run(() -> server.fetches.remove(0).run());
+        assertTrue(listener.isClosedWithoutAWord());
+    }
+
+    @Test
     void aGapExpiresTheSessionOnlyIfThatIsConfigured() throws Exception {
         long zxid = writer.lastZxid;
         setJournalBytes(0);
