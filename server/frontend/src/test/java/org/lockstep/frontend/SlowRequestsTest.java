@@ -66,6 +66,6 @@ class SlowRequestsTest {
         assertTrue(said.get(0).matches("Slow request: opcode 1, client /127.0.0.1:\\d+, took 1200 ms: 1200 waiting for a log position.*"),
                 said.toString());
         assertTrue(said.get(1).matches("Slow request: exists /a\\?b of session 0x[0-9a-f]+, client /127.0.0.1:\\d+, took 1200 ms: "
-                + "1200 waiting for writes, 0 to respond"), said.toString());
+                + "1200 waiting for writes or the disk, 0 to respond"), said.toString());
     }
 }

@@ -84,7 +84,7 @@ public final class SlowRequests {
     private void tellOfRead(SocketAddress client, long sessionId, byte[] read, long nanos, long waitedNanos) {
         count.inc();
         String where = path.find(opcode, read, offset, length) ? " " + ClientText.shown(path.text(read)) : "";
-        LOG.warn("Slow request: {}{} of session 0x{}, client {}, took {} ms: {} waiting for writes, {} to respond",
+        LOG.warn("Slow request: {}{} of session 0x{}, client {}, took {} ms: {} waiting for writes or the disk, {} to respond",
                 RequestType.of(opcode).label(), where, Long.toHexString(sessionId), client, millis(nanos), millis(waitedNanos),
                 millis(nanos - waitedNanos));
     }
