@@ -17,8 +17,8 @@ import org.lockstep.wire.OpCode;
  */
 public final class Reaper {
     private static final long MINUTE_MILLIS = 60_000;
-    /** No client waits for these, so they leave the disk to others. */
-    private static final int FETCHES_MAX = 1;
+    /** As many as for one connection. Each queues behind those of all clients, so one at a time would fall behind. */
+    private static final int FETCHES_MAX = 8;
     private static final int STEPS_PER_TURN = 1024;
 
     private final EventLoop loop;
