@@ -1,5 +1,6 @@
 package org.lockstep.frontend;
 
+import io.netty.channel.Channel;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -51,6 +52,7 @@ final class FetchStage implements Stage {
         }
         if (missesAtOnce(request) || !quickPlan.isDone()) {
             fetch(request);
+            request.hasFetchPlan = true;
         }
         request.mayBeEvicted = blocks(request.connection.queue);
     }
@@ -58,11 +60,24 @@ final class FetchStage implements Stage {
     private void fetch(Request request) {
         Connection connection = request.connection;
         if (connection.fetches == null) {
-            connection.fetches = new FetchQueue(order::fetch, FETCHES_PER_CONNECTION, STEPS_PER_TURN, nextTurn);
+            connection.fetches =
+                    new FetchQueue(readersFor(connection), FETCHES_PER_CONNECTION, STEPS_PER_TURN, nextTurn);
         }
         request.awaitsFetch = true;
         FetchPlan plan = state.newFetchPlan().ofRead(request.opcode(), request.body(), 0, request.length());
         connection.fetches.add(plan, () -> fetched(request));
+    }
+
+    /** Clients that give up and come back must not fill the threads' queue with fetches that nobody waits for. */
+    private FetchQueue.Readers readersFor(Connection connection) {
+        Channel socket = connection.channel.channel();
+        return (fetch, done) -> order.fetch(
+                () -> {
+                    if (socket.isOpen()) {
+                        fetch.run();
+                    }
+                },
+                done);
     }
 
     private static boolean mayReadZnodes(Request request) {
@@ -91,6 +106,8 @@ final class FetchStage implements Stage {
                 fetch(read);
             }
         }
+        // Restoring many watches can take longer than the client waits for a sign of life.
+        read.letsPingsPass = read.awaitsFetch && ReplayStage.isSetWatches(read);
         return read.awaitsFetch ? Outcome.NOT_YET : Outcome.NEXT;
     }
 

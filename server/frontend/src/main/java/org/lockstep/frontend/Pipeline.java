@@ -36,7 +36,8 @@ import org.lockstep.wire.door.ClientConnection.Pause;
  * </pre>
  *
  * A stage may say "not yet". The request then stays in its connection's {@link RequestQueue}, and the socket is
- * usually not read until the request has moved on. A request that has left the stages holds nobody up, so many can wait together.
+ * usually not read until the request has moved on. A request that has left the stages holds nobody up, so many can wait
+ * together.
  */
 @NullMarked
 final class Pipeline {
@@ -46,6 +47,7 @@ final class Pipeline {
     private static final int QUEUED_BEHIND_RECONFIG_MAX = 100;
 
     private final FetchStage fetches;
+    private final CountFetches countFetches;
     private final Authenticator authenticator;
     private final ReplayStage replays;
     private final ExpiryGuard expiryGuard;
@@ -74,6 +76,7 @@ final class Pipeline {
             BackgroundTasks tasks,
             FrontendClock clock) {
         this.fetches = new FetchStage(order, tasks);
+        this.countFetches = new CountFetches(order);
         this.authenticator = authenticator;
         this.replays = replays;
         this.expiryGuard = expiryGuard;
@@ -98,6 +101,7 @@ final class Pipeline {
         List<Stage> forWrites = new ArrayList<>(forReads);
 
         forReads.add(fetches);
+        forReads.add(countFetches);
         forReads.add(replays);
         forReads.add(expiryGuard);
         forReads.addAll(admission.readStages());
@@ -221,7 +225,7 @@ final class Pipeline {
         Request request = queue.nextToDispatch();
         while (request != null) {
             Request next = request.next();
-            // A ping that passes a replay skips the stages, but still needs its session confirmed.
+            // A ping that passes a read skips the stages, but still needs its session confirmed.
             if (request.opcode() == OpCode.PING
                     && (passed.isOrdered() || expiryGuard.process(request) == Outcome.NEXT)) {
                 reads.tryAnswer(request);

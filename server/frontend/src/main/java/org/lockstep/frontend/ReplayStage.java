@@ -136,11 +136,11 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
     /**
      * The zxid for the reply to a read. A client sends all its setWatches requests with the zxid of its last reply. If
      * their replies advanced that zxid, a cut between two of them would lose the events of the second. The same holds
-     * for a ping that passes a replay.
+     * for a ping that passes one.
      */
     static long replyZxid(Request read, StateMachine state) {
         Request first = read.connection.queue.first();
-        return first != null && isSetWatches(first) && read.connection.getsReplays
+        return first != null && isSetWatches(first) && (read.connection.getsReplays || first.letsPingsPass)
                 ? Math.min(relativeZxid(first), state.lastZxid())
                 : state.lastZxid();
     }

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.frontend.FrontendRig.COLD;
+import static org.lockstep.frontend.FrontendRig.COLD_BELOW;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.Perms;
 
 /** Reads whose znodes are not in memory. */
 class FetchStageTest {
@@ -173,5 +177,89 @@ class FetchStageTest {
         endNewestFetch();
 
         assertEquals(7, runningFetches());
+        assertEquals(Set.of(), server.cached, "those that waited for a thread are skipped");
+    }
+
+    @Test
+    void thePlanOfAColdReadCountsAsQueuedMemory() throws Exception {
+        get(COLD);
+        server.awaitQueued(client, 1);
+        long coldBytes = queuedBytes();
+        get("/warm");
+        server.awaitQueued(client, 2);
+        assertTrue(coldBytes > 2 * (queuedBytes() - coldBytes));
+
+        endNewestFetch();
+        server.awaitQueued(client, 0);
+        assertEquals(0, queuedBytes());
+    }
+
+    private long queuedBytes() {
+        return rig.on(() -> (Long) server.metrics.getGauges().get("memory.queued.bytes").getValue());
+    }
+
+    @Test
+    void pingsPassColdWatchesWithoutAdvancingTheClientsZxid() throws Exception {
+        long seenZxid = client.lastZxid - 1;
+        client.ask(
+                OpCode.SET_WATCHES,
+                new JuteWriter()
+                        .writeLong(seenZxid)
+                        .writeStrings(List.of())
+                        .writeStrings(List.of(COLD))
+                        .writeStrings(List.of()));
+        get("/hot");
+        client.ask(OpCode.PING, new JuteWriter());
+        RawClient.Frame ping = client.answer();
+        assertEquals(List.of(-2, seenZxid), List.of(ping.xid(), ping.zxid()));
+        assertFalse(client.hasInput());
+
+        endNewestFetch();
+        assertEquals(ErrorCode.OK, client.answer().err());
+        assertEquals(ErrorCode.OK, client.answer().err());
+    }
+
+    private static void count(RawClient asking) throws IOException {
+        asking.ask(OpCode.GET_ALL_CHILDREN_NUMBER, new JuteWriter().writeString(COLD_BELOW));
+    }
+
+    @Test
+    void aCountThatIsRefusedFetchesNoSubtree() throws Exception {
+        JuteWriter unreadable = new JuteWriter().writeString(COLD_BELOW).writeString("");
+        unreadable.writeInt(1).writeInt(Perms.CREATE).writeString("world").writeString("anyone");
+        assertEquals(ErrorCode.OK, client.call(OpCode.CREATE, unreadable.writeInt(0)));
+        assertEquals(ErrorCode.OK, client.create(COLD_BELOW + "/child", 0));
+        count(client);
+        assertEquals(ErrorCode.NO_AUTH, client.answer().err());
+
+        JuteWriter multiRead = new JuteWriter();
+        multiRead.writeInt(OpCode.GET_ALL_CHILDREN_NUMBER).writeBoolean(false).writeInt(-1);
+        multiRead.writeString(COLD_BELOW).writeInt(-1).writeBoolean(true).writeInt(-1);
+        assertEquals(ErrorCode.MARSHALLING_ERROR, client.call(OpCode.MULTI_READ, multiRead));
+    }
+
+    @Test
+    void countsLeaveMostThreadsToOtherReads() throws Exception {
+        assertEquals(ErrorCode.OK, client.create(COLD_BELOW, 0));
+        assertEquals(ErrorCode.OK, client.create(COLD_BELOW + "/child", 0));
+        List<RawClient> counting = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            RawClient next = server.connect();
+            counting.add(next);
+            count(next);
+            server.awaitQueued(next, 1);
+            count(next);
+        }
+        assertEquals(4, runningFetches());
+
+        for (int i = 0; i < 2 * counting.size(); i++) {
+            endNewestFetch();
+        }
+        for (RawClient each : counting) {
+            try (each) {
+                assertEquals(ErrorCode.OK, each.answer().err());
+                assertEquals(ErrorCode.OK, each.answer().err());
+            }
+        }
     }
 }

@@ -57,6 +57,8 @@ import org.lockstep.wire.door.SpinBeforeSleep;
  */
 final class FrontendRig implements AutoCloseable {
     static final String COLD = "/cold";
+    /** A znode whose path starts with this is in memory, but its descendants are not. */
+    static final String COLD_BELOW = "/above-cold";
     private static final int TICK_MILLIS = 100;
     private static final long START_MILLIS = 1_000_000;
     /** How much may wait for the clients of one server together. */
@@ -598,6 +600,11 @@ final class FrontendRig implements AutoCloseable {
         @Override
         public Runnable ofZnode(String path) {
             return path.startsWith(COLD) && !cached.contains(path) ? () -> cached.add(path) : null;
+        }
+
+        @Override
+        public Runnable ofSubtree(String path, int maxDescendants) {
+            return path.startsWith(COLD_BELOW) ? () -> {} : null;
         }
 
         @Override

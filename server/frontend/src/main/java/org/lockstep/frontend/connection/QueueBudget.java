@@ -8,6 +8,9 @@ public final class QueueBudget {
     /** What a request takes besides its body. */
     private static final int REQUEST_BYTES = 160;
 
+    /** What the plan of a read that waits for the disk takes. */
+    private static final int FETCH_PLAN_BYTES = 400;
+
     /** Of a write, only this much counts. The listener limits larger ones, and they must not slow small requests. */
     private static final int WRITE_BYTES_MAX = 4 << 10;
 
@@ -21,7 +24,7 @@ public final class QueueBudget {
     /** @param sign 1 for a request that begins to wait, and -1 for one that ends */
     void count(Request request, int sign) {
         int bodyBytes = request.isOrdered() ? Math.min(request.length(), WRITE_BYTES_MAX) : request.length();
-        bytes += (long) sign * (REQUEST_BYTES + bodyBytes);
+        bytes += (long) sign * (REQUEST_BYTES + bodyBytes + (request.hasFetchPlan ? FETCH_PLAN_BYTES : 0));
     }
 
     public long usedBytes() {

@@ -56,6 +56,8 @@ public final class Request implements Pending {
     public @Nullable AclDecisions decisions;
     /** Whether other threads are bringing the znodes of this read into memory. */
     public boolean awaitsFetch;
+    /** Whether this read was given a plan of fetches when it arrived. It does not change while the read waits. */
+    public boolean hasFetchPlan;
     /** Whether this read has queued for the disk since its znodes were looked for. */
     public boolean mayBeEvicted;
     /** What this read waits for so that it sees the writes that other servers have acknowledged. */
@@ -103,6 +105,7 @@ public final class Request implements Pending {
         stage = 0;
         awaited = null;
         awaitsFetch = false;
+        hasFetchPlan = false;
         mayBeEvicted = false;
         plan = null;
         asynchronous = false;

@@ -68,7 +68,10 @@ public final class FetchPlan {
         this.read = new ReadRequest(decoder);
     }
 
-    /** Begins again with a request that is answered locally. The record must not change until the last step. */
+    /**
+     * Begins again with a request that is answered locally. The record must not change until the last step. For the
+     * descendants that a request counts, see {@link Preparation#fetchForCount}.
+     */
     public FetchPlan ofRead(int type, byte[] record, int offset, int length) {
         inSlot = false;
         opcode = type;
@@ -217,10 +220,6 @@ public final class FetchPlan {
             if (!store.overlay.hasChildNames(path) && Paths.isValid(path)) {
                 add(base().ofChildren(path));
             }
-        } else if (read.opcode == OpCode.GET_ALL_CHILDREN_NUMBER
-                && path.length() > 1
-                && !store.overlay.answers.hasCount(path)) {
-            subtree(path, Integer.MAX_VALUE);
         } else {
             znode(path);
         }

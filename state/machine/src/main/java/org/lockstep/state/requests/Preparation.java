@@ -60,6 +60,12 @@ public final class Preparation {
         return steps > QUICK_STEPS;
     }
 
+    /** In place of {@link #goOn}: the fetch for a subtree that would have to be counted, or null. */
+    public Runnable fetchForCount() {
+        boolean isNeeded = nextPart() && lacksCount() && part.node().childCount > 0;
+        return isNeeded ? overlay.base().fetches().ofSubtree(part.path, Integer.MAX_VALUE) : null;
+    }
+
     /** True when the read may follow. */
     public boolean goOn(Turn turn) {
         if (survey instanceof Listing listing && !overlay.answers.keeps(listing) && restarts++ < RESTARTS_MAX) {

@@ -154,6 +154,9 @@ class FetchPlanTest {
             Cache cache = new Cache(rig.base);
             cache.fetch(rig.machine.newFetchPlan().ofRead(read.opcode(), read.body(), 0, read.body().length));
             long before = rig.base.finds;
+            if (read.opcode() == OpCode.GET_ALL_CHILDREN_NUMBER) {
+                rig.machine.prepare(read.opcode(), Identities.NONE, read.body()).fetchForCount().run();
+            }
 
             rig.read(read.opcode(), read.body(), new Recorder());
 
