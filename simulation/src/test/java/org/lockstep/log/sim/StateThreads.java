@@ -154,7 +154,7 @@ final class StateThreads implements AutoCloseable {
             state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), RESERVE_BYTES, 0, 1);
         }
         if (random.nextInt(100) == 0) {
-            return new Step(this::fetchAndVerify, false);
+            return new Step(() -> history.state.verify(state), false);
         }
         if (state.isMergeDue() && random.nextDouble() < mergeShare) {
             return new Step(state::mergeStep, false);
@@ -163,13 +163,12 @@ final class StateThreads implements AutoCloseable {
     }
 
     /** Runs the fetch that was made the last time, perhaps for files or a state that are gone by now. */
-    private void fetchAndVerify() {
+    private void fetch() {
         if (pendingFetch != null) {
             pendingFetch.run();
             Violation.require(!state.isPinned() && !state.isDamaged(), "a fetch has left a trace");
         }
-        pendingFetch = state.fetches().ofSubtree("/", Integer.MAX_VALUE);
-        history.state.verify(state);
+        pendingFetch = state.fetches().ofSubtree("/", 1);
     }
 
     private boolean isAhead(Position stable) {
@@ -182,6 +181,7 @@ final class StateThreads implements AutoCloseable {
         history.nextState = history.stateAt(last.position());
         state.writeWithoutMerging(history.nextState);
         history.checkpointed();
+        fetch();
     }
 
     /** Some processes receive another server's state, which the next process activates. */
