@@ -156,9 +156,6 @@ final class StateThreads implements AutoCloseable {
         if (random.nextInt(100) == 0) {
             return new Step(() -> history.state.verify(state), false);
         }
-        if (random.nextInt(100) == 0) {
-            return new Step(this::fetch, false);
-        }
         if (state.isMergeDue() && random.nextDouble() < mergeShare) {
             return new Step(state::mergeStep, false);
         }
@@ -171,7 +168,7 @@ final class StateThreads implements AutoCloseable {
             pendingFetch.run();
             Violation.require(!state.isPinned() && !state.isDamaged(), "a fetch has left a trace");
         }
-        pendingFetch = state.fetches().ofSubtree("/", Integer.MAX_VALUE);
+        pendingFetch = state.fetches().ofSubtree("/", 1);
     }
 
     private boolean isAhead(Position stable) {
@@ -184,6 +181,7 @@ final class StateThreads implements AutoCloseable {
         history.nextState = history.stateAt(last.position());
         state.writeWithoutMerging(history.nextState);
         history.checkpointed();
+        fetch();
     }
 
     /** Some processes receive another server's state, which the next process activates. */
