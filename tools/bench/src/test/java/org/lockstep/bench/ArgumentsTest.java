@@ -106,7 +106,8 @@ class ArgumentsTest {
 
     @Test
     void aReportMeasuresATopicThatThePageLacksOnlyWhenItIsNamed() throws UsageException {
-        assertEquals(Set.copyOf(Report.PUBLISHED), CommandLines.comparison(List.of("--report", ".", "--skip", "tls")).only());
+        assertEquals(Set.copyOf(Report.PUBLISHED),
+                CommandLines.comparison(List.of("--report", ".", "--skip", "tls")).only());
         assertEquals(Set.of("tls"), CommandLines.comparison(List.of("--report", ".", "--only", "tls")).only());
     }
 

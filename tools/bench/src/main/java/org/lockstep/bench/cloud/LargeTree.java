@@ -229,8 +229,9 @@ public final class LargeTree {
 
     private static boolean isScrubbed(Service service) throws IOException {
         for (ServerProcess server : service.servers()) {
-            if ("0".equals(FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS)
-                    .get("zk_state_checked"))) {
+            if ("0"
+                    .equals(FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS)
+                            .get("zk_state_checked"))) {
                 return false;
             }
         }

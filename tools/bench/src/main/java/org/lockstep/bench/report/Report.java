@@ -133,7 +133,8 @@ public record Report(
     private Result measure(ColumnTopic topic) throws IOException {
         List<Column> chosen = options.scenarios().columns().columns();
         Set<Column> columns = EnumSet.copyOf(chosen.isEmpty() ? topic.defaultColumns() : chosen);
-        boolean isOnePolicy = columns.stream().allMatch(column -> column.policy().equals(Column.LOCKSTEP.policy()));
+        boolean isOnePolicy =
+                columns.stream().allMatch(column -> column.policy().equals(Column.LOCKSTEP.policy()));
         Map<String, Scoreboard> boards = new LinkedHashMap<>();
         boolean isComplete = true;
         for (Column column : columns) {

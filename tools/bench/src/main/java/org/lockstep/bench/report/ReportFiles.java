@@ -35,7 +35,8 @@ public final class ReportFiles {
                     + ": contains no writable performance.md. Name the docs directory, or a copy of it.");
         }
         String text = Files.readString(page);
-        for (String name : Stream.concat(Stream.of(RUN), Report.PUBLISHED.stream()).toList()) {
+        for (String name :
+                Stream.concat(Stream.of(RUN), Report.PUBLISHED.stream()).toList()) {
             if (!section(name).matcher(text).find()) {
                 throw new UsageException("--report " + directory + ": performance.md needs the line " + start(name)
                         + ", followed by " + END);

@@ -63,8 +63,7 @@ public enum ReportTopic implements Choice {
     private static final List<Greed> GREEDY_KINDS =
             List.of(Greed.LIST, Greed.CHANGING, Greed.WATCHES, Greed.UNREAD, Greed.MULTIS, Greed.EPHEMERALS);
 
-    private static final Set<String> MANY_CLIENTS =
-            Set.of(SizeLoad.GET_2000_CLIENTS.word(), SizeLoad.SET_2000_CLIENTS.word(), SizeLoad.FAN_OUT.word());
+    private static final Set<String> MANY_CLIENTS = Set.of(SizeLoad.GET_2000_CLIENTS.word(), SizeLoad.FAN_OUT.word());
 
     /** The names of these topics, followed by those of the {@link ColumnTopic}s. */
     public static List<String> words() {

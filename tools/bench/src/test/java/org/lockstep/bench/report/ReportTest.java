@@ -176,7 +176,8 @@ class ReportTest {
         assertEquals(Files.readString(readme), Files.readString(README), remedy);
         Map<String, String> tables = files.tables();
         List<Source> missing = Stream.concat(Headlines.TYPICAL.stream(), Headlines.LOSSES.stream())
-                .filter(source -> !ReportFiles.UNMEASURED.equals(tables.get(source.topic().word())))
+                .filter(source ->
+                        !ReportFiles.UNMEASURED.equals(tables.get(source.topic().word())))
                 .filter(source -> source.find(tables).isEmpty())
                 .toList();
         assertEquals(List.of(), missing);
