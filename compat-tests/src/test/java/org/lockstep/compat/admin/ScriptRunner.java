@@ -36,6 +36,7 @@ public final class ScriptRunner {
     private final Map<String, String> variables = new HashMap<>();
     private final FastStart fastStart = FastStart.ofTestClasses();
     private final List<String> jvmFlags = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
+    private List<String> commandPrefix = List.of();
 
     /** What a script said and how it ended. */
     public record Run(int code, String out, String err) {
@@ -105,7 +106,7 @@ public final class ScriptRunner {
     }
 
     private Running start(String name, List<String> line) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(line);
+        ProcessBuilder builder = new ProcessBuilder(Stream.concat(commandPrefix.stream(), line.stream()).toList());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(key -> key.startsWith("ZOO") || key.endsWith("JVMFLAGS") || key.equals("CLASSPATH"));
         environment.put("LOCKSTEP_SERVER_JAR", directory.resolve("server.jar").toString());
@@ -128,6 +129,18 @@ public final class ScriptRunner {
     /** Adds to the {@code JVMFLAGS} of what is started from now on. */
     public ScriptRunner jvmFlags(String... flags) {
         jvmFlags.addAll(List.of(flags));
+        return this;
+    }
+
+    /** From now on, uses the jars that Maven has packaged, and no JVM flags but the script's own. */
+    public ScriptRunner asShipped() {
+        jvmFlags.clear();
+        return environment("LOCKSTEP_SERVER_JAR", "").environment("LOCKSTEP_CLI_CLASSPATH", "");
+    }
+
+    /** From now on, runs the script through a command such as {@code ip netns exec NAME}. */
+    public ScriptRunner commandPrefix(List<String> words) {
+        commandPrefix = words;
         return this;
     }
 

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.lockstep.compat.servers.ServerProcess;
@@ -45,6 +47,15 @@ public final class Await {
     /** Returns once {@code condition} holds; fails naming {@code what} when it does not within {@code limit}. */
     public static void until(String what, Duration limit, Callable<Boolean> condition) throws Exception {
         poll(limit, () -> "not within " + limit + ": " + what, condition);
+    }
+
+    /** Returns once {@code remaining} finds nothing; fails with what it found last when that takes over {@link #LIMIT}. */
+    public static void untilEmpty(String what, Callable<? extends Collection<?>> remaining) throws Exception {
+        AtomicReference<Collection<?>> last = new AtomicReference<>();
+        poll(LIMIT, () -> what + " after " + LIMIT + ": " + last, () -> {
+            last.set(remaining.call());
+            return last.get().isEmpty();
+        });
     }
 
     private static void poll(Duration limit, Supplier<String> failure, Callable<Boolean> condition) throws Exception {

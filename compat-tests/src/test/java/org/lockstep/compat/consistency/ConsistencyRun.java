@@ -19,7 +19,11 @@ import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.wire.ErrorCode;
 
 /** The clients of one run, what they recorded, and the judgement on it. */
-final class ConsistencyRun implements AutoCloseable {
+public final class ConsistencyRun implements AutoCloseable {
+    /** The znodes that a run creates, and below which it works. Another run can start once they are deleted. */
+    public static final List<String> ROOTS = List.of(RegisterWorker.REGISTERS, RegisterWorker.LOG, RegisterWorker.SEQUENCE,
+            EphemeralWorker.EPHEMERALS, LockWorker.LOCKS, LockWorker.RESOURCES);
+
     private static final int SESSION_TIMEOUT_MILLIS = 8000;
     private static final int LOCKERS = 3;
     private static final int BEGIN_ATTEMPTS = 10;
@@ -32,6 +36,7 @@ final class ConsistencyRun implements AutoCloseable {
             Kind.fromSystemProperty() == Kind.LOCKSTEP && !System.getProperty("consistency.zooCfg", "").contains("reads=local");
 
     private final List<InetSocketAddress> servers;
+    private final int pauseMillis;
     private final History history = new History(READS_ARE_FRESH);
     private final List<Worker> workers = new ArrayList<>();
     private final List<EphemeralWorker> ephemeralWorkers = new ArrayList<>();
@@ -40,7 +45,13 @@ final class ConsistencyRun implements AutoCloseable {
     private volatile boolean stopping;
 
     ConsistencyRun(List<InetSocketAddress> servers, long seed) {
+        this(servers, seed, PAUSE_MILLIS);
+    }
+
+    /** @param pauseMillis how long each client rests after each step */
+    public ConsistencyRun(List<InetSocketAddress> servers, long seed, int pauseMillis) {
         this.servers = servers;
+        this.pauseMillis = pauseMillis;
         int number = 0;
         for (int server = 0; server < servers.size(); server++) {
             for (int i = 0; i < 2; i++) {
@@ -64,14 +75,30 @@ final class ConsistencyRun implements AutoCloseable {
         return history;
     }
 
+    /** Acknowledged writes so far, without those that only prepare the run or probe a server. */
+    public long writes() {
+        return history.operations().stream()
+                .filter(each -> each.status() == Status.OK && !each.isRead() && each.client() < OBSERVER).count();
+    }
+
+    /** Requests so far, whatever their outcome. */
+    public long requests() {
+        return history.operations().size();
+    }
+
+    /** Writes so far that were made under the lock. */
+    public long fencedWrites() {
+        return history.fencedWrites().size();
+    }
+
     /** Makes the parents of all nodes, then lets the clients loose. */
-    void start() throws InterruptedException {
+    public void start() throws InterruptedException {
         try (RawNodeClient client = new RawNodeClient(servers, 0, SESSION_TIMEOUT_MILLIS)) {
-            for (String path : List.of(RegisterWorker.REGISTERS, RegisterWorker.LOG, RegisterWorker.SEQUENCE,
-                    EphemeralWorker.EPHEMERALS, LockWorker.LOCKS, LockWorker.LOCKS + "/a", LockWorker.RESOURCES,
-                    LockWorker.RESOURCES + "/a")) {
+            for (String path : ROOTS) {
                 make(client, path);
             }
+            make(client, LockWorker.LOCKS + "/a");
+            make(client, LockWorker.RESOURCES + "/a");
             client.closeSession();
         }
         for (Worker worker : workers) {
@@ -99,7 +126,7 @@ final class ConsistencyRun implements AutoCloseable {
         try {
             while (!stopping) {
                 worker.step();
-                Thread.sleep(PAUSE_MILLIS);
+                Thread.sleep(pauseMillis);
             }
         } catch (InterruptedException stopped) {
             // what it was doing is recorded as unknown
@@ -109,7 +136,7 @@ final class ConsistencyRun implements AutoCloseable {
     }
 
     /** Returns when a write that was begun after this call has been acknowledged at every server. */
-    void awaitProgress() throws InterruptedException {
+    public void awaitProgress() throws InterruptedException {
         for (int server = 0; server < servers.size(); server++) {
             try (RawNodeClient client = new RawNodeClient(servers.subList(server, server + 1), 0, SESSION_TIMEOUT_MILLIS)) {
                 String value = "progress" + System.nanoTime();
@@ -123,7 +150,7 @@ final class ConsistencyRun implements AutoCloseable {
     }
 
     /** Lets every client finish what it is doing. All servers must serve. */
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopping = true;
         for (Thread thread : threads) {
             thread.join(PATIENCE.toMillis());
@@ -141,7 +168,7 @@ final class ConsistencyRun implements AutoCloseable {
      * @param syncedReads whether reads behind a {@code sync} must be linearizable
      * @return violations, and what else went wrong, with one line each
      */
-    List<String> judge(boolean syncedReads) throws InterruptedException, KeeperException {
+    public List<String> judge(boolean syncedReads) throws InterruptedException, KeeperException {
         awaitExpiry();
         Set<String> paths = new TreeSet<>();
         for (Operation operation : history.operations()) {

@@ -124,7 +124,7 @@ class ConsistencyTest {
                 }
                 // A slow machine takes longer for the work that there must be.
                 long deadline = System.nanoTime() + PATIENCE.toNanos();
-                while ((writes(run) < WRITES_MIN || !wasLocked(run)) && System.nanoTime() < deadline) {
+                while ((run.writes() < WRITES_MIN || !wasLocked(run)) && System.nanoTime() < deadline) {
                     strike(nemesis, run);
                 }
                 run.stop();
@@ -188,12 +188,8 @@ class ConsistencyTest {
     private static void assertNotIdle(ConsistencyRun run, Nemesis nemesis) {
         int faults = nemesis.done().values().stream().mapToInt(Integer::intValue).sum();
         assertTrue(faults >= FAULTS_MIN, () -> "only " + faults + " faults");
-        assertTrue(writes(run) >= WRITES_MIN, () -> "only " + writes(run) + " writes");
+        assertTrue(run.writes() >= WRITES_MIN, () -> "only " + run.writes() + " writes");
         assertTrue(wasLocked(run), "no lock was ever held");
-    }
-
-    private static long writes(ConsistencyRun run) {
-        return run.history().operations().stream().filter(each -> each.status() == Status.OK && !each.isRead()).count();
     }
 
     private static boolean wasLocked(ConsistencyRun run) {

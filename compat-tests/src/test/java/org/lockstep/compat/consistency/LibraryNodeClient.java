@@ -20,7 +20,7 @@ import org.lockstep.compat.consistency.Operation.Status;
 import org.lockstep.wire.ErrorCode;
 
 /** ZooKeeper's own Java client. It finds servers by itself; it is told in which order to try them. */
-final class LibraryNodeClient implements NodeClient {
+public final class LibraryNodeClient implements NodeClient {
     private static final int WAIT_MILLIS = 20;
 
     private final List<InetSocketAddress> servers;
@@ -29,14 +29,14 @@ final class LibraryNodeClient implements NodeClient {
     private ZooKeeper zk;
     private volatile boolean expired;
 
-    LibraryNodeClient(List<InetSocketAddress> servers, int first, int sessionTimeoutMillis) {
+    public LibraryNodeClient(List<InetSocketAddress> servers, int first, int sessionTimeoutMillis) {
         this.servers = servers;
         this.first = first;
         this.sessionTimeoutMillis = sessionTimeoutMillis;
     }
 
     /** The library's object, connected; a new one when the session of the last has expired. */
-    ZooKeeper connected() throws InterruptedException {
+    public ZooKeeper connected() throws InterruptedException {
         while (zk == null || expired || zk.getState() != ZooKeeper.States.CONNECTED) {
             if (zk == null || expired || !zk.getState().isAlive()) {
                 close();

@@ -13,11 +13,11 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /** A whole tree as clients see it, a line for each node: Stat, ACL and data. */
-final class TreeText {
+public final class TreeText {
     private TreeText() {}
 
     /** Without the membership, which is each server's own word, and its parent, which has no such child in 3.4. */
-    static Map<String, String> of(ZooKeeper client) throws Exception {
+    public static Map<String, String> of(ZooKeeper client) throws Exception {
         Map<String, String> nodes = new TreeMap<>();
         add(client, "/", nodes);
         nodes.remove("/zookeeper");
@@ -80,7 +80,7 @@ final class TreeText {
     }
 
     /** Fails with the nodes that differ, and only those. */
-    static void assertSame(Map<String, String> expected, Map<String, String> found) {
+    public static void assertSame(Map<String, String> expected, Map<String, String> found) {
         assertEquals(without(expected, found), without(found, expected));
     }
 
