@@ -1,4 +1,4 @@
-# Sourced by .ci/run, .ci/slow and .ci/simulations, which run at the top of the repository.
+# Sourced by the scripts beside it, which run at the top of the repository.
 # shellcheck shell=bash
 
 # DeniedUnsafeTest would be skipped before 23.
@@ -12,9 +12,28 @@ has_huge_pages() { grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/en
 
 step() { printf '\n== %s (%s s)\n' "$*" "$SECONDS"; }
 
-fail() {
+# .ci/release prints the file CI_FAILURES at its end.
+report_failure() {
     printf '\nFAILED: %s (%s s)\n' "$*" "$SECONDS" >&2
+    echo "$*" >>"${CI_FAILURES:-/dev/null}"
+}
+
+fail() {
+    report_failure "$@"
     exit 1
+}
+
+# part_failed [WHAT]: like fail, but the release tier takes hours, so it goes on to its other parts.
+part_failed() {
+    (($# == 0)) || report_failure "$@"
+    [[ -n ${RELEASE_TIER:-} ]] || exit 1
+    has_failed=1
+}
+
+# A script's last command: exits with 1 if a part has failed, and otherwise prints this message.
+finish() {
+    [[ -z ${has_failed:-} ]] || exit 1
+    printf '\n%s (%s s)\n' "$*" "$SECONDS"
 }
 
 # Installs those of the named Debian packages that are missing. Returns 1 if apt-get cannot.
@@ -104,47 +123,56 @@ copy_sources() {
     git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$1"
 }
 
-# Starts .ci/simulations on the processor time that everything else leaves. It gets a process group, so that it can be ended whole.
+declare -A background=()
+
+# start_background NAME COMMAND...: the command gets a process group, so that it can be ended whole.
+start_background() {
+    mkdir -p target
+    set -m
+    "${@:2}" </dev/null >"target/ci-$1.log" 2>&1 &
+    background[$1]=$!
+    set +m
+    trap 'kill -- "${background[@]/#/-}" 2>/dev/null' EXIT
+}
+
+# await_background NAME: prints the output of that command. Does nothing if this script has not started it.
+await_background() {
+    local code=0
+    [[ -n ${background[$1]:-} ]] || return 0
+    step "waiting for .ci/$1"
+    wait "${background[$1]}" || code=$?
+    unset "background[$1]"
+    cat "target/ci-$1.log"
+    ((code == 0)) || part_failed ".ci/$1; its output is in target/ci-$1.log"
+}
+
+# Starts .ci/simulations on the processor time that everything else leaves.
 start_simulations() {
     require_packages gcc libc6-dev spin
     require_newer_jdk
-    mkdir -p target
-    set -m
-    chrt --idle 0 .ci/simulations </dev/null >target/ci-simulations.log 2>&1 &
-    simulations=$!
-    set +m
-    trap 'kill -- -"$simulations" 2>/dev/null' EXIT
-}
-
-await_simulations() {
-    local code=0
-    step "the rest of the simulators and the model: .ci/simulations"
-    wait "$simulations" || code=$?
-    trap - EXIT
-    cat target/ci-simulations.log
-    ((code == 0)) || fail "the simulators or the model"
+    start_background simulations chrt --idle 0 .ci/simulations
 }
 
 # run_tests LABEL COMMAND...: runs a Maven command and prints its summary lines; the whole output is in target/ci-LABEL.log.
-# Fails unless at least one test ran, all passed, and none was skipped.
+# Fails unless at least one test ran, all passed, and none was skipped. In the release tier, a failure does not stop Maven.
 run_tests() {
     local label=$1 log=target/ci-$1.log began=$SECONDS code tests failed skipped
     shift
     mkdir -p target
-    "$@" >"$log" 2>&1
+    "$@" ${RELEASE_TIER:+--fail-at-end -Dmaven.test.failure.ignore} >"$log" 2>&1
     code=$?
     grep -E 'Tests run:.*Failures|^\[INFO\] (BUILD|Total time)|SUCCESS \[|FAILURE \[|SKIPPED$' "$log" | sed 's/^\[[A-Z]*\] //'
-    if ((code != 0)); then
+    read -r tests failed skipped < <(awk '/Tests run:.*Skipped: [0-9]+$/ { tests += $4; failed += $6 + $8; skipped += $10 }
+        END { print tests + 0, failed + 0, skipped + 0 }' "$log")
+    printf '== %s: %d tests, %d failed, %d skipped, %d s\n' "$label" "$tests" "$failed" "$skipped" $((SECONDS - began))
+    if ((code != 0 || failed > 0)); then
+        sed -nE 's/^\[ERROR\] (.*) -- Time elapsed: .* <<< .*/\1/p' "$log" >>"${CI_FAILURES:-/dev/null}"
         grep -E '^\[ERROR\]' "$log" | head -n 60 >&2
         # Maven marks only the first line of a failure's message. The last output of a failed process is in the others.
         sed -nE '/^\[ERROR\] (Failures|Errors):/,/^\[ERROR\] Tests run:/{/^\[/!s/^/[ERROR]     /p}' "$log" \
             | cut -c 1-400 | head -n 40 >&2
         fail "$label tests; the whole output is in $log"
     fi
-    read -r tests failed skipped < <(awk '/Tests run:.*Skipped: [0-9]+$/ { tests += $4; failed += $6 + $8; skipped += $10 }
-        END { print tests + 0, failed + 0, skipped + 0 }' "$log")
-    printf '== %s: %d tests, %d failed, %d skipped, %d s\n' "$label" "$tests" "$failed" "$skipped" $((SECONDS - began))
     ((tests > 0)) || fail "$label ran no test"
-    ((failed == 0)) || fail "$label has failing tests"
     ((skipped == 0)) || fail "$label skipped $skipped tests: a check that did not run proves nothing"
 }
