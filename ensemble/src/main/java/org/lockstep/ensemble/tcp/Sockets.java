@@ -17,6 +17,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -30,6 +31,9 @@ final class Sockets {
 
     /** Why a socket failed, without the name of the native call that Netty puts in front. */
     static String reason(Throwable failure) {
+        if (failure instanceof NoRouteToHostException) {
+            return "No route to host"; // with epoll, Netty's message is "null" and the address
+        }
         return NATIVE_CALL.matcher(String.valueOf(failure.getMessage())).replaceFirst("");
     }
 
