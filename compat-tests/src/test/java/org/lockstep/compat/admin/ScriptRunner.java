@@ -138,7 +138,7 @@ public final class ScriptRunner {
         return environment("LOCKSTEP_SERVER_JAR", "").environment("LOCKSTEP_CLI_CLASSPATH", "");
     }
 
-    /** From now on, runs the script through a command such as {@code ip netns exec NAME}. */
+    /** From now on, runs the script through a command such as {@code nsenter}. */
     public ScriptRunner commandPrefix(List<String> words) {
         commandPrefix = words;
         return this;

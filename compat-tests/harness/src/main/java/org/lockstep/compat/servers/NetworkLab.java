@@ -83,7 +83,8 @@ public final class NetworkLab implements AutoCloseable {
 
     /** Runs a command line that is put behind it on that host; the process id stays the same. */
     public List<String> commandPrefix(int host) {
-        return List.of("ip", "netns", "exec", namespace(host));
+        // "ip netns exec" would copy all mounts, and so keep the disks of other tests mounted while the process lives.
+        return List.of("nsenter", "--net=/var/run/netns/" + namespace(host));
     }
 
     /** Where this JVM reaches the host. */
