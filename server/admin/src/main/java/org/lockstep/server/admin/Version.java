@@ -27,7 +27,7 @@ public final class Version {
         return VERSIONS.getProperty("lockstep.commit", "unknown");
     }
 
-    /** For people: "0.4.0 (commit 1a2b3c4d)". */
+    /** For people: "0.5.0 (commit 1a2b3c4d)". */
     public static String withCommit() {
         return lockstep() + " (commit " + commit() + ")";
     }
