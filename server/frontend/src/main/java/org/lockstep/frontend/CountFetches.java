@@ -33,7 +33,8 @@ final class CountFetches implements Stage {
         if (read.opcode() != OpCode.GET_ALL_CHILDREN_NUMBER || !state.mayNeedFetches()) {
             return Outcome.NEXT;
         }
-        Runnable fetch = state.prepare(read.opcode(), read.identities, read.body()).fetchForCount();
+        Runnable fetch =
+                state.prepare(read.opcode(), read.identities, read.body()).fetchForCount();
         if (fetch == null) {
             return Outcome.NEXT;
         }

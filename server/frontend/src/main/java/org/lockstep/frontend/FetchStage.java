@@ -87,7 +87,9 @@ final class FetchStage implements Stage {
     /** Most reads take one step, and need neither a plan of their own nor a copy of their body. */
     private boolean missesAtOnce(Request read) {
         missed = false;
-        quickPlan.ofRead(read.opcode(), read.buffer(), read.offset(), read.length()).step(noteMiss);
+        quickPlan
+                .ofRead(read.opcode(), read.buffer(), read.offset(), read.length())
+                .step(noteMiss);
         return missed;
     }
 

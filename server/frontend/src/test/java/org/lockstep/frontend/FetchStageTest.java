@@ -195,7 +195,8 @@ class FetchStageTest {
     }
 
     private long queuedBytes() {
-        return rig.on(() -> (Long) server.metrics.getGauges().get("memory.queued.bytes").getValue());
+        return rig.on(() ->
+                (Long) server.metrics.getGauges().get("memory.queued.bytes").getValue());
     }
 
     @Test

@@ -41,7 +41,8 @@ class SlotFetchesTest {
     /** Only the payload of such slots is limited, and the limit admits a quarter of a million small ones. */
     @Test
     void aSlotThatWaitsForItsTurnTakesLittleMemory() {
-        List<Slot> slots = IntStream.range(0, 20_000).mapToObj(i -> slot(i, "/n")).toList();
+        List<Slot> slots =
+                IntStream.range(0, 20_000).mapToObj(i -> slot(i, "/n")).toList();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
         long bytes = loop.call(() -> {

@@ -56,9 +56,11 @@ final class ColdCache implements StateBase, Fetches {
         } else {
             SimulationFailure failure = new SimulationFailure(
                     "the main loop of server " + machine.serverId() + " waits for the disk to read " + path);
-            world.after(0, () -> { // the front end would only close a connection
-                throw failure;
-            });
+            world.after(
+                    0,
+                    () -> { // the front end would only close a connection
+                        throw failure;
+                    });
         }
     }
 

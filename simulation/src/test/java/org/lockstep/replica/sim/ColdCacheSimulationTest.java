@@ -57,9 +57,7 @@ class ColdCacheSimulationTest {
     @ValueSource(
             longs = {0, SimConfig.FIRST_STANDBY_SEED, SimConfig.FIRST_MEMBERSHIP_SEED, SimConfig.FIRST_KEEPER_SEED})
     void everySeedKeepsThePromises(long firstSeed) {
-        LongStream.rangeClosed(firstSeed + 1, firstSeed + SEEDS)
-                .parallel()
-                .forEach(ColdCacheSimulationTest::run);
+        LongStream.rangeClosed(firstSeed + 1, firstSeed + SEEDS).parallel().forEach(ColdCacheSimulationTest::run);
     }
 
     @Test

@@ -155,7 +155,10 @@ class FetchPlanTest {
             cache.fetch(rig.machine.newFetchPlan().ofRead(read.opcode(), read.body(), 0, read.body().length));
             long before = rig.base.finds;
             if (read.opcode() == OpCode.GET_ALL_CHILDREN_NUMBER) {
-                rig.machine.prepare(read.opcode(), Identities.NONE, read.body()).fetchForCount().run();
+                rig.machine
+                        .prepare(read.opcode(), Identities.NONE, read.body())
+                        .fetchForCount()
+                        .run();
             }
 
             rig.read(read.opcode(), read.body(), new Recorder());
@@ -199,12 +202,16 @@ class FetchPlanTest {
         paths.forEach(path -> writer.create(path, "data"));
         Rig rig = restart(writer, options);
         for (String path : paths) {
-            rig.read(OpCode.GET_DATA, KeeperRequests.read(OpCode.GET_DATA, path, false).body(), new Recorder());
+            rig.read(
+                    OpCode.GET_DATA,
+                    KeeperRequests.read(OpCode.GET_DATA, path, false).body(),
+                    new Recorder());
         }
         assertTrue(rig.machine.wantsPrefetch(), "some are cached in encoded form");
 
         Cache cache = new Cache(rig.base);
-        byte[] watches = Rig.body(out -> out.writeLong(0).writeStrings(paths).writeInt(0).writeInt(0));
+        byte[] watches =
+                Rig.body(out -> out.writeLong(0).writeStrings(paths).writeInt(0).writeInt(0));
         cache.fetch(rig.machine.newFetchPlan().ofRead(OpCode.SET_WATCHES, watches, 0, watches.length));
         rig.read(OpCode.SET_WATCHES, watches, new Recorder());
         assertEquals(List.of(), cache.misses);
