@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out {@link FetchPlan}s. It begins them in order and keeps a limited number of fetches running, so that no user
- * of a shared disk takes all of it. On the main event loop.
+ * Carries out {@link FetchPlan}s. It begins them in order and keeps a limited number of fetches running, so that no
+ * user of a shared disk takes all of it. On the main event loop.
  */
 @NullMarked
 public final class FetchQueue {

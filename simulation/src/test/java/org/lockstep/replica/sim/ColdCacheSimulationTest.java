@@ -13,8 +13,8 @@ import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
 /**
- * Reads and slots wait for the disk, under all kinds of faults. {@code -Dreplica.coldSeeds=N} sets the number of runs of
- * each kind.
+ * Reads and slots wait for the disk, under all kinds of faults. {@code -Dreplica.coldSeeds=N} sets the number of runs
+ * of each kind.
  */
 @Tag("slow")
 class ColdCacheSimulationTest {

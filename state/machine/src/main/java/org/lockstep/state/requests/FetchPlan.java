@@ -21,8 +21,8 @@ import org.lockstep.wire.WriteOperation;
 import org.lockstep.wire.WriteOperation.Effect;
 
 /**
- * Goes through a read or a slot, one operation at a time, and finds the {@linkplain Fetches fetches} that would spare it
- * a wait for the disk. It changes nothing, so other requests may be applied between two steps. What it overlooks is
+ * Goes through a read or a slot, one operation at a time, and finds the {@linkplain Fetches fetches} that would spare
+ * it a wait for the disk. It changes nothing, so other requests may be applied between two steps. What it overlooks is
  * read when it is needed. Reusable; not thread-safe.
  */
 @NullMarked

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings blocks of tables and large values into the page cache, where the state machine then finds them. A fetch repeats
- * the lookup in the newest version, because one block can lead to another, and a merge may have replaced the files.
+ * Brings blocks of tables and large values into the page cache, where the state machine then finds them. A fetch
+ * repeats the lookup in the newest version, because one block can lead to another, and a merge may have replaced the
+ * files.
  */
 @NullMarked
 final class TableFetches implements Fetches, AutoCloseable {
