@@ -240,6 +240,31 @@ class FetchStageTest {
     }
 
     @Test
+    void aWaitingCountGoesBeforeTheNextOneOfAClientThatWasJustServed() throws Exception {
+        assertEquals(ErrorCode.OK, client.create(COLD_BELOW, 0));
+        assertEquals(ErrorCode.OK, client.create(COLD_BELOW + "/child", 0));
+        List<RawClient> counting = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            RawClient next = server.connect();
+            counting.add(next);
+            count(next);
+            count(next);
+            server.awaitQueued(next, 2);
+        }
+        count(client);
+        server.awaitQueued(client, 1);
+
+        endNewestFetch();
+        FrontendRig.await(() -> runningFetches() == 4);
+        endNewestFetch();
+
+        assertEquals(ErrorCode.OK, client.answer().err());
+        for (RawClient each : counting) {
+            each.close();
+        }
+    }
+
+    @Test
     void countsLeaveMostThreadsToOtherReads() throws Exception {
         assertEquals(ErrorCode.OK, client.create(COLD_BELOW, 0));
         assertEquals(ErrorCode.OK, client.create(COLD_BELOW + "/child", 0));
