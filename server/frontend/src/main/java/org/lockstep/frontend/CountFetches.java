@@ -54,6 +54,6 @@ final class CountFetches implements Stage {
         waiting.forEach(Connection::resumeLater);
         waiting.clear();
         read.awaitsFetch = false;
-        read.proceed();
+        read.proceedLater();
     }
 }

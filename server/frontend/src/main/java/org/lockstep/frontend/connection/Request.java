@@ -231,6 +231,13 @@ public final class Request implements Pending {
         resume();
     }
 
+    /** As {@link #proceed}, behind the connections that are already due to be resumed. */
+    public void proceedLater() {
+        stage++;
+        suspended = false;
+        connection.resumeLater();
+    }
+
     /** Ends a suspension during which the request was answered. */
     public void finish() {
         connection.queue.remove(this);
