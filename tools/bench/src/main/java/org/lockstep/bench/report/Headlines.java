@@ -73,6 +73,10 @@ final class Headlines {
             new Source("Median read, with a quarter core each", ColumnTopic.SMALL_LIMITED, LIGHT_LOAD + "reads"),
             new Source("Idle CPU per server", ColumnTopic.SMALL, SmallInstallation.IDLE + ": CPU"),
             new Source("Start of three servers", ColumnTopic.SMALL, SmallInstallation.START),
+            new Source(
+                    "Median read of a znode that another region keeps changing",
+                    ReportTopic.REGIONS,
+                    "regions-latency: region 3, p50 of reads of a changing znode"),
             gap("Write pause, follower frozen", ReportTopic.FAULTS, Trial.MEMBER_FREEZE),
             gap("Write pause, follower stopped", ReportTopic.FAULTS, Trial.MEMBER_STOP),
             gap("Write pause, follower frozen in another region", ReportTopic.REGIONS, Trial.REGIONS_FREEZE));
