@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Random;
 import org.apache.curator.framework.CuratorFramework;
 
-/** Overwrites values of up to 1 MB, some often and some rarely. Each must always read as it was last acknowledged. */
+/** Overwrites values of up to 1 MB, some often and some rarely. A read must return the last acknowledged value. */
 final class LargeValues implements Workload {
     static final String ROOT = "/large";
 
