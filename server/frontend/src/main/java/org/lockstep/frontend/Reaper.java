@@ -55,9 +55,14 @@ public final class Reaper {
     }
 
     private void tick() {
-        if (!fetching && isInCharge.getAsBoolean()) {
+        if (fetching || !isInCharge.getAsBoolean()) {
+            return;
+        }
+        if (order.state().mayNeedFetches()) {
             fetching = true;
             fetches.add(order.state().planReaping(), this::reapAll);
+        } else {
+            reapAll();
         }
     }
 
