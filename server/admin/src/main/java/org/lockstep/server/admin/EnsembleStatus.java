@@ -92,6 +92,11 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         return members.size() + (int) standbys.values().stream().filter(reason -> reason != StandbyReason.STOPPING).count();
     }
 
+    /** The standbys that cannot reach every member, or could not recently. */
+    public List<Integer> standbysWithBrokenLink() {
+        return standbys.keySet().stream().filter(id -> standbys.get(id) == StandbyReason.UNREACHABLE).toList();
+    }
+
     /** The learners that are not standbys. */
     public int learnersNotServing() {
         return (int) learners.stream().filter(id -> !standbys.containsKey(id)).count();

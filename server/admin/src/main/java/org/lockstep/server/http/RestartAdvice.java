@@ -69,7 +69,8 @@ public record RestartAdvice(Answer answer, String why) {
     }
 
     private static RestartAdvice forMember(EnsembleStatus status, int voters, int minView) {
-        RestartAdvice advice = forVoter(status.servingVoters(), status.suspected(), status.learners(), voters, minView);
+        RestartAdvice advice = forVoter(status.servingVoters(), status.standbysWithBrokenLink(), status.suspected(), status.learners(),
+                voters, minView);
         boolean needsStandby = advice.answer() == Answer.YES && status.members().size() <= minView;
         return !needsStandby ? advice
                 : new RestartAdvice(Answer.YES, advice.why() + " A standby would take its place, which may slow writes down.");
@@ -84,12 +85,14 @@ public record RestartAdvice(Answer answer, String why) {
      * The rule for restarting one voter. The web page, {@code lockstep top} and {@code lockstep status} all use it.
      *
      * @param serving how many voters are in the view or on standby
+     * @param brokenLinks ids of the standbys that cannot reach every member, and so may be unable to replace one
      * @param suspected ids of the members that are suspected to have failed
      * @param catchingUp ids of the voters that are catching up
      * @param voters how many voters are configured
      * @param minView the smallest view allowed; a value below a majority has no effect
      */
-    public static RestartAdvice forVoter(int serving, List<Integer> suspected, List<Integer> catchingUp, int voters, int minView) {
+    public static RestartAdvice forVoter(int serving, List<Integer> brokenLinks, List<Integer> suspected, List<Integer> catchingUp,
+            int voters, int minView) {
         if (!suspected.isEmpty()) {
             return new RestartAdvice(Answer.NO, named(suspected) + " suspected to have failed. Wait for the next view.");
         }
@@ -98,6 +101,10 @@ public record RestartAdvice(Answer answer, String why) {
         }
         int needed = votersNeeded(voters, minView);
         int others = serving - 1;
+        if (others >= needed && others - brokenLinks.size() < needed) {
+            return new RestartAdvice(Answer.NO, named(brokenLinks) + " on standby because of a broken link, so writes might stop."
+                    + " If this lasts, check the network.");
+        }
         return others >= needed
                 ? new RestartAdvice(Answer.YES, "The other " + others + " servers keep serving, and this server's clients will move to them.")
                 : new RestartAdvice(Answer.NO, "Writes would stop: they need " + needed + " servers, and only " + others

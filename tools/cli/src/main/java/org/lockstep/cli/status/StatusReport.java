@@ -65,8 +65,21 @@ public final class StatusReport {
             return false;
         }
         RestartAdvice advice = RestartAdvice.forVoter(
-                servingVoters(), idsInViews(servers, "suspected"), idsInViews(servers, "catching up"), voters, minView);
-        return advice.answer() == RestartAdvice.Answer.YES && !standbys().containsValue(StandbyReason.STOPPING.label());
+                servingVoters(),
+                standbysFor(StandbyReason.UNREACHABLE),
+                idsInViews(servers, "suspected"),
+                idsInViews(servers, "catching up"),
+                voters,
+                minView);
+        return advice.answer() == RestartAdvice.Answer.YES
+                && standbysFor(StandbyReason.STOPPING).isEmpty();
+    }
+
+    private List<Integer> standbysFor(StandbyReason reason) {
+        return standbys().entrySet().stream()
+                .filter(standby -> standby.getValue().equals(reason.label()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** What these client ports report about servers whose line in the membership, or lack of one, would mislead. */

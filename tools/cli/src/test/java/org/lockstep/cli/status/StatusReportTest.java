@@ -85,6 +85,14 @@ class StatusReportTest {
     }
 
     @Test
+    void noRestartWhileTheOnlySpareHasABrokenLink() throws Exception {
+        String view = "View: 7 (members 1,2; rank 0; standby 3 unreachable)\n";
+        StatusReport report = report(THREE, LEADER + view, FOLLOWER, FOLLOWER);
+        assertTrue(report.allServing());
+        assertFalse(report.oneMayBeRestarted());
+    }
+
+    @Test
     void observersDoNotCount() throws Exception {
         String config = THREE + "server.4=d:1:2:observer";
         assertFalse(report(config, LEADER, FOLLOWER, DOWN, "Mode: observer\n").oneMayBeRestarted());
