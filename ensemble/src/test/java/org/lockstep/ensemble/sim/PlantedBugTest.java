@@ -44,6 +44,7 @@ class PlantedBugTest {
             case GRANTS_AFTER_ACCEPTANCE, GRANTS_TO_OUTDATED_MEMBER -> throw new IllegalArgumentException("LateGrantTest finds " + bug);
             case FIRST_ROUND_NOT_REFUSED -> throw new IllegalArgumentException("FirstRoundTest finds " + bug);
             case LAGGING_SPARE_COUNTED -> throw new IllegalArgumentException("SpareSimulationTest finds " + bug);
+            case FLAPPING_LINK_TRUSTED, UNTRIED_LINK_TRUSTED -> throw new IllegalArgumentException("BrokenLinkSpareTest finds " + bug);
             case OUTDATED_DISK_BELIEVED, OWN_PROGRESS_NOT_AWAITED ->
                 throw new IllegalArgumentException("OutdatedDiskSimulationTest finds " + bug);
             case MARK_OF_SHORTER_LOG_BELIEVED, MARK_COVERS_LATER_INCARNATION, LATER_PROCESS_MARKS_LOG, RESTART_BEHIND_STANDBY ->
@@ -100,7 +101,7 @@ class PlantedBugTest {
         "DEMOTIONS_ALWAYS_GAIN", "VIEW_CHANGES_ARE_FREE", "FIXED_DEADLINES", "SLOW_SPARE_REFUSED", "LAGGING_SPARE_COUNTED",
         "OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED", "SLEEPS_WHILE_SLOT_WAITS", "GRANT_COUNTED_FROM_TICK",
         "GRANTS_AFTER_ACCEPTANCE", "GRANTS_TO_OUTDATED_MEMBER", "MARK_OF_SHORTER_LOG_BELIEVED", "MARK_COVERS_LATER_INCARNATION",
-        "LATER_PROCESS_MARKS_LOG", "FIRST_ROUND_NOT_REFUSED", "RESTART_BEHIND_STANDBY"})
+        "LATER_PROCESS_MARKS_LOG", "FIRST_ROUND_NOT_REFUSED", "RESTART_BEHIND_STANDBY", "FLAPPING_LINK_TRUSTED", "UNTRIED_LINK_TRUSTED"})
     void theSimulatorFinds(PlantedBug bug) {
         Expected expected = expected(bug);
         Pattern violation = Pattern.compile(expected.violation());

@@ -8,6 +8,7 @@ import org.lockstep.ensemble.codec.MessageTranslator;
 import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -33,6 +34,7 @@ final class SimSettings {
     private final boolean[] old;
     private final MessageTranslator[][] translators;
     private FsyncPolicy target;
+    private int pinnedId = -1;
     private long restartGraceNanos = SimConfig.RESTART_GRACE_NANOS;
 
     SimSettings(Simulation simulation, SimConfig config) {
@@ -61,7 +63,15 @@ final class SimSettings {
 
     EnsembleOptions options(int serverId) {
         long timeoutNanos = patient[serverId] ? LONG_TIMEOUT_NANOS : SimConfig.FAILURE_TIMEOUT_NANOS;
-        return config.options(serverId, policies[serverId], timeoutNanos, restartGraceNanos);
+        EnsembleOptions options = config.options(serverId, policies[serverId], timeoutNanos, restartGraceNanos);
+        return serverId == pinnedId
+                ? options.withLag(new LagOptions(options.lag().timeoutNanos(), true))
+                : options;
+    }
+
+    /** That server has standby=true from its next start on. */
+    void pin(int serverId) {
+        pinnedId = serverId;
     }
 
     /** For the processes that start from now on. */

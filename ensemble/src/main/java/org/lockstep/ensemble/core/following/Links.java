@@ -19,6 +19,7 @@ public final class Links {
     private final Context context;
     private final int exclusions;
     private boolean broke;
+    private boolean wereWhole;
     private long wholeSince = NEVER;
     private long brokenSince = NEVER;
     private long waitsSince = NEVER;
@@ -41,7 +42,8 @@ public final class Links {
     /** Looks at the links with the members of {@code view}; to be called now and then. */
     void look(ViewRecord view) {
         long now = context.now;
-        if (view.members().stream().allMatch(member -> context.peers.answers(member.serverId(), now))) {
+        if (allAnswer(view)) {
+            wereWhole = true;
             brokenSince = NEVER;
             wholeSince = Math.min(wholeSince, now);
         } else {
@@ -52,9 +54,18 @@ public final class Links {
         waitsSince = areWhole() ? NEVER : Math.min(waitsSince, now);
     }
 
-    /** Whether some member has not answered for a failure timeout. */
-    boolean isBroken() {
-        return broke && brokenSince != NEVER;
+    private boolean allAnswer(ViewRecord view) {
+        return view.members().stream().allMatch(member -> context.peers.answers(member.serverId(), context.now));
+    }
+
+    /** This process has just left the view, where all members heard it. */
+    void leftView() {
+        wereWhole = true;
+    }
+
+    /** Whether some member has never answered, or was silent for a failure timeout and its link is not yet trusted again. */
+    boolean isBroken(ViewRecord view) {
+        return broke && !areWhole() || !wereWhole && !allAnswer(view);
     }
 
     /** Whether this process can be a member that everybody hears. */

@@ -74,6 +74,7 @@ public final class Outside {
     /** This process has just left the view, and keeps its clients. {@code undelivered}: what it has submitted, in order. */
     public void standBy(List<byte[]> undelivered) {
         nearAt = context.now;
+        links.leftView();
         undelivered.forEach(forwards::submit);
     }
 
@@ -218,7 +219,7 @@ public final class Outside {
         if (onlyFollows() || !mayStandBy(decided)) {
             return Role.GUEST;
         }
-        return new Role.Standby(probation.reason() == null || links.isBroken() ? StandbyReason.UNREACHABLE : probation.reason());
+        return new Role.Standby(probation.reason() == null || links.isBroken(decided) ? StandbyReason.UNREACHABLE : probation.reason());
     }
 
     private Role idleRole(Message.Status status, ViewRecord decided) {

@@ -266,7 +266,9 @@ final class InView implements RoleHandler {
                 context.peers.servingObservers(context.now),
                 Peers.NOBODY,
                 context.lagReports.standbys(false),
-                !context.peers.spares(context.now).isEmpty(),
+                context.peers.spares(context.now).stream()
+                        .map(MemberId::serverId)
+                        .anyMatch(id -> context.lagReports.of(id, id) != StandbyReason.UNREACHABLE),
                 contacts);
     }
 }

@@ -137,6 +137,10 @@ public enum PlantedBug {
     SLOW_SPARE_REFUSED(edit("following/DiskProbe", "context.now < worksUntil", "false")),
     /** A standby counts as a spare until its request to join expires, however far behind it has fallen. */
     LAGGING_SPARE_COUNTED(edit("context/JoinHorizon", "applied.compareTo(horizon) >= 0", "true")),
+    /** A standby counts as a spare whenever its flapping link is up. */
+    FLAPPING_LINK_TRUSTED(edit("following/Links", "broke && !areWhole()", "broke && brokenSince != NEVER")),
+    /** A standby that returns counts as a spare before every member has answered it. */
+    UNTRIED_LINK_TRUSTED(edit("following/Links", "!wereWhole && !allAnswer(view)", "false")),
     /** A restart believes an outdated disk, although a standby has applied more. */
     OUTDATED_DISK_BELIEVED(edit("election/ViewChoice", "candidate.hasAppliedBeyond(end)", "false")),
     /** A standby that coordinates a restart chooses before its own promise is stored. */

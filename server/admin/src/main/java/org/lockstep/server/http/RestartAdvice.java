@@ -102,7 +102,7 @@ public record RestartAdvice(Answer answer, String why) {
         int needed = votersNeeded(voters, minView);
         int others = serving - 1;
         if (others >= needed && others - brokenLinks.size() < needed) {
-            return new RestartAdvice(Answer.NO, named(brokenLinks) + " on standby because of a broken link, so writes might stop."
+            return new RestartAdvice(Answer.NO, named(brokenLinks) + " on standby and may not reach every member, so writes might stop."
                     + " If this lasts, check the network.");
         }
         return others >= needed
