@@ -43,7 +43,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has been on standby for 10 minutes because it cannot keep up"
+          summary: "{{ $labels.instance }} has been on standby for 10 minutes"
           description: "Writes would wait for it if a member failed. `lockstep status` gives the reason. Check its CPU, heap, disk and network."
       - alert: MemberSuspected
         expr: lockstep_suspected_members > 0

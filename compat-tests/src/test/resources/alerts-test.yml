@@ -185,7 +185,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: zk, instance: a}
             exp_annotations:
-              summary: "a has been on standby for 10 minutes because it cannot keep up"
+              summary: "a has been on standby for 10 minutes"
               description: "Writes would wait for it if a member failed. `lockstep status` gives the reason. Check its CPU, heap, disk and network."
   - name: a member stays suspected
     interval: 1m

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core;
 
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Why a voter is outside the view, or should leave it. */
 @NullMarked
@@ -18,6 +19,11 @@ public enum StandbyReason {
 
     StandbyReason(String description) {
         this.description = description;
+    }
+
+    /** Whether a voter that reports this reason, or none, can be relied on to replace a member. */
+    public static boolean allowsSpare(@Nullable StandbyReason reason) {
+        return reason != STOPPING && reason != UNREACHABLE;
     }
 
     /** One word, for metrics. */

@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
@@ -30,6 +31,18 @@ class BrokenLinkSpareTest {
     void aStandbyThatReturnsWithABrokenLinkIsNoSpare() {
         LongStream.rangeClosed(1, SEEDS)
                 .forEach(seed -> assertDoesNotThrow(() -> restart(seed, PlantedBug.NONE), "seed " + seed));
+    }
+
+    @Test
+    void aBrokenLinkDoesNotHideThatAStandbyIsStopping() {
+        Outage outage = new Outage(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE);
+        cut(outage);
+        outage.runUntil(() -> outage.node(1).standbys().containsValue(StandbyReason.UNREACHABLE));
+        int standbyId = outage.node(1).standbys().keySet().iterator().next();
+        SimNode standby = outage.node(standbyId);
+        standby.input(standby.process(), core -> core.leave());
+        outage.runFor(20 * MILLI);
+        assertEquals(Map.of(standbyId, StandbyReason.STOPPING), outage.node(1).standbys());
     }
 
     @Test

@@ -58,7 +58,7 @@ public final class Links {
         return view.members().stream().allMatch(member -> context.peers.answers(member.serverId(), context.now));
     }
 
-    /** This process has just left the view, where all members heard it. */
+    /** This process has just left the view. Members send each other no answers, so its links count as whole for now. */
     void leftView() {
         wereWhole = true;
     }

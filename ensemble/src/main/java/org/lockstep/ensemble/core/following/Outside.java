@@ -219,7 +219,10 @@ public final class Outside {
         if (onlyFollows() || !mayStandBy(decided)) {
             return Role.GUEST;
         }
-        return new Role.Standby(probation.reason() == null || links.isBroken(decided) ? StandbyReason.UNREACHABLE : probation.reason());
+        StandbyReason reason = probation.reason();
+        // The others choose views by who is stopping, so nothing may hide that reason.
+        boolean isUnreachable = reason == null || reason != StandbyReason.STOPPING && links.isBroken(decided);
+        return new Role.Standby(isUnreachable ? StandbyReason.UNREACHABLE : reason);
     }
 
     private Role idleRole(Message.Status status, ViewRecord decided) {

@@ -267,8 +267,8 @@ final class InView implements RoleHandler {
                 Peers.NOBODY,
                 context.lagReports.standbys(false),
                 context.peers.spares(context.now).stream()
-                        .map(MemberId::serverId)
-                        .anyMatch(id -> context.lagReports.of(id, id) != StandbyReason.UNREACHABLE),
+                        .map(spare -> context.lagReports.of(spare.serverId(), spare.serverId()))
+                        .anyMatch(StandbyReason::allowsSpare),
                 contacts);
     }
 }

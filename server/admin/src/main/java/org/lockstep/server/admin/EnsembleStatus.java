@@ -66,14 +66,10 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         // If the view would need a standby that is behind, that one also counts as catching up, so no tool approves a restart.
         boolean lacksSpare = !standing.hasSpare() && members.size() <= config.minView();
         List<Integer> learners = standing.learners().stream()
-                .filter(id -> !standbys.containsKey(id) || lacksSpare && mayBecomeSpare(standbys.get(id))).toList();
+                .filter(id -> !standbys.containsKey(id) || lacksSpare && StandbyReason.allowsSpare(standbys.get(id))).toList();
         return new EnsembleStatus(myId, mode, view.viewId(), members, standing.suspected(), learners, standing.observers(), standing.feederId(),
                 view.voters().stream().filter(voter -> !voter.hasDisk()).map(Voter::serverId).toList(),
                 standing.observers().stream().filter(id -> config.server(id) == null).toList(), standbys);
-    }
-
-    private static boolean mayBecomeSpare(StandbyReason reason) {
-        return reason != StandbyReason.STOPPING && reason != StandbyReason.UNREACHABLE;
     }
 
     /** Whether this server is cut off from the others, and serves only reads, to clients that ask for that. */
