@@ -2,6 +2,7 @@ package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
@@ -43,6 +44,7 @@ class BrokenLinkSpareTest {
         standby.input(standby.process(), core -> core.leave());
         outage.runFor(20 * MILLI);
         assertEquals(Map.of(standbyId, StandbyReason.STOPPING), outage.node(1).standbys());
+        assertFalse(outage.node(1).hasSpare());
     }
 
     @Test

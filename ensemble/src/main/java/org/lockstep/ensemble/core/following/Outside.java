@@ -220,7 +220,7 @@ public final class Outside {
             return Role.GUEST;
         }
         StandbyReason reason = probation.reason();
-        // The others choose views by who is stopping, so nothing may hide that reason.
+        // The others choose views by who is stopping, so a broken link must not hide that reason.
         boolean isUnreachable = reason == null || reason != StandbyReason.STOPPING && links.isBroken(decided);
         return new Role.Standby(isUnreachable ? StandbyReason.UNREACHABLE : reason);
     }
