@@ -11,7 +11,7 @@
   <description>A coordination service that existing ZooKeeper clients use unchanged.</description>
 
   <modules>
-    <module>server/metrics</module>
+    <module>metrics</module>
     <module>wire-compat</module>
     <module>server/auth-provider</module>
     <module>fsync-policy</module>
@@ -21,6 +21,7 @@
     <module>state/data-files</module>
     <module>state/store</module>
     <module>log</module>
+    <module>server/data-directory</module>
     <module>server/replica</module>
     <module>server/frontend</module>
     <module>server/import-export/zookeeper-files</module>
@@ -104,6 +105,7 @@
       <dependency><groupId>org.lockstep</groupId><artifactId>data-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>log</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.lockstep</groupId><artifactId>data-directory</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.lockstep</groupId><artifactId>migration</artifactId><version>${project.version}</version></dependency>

@@ -5,7 +5,7 @@
   <parent><groupId>org.lockstep</groupId><artifactId>lockstep</artifactId><version>0.5.0</version></parent>
   <artifactId>log</artifactId>
   <name>Lockstep log</name>
-  <description>The ordered log and view records, and the data directory that holds them and the store.</description>
+  <description>The ordered log and view records.</description>
 
   <properties>
     <!-- The slow tests mostly compute, so they keep the optimizing compiler. -->
@@ -16,7 +16,6 @@
     <dependency><groupId>org.lockstep</groupId><artifactId>fsync-policy</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>metrics</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>data-files</artifactId></dependency>
-    <dependency><groupId>org.lockstep</groupId><artifactId>store</artifactId></dependency>
     <dependency>
       <groupId>org.lockstep</groupId><artifactId>ensemble</artifactId>
       <exclusions><exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -24,7 +23,14 @@
     <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
-    <dependency><groupId>org.lockstep</groupId><artifactId>store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -12,6 +12,7 @@
     <dependency><groupId>org.lockstep</groupId><artifactId>tls</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>metrics</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>log</artifactId></dependency>
+    <dependency><groupId>org.lockstep</groupId><artifactId>data-directory</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>replica</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>frontend</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>backup</artifactId></dependency>

@@ -16,6 +16,7 @@
     <dependency><groupId>org.lockstep</groupId><artifactId>ensemble</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>rdma</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>log</artifactId></dependency>
+    <dependency><groupId>org.lockstep</groupId><artifactId>data-directory</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>zookeeper-files</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>migration</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>backup</artifactId></dependency>

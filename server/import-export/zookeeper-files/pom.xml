@@ -13,6 +13,7 @@
     <dependency><groupId>org.lockstep</groupId><artifactId>state</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>ensemble</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>log</artifactId></dependency>
+    <dependency><groupId>org.lockstep</groupId><artifactId>data-directory</artifactId></dependency>
     <!-- The encoding of a log position in a stored state. -->
     <dependency><groupId>org.lockstep</groupId><artifactId>replica</artifactId></dependency>
     <!-- The snappy decoder. -->

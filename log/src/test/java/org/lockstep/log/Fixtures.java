@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.files.DataFiles;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.order.LmdbLog;
@@ -43,7 +44,7 @@ public final class Fixtures {
         return slots;
     }
 
-    public static LmdbLog openLog(DataDirectory directory, FsyncPolicy policy) {
+    public static LmdbLog openLog(DataFiles directory, FsyncPolicy policy) {
         return LmdbLog.open(directory, policy, SMALL, new MetricRegistry());
     }
 
@@ -74,10 +75,7 @@ public final class Fixtures {
         return found;
     }
 
-    /** A new directory gets a {@code state.mdb}. */
-    public static DataDirectory openDirectory(Path dataDir) {
-        DataDirectory directory = DataDirectory.open(dataDir, SMALL);
-        directory.markFeatureLevel(1);
-        return directory;
+    public static LogDirectory openDirectory(Path dataDir) {
+        return LogDirectory.open(dataDir, SMALL);
     }
 }

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.FastStart;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Trim;
@@ -39,7 +40,6 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.wire.door.FreePorts;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
@@ -23,7 +24,6 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.order.LmdbLog;
 
 /**

@@ -2,9 +2,9 @@ package org.lockstep.compat.crash;
 
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Path;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.order.LmdbLog;
 
 /** A program for {@link MemberLogPowerLossTest}: does {@link MemberSteps} on a log and says when each was done. */

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
@@ -26,7 +27,6 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.order.LmdbLog;
 
 /** Power fails while segments are filled, sealed and reused. Every slot that was fsynced and not deleted survives. */

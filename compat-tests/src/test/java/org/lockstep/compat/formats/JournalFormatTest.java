@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.log.DataDirectory;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.AclList;
 import org.lockstep.state.StateBase.Table;

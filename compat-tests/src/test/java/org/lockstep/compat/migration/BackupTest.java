@@ -50,9 +50,9 @@ import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.wire.door.FreePorts;
 

@@ -1,7 +1,7 @@
 package org.lockstep.store.legacy;
 
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
-import org.lockstep.log.DataDirectory;
 
 /** Opens a state with limits so low that a tree of a thousand znodes uses deltas and merges them often. */
 public final class SmallDeltas {

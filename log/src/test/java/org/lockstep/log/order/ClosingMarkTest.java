@@ -19,7 +19,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
+import org.lockstep.log.LogDirectory;
 import org.lockstep.log.Views;
 
 /** What the mark of an orderly stop proves at the next start. */
@@ -61,7 +61,7 @@ class ClosingMarkTest {
     }
 
     private void writeAndClose(FsyncPolicy policy, MemberId closer) {
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "first");
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "first");
                 LmdbLog log = openLog(directory, policy)) {
             installFirstView(log);
             log.secure(slots(1, 0, 5, 100));
@@ -70,7 +70,7 @@ class ClosingMarkTest {
     }
 
     private Recovered recover(FsyncPolicy policy, String bootId) {
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, bootId);
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, bootId);
                 LmdbLog log = openLog(directory, policy)) {
             return log.recovered();
         }

@@ -1,5 +1,6 @@
 package org.lockstep.log.order;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -13,7 +14,6 @@ import static org.lockstep.log.Fixtures.openLog;
 import static org.lockstep.log.Fixtures.slot;
 import static org.lockstep.log.Fixtures.slots;
 import static org.lockstep.log.Fixtures.slotsAfter;
-import static org.lockstep.store.StoreFixtures.utf8;
 
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
+import org.lockstep.log.LogDirectory;
 import org.lockstep.log.Views;
 
 /** What {@link LmdbLog} promises, under each policy. */
@@ -57,14 +57,14 @@ public class LmdbLogTest {
             all.add(slot(at(1, i), sizes[i]));
         }
         all.add(slot(at(2, 0), 10));
-        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
             assertEquals(Position.START, log.last());
             log.secure(all.subList(0, 4));
             log.secure(all.subList(4, all.size()));
             assertEquals(at(2, 0), log.last());
             assertSame(all, slotsAfter(log, Position.START));
         }
-        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
             assertEquals(at(2, 0), log.last());
             assertSame(all, slotsAfter(log, Position.START));
             assertSame(all.subList(3, all.size()), slotsAfter(log, at(1, 2)));
@@ -79,7 +79,7 @@ public class LmdbLogTest {
     void ordersSlotsOfSeveralSendersByPosition(FsyncPolicy policy) {
         Random random = new Random(7);
         List<Slot> expected = new ArrayList<>();
-        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
             long[] next = new long[3];
             for (int i = 0; i < 300; i++) {
                 int rank = random.nextInt(3);
@@ -94,7 +94,7 @@ public class LmdbLogTest {
             expected.sort((a, b) -> a.position().compareTo(b.position()));
             assertSame(expected, slotsAfter(log, Position.START));
         }
-        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
             assertSame(expected, slotsAfter(log, Position.START));
             assertEquals(expected.get(expected.size() - 1).position(), log.last());
         }
@@ -103,16 +103,16 @@ public class LmdbLogTest {
     @ParameterizedTest
     @EnumSource(FsyncPolicy.class)
     void keepsRecords(FsyncPolicy policy) {
-        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
             assertNull(log.record("view"));
-            log.putRecord("view", utf8("one"));
-            log.putRecord("view", utf8("two"));
+            log.putRecord("view", "one".getBytes(UTF_8));
+            log.putRecord("view", "two".getBytes(UTF_8));
             log.putRecord("promise", new byte[100_000]);
             log.record("view")[0] = 'x';
-            assertArrayEquals(utf8("two"), log.record("view"));
+            assertArrayEquals("two".getBytes(UTF_8), log.record("view"));
         }
-        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
-            assertArrayEquals(utf8("two"), log.record("view"));
+        try (LogDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
+            assertArrayEquals("two".getBytes(UTF_8), log.record("view"));
             assertEquals(100_000, log.record("promise").length);
         }
     }
@@ -120,7 +120,7 @@ public class LmdbLogTest {
     @ParameterizedTest
     @EnumSource(FsyncPolicy.class)
     void refusesASlotBehindItsSendersLast(FsyncPolicy policy) {
-        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, policy)) {
             log.secure(slots(3, 0, 3, 10));
             assertThrows(IllegalArgumentException.class, () -> log.secure(slots(3, 2, 3, 10)));
             assertThrows(IllegalArgumentException.class, () -> log.secure(slots(2, 9, 10, 10)));
@@ -132,24 +132,24 @@ public class LmdbLogTest {
     @EnumSource(value = FsyncPolicy.class, names = {"NO_SYNC", "WRITE_BARRIER"})
     void aRebootKeepsWhatWasFoldedAndDropsTheRest(FsyncPolicy policy) {
         List<Slot> all = slots(1, 0, 50, 3000);
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-a"); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-a"); LmdbLog log = openLog(directory, policy)) {
             installFirstView(log);
             log.secure(all);
             log.flush(1, Order.of(29, 0));
             log.flush(1, Order.of(10, 0));
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-a"); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-a"); LmdbLog log = openLog(directory, policy)) {
             assertEquals(Order.of(29, 0), log.recovered().flushedMark());
             assertSame(all, slotsAfter(log, Position.START));
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-b"); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-b"); LmdbLog log = openLog(directory, policy)) {
             assertSame(all.subList(0, 30), slotsAfter(log, Position.START));
             assertEquals(at(1, 29), log.last());
             ViewRecord next = Views.view(2, 1, Trim.of(29));
             log.install(next, next.members().get(0), Effect.Base.LOG, next.trim());
             log.secure(slots(2, 0, 5, 100));
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-b"); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-b"); LmdbLog log = openLog(directory, policy)) {
             assertEquals(35, slotsAfter(log, Position.START).size());
         }
     }
@@ -157,16 +157,16 @@ public class LmdbLogTest {
     @Test
     void aChangeToDurableTakesTheTrustedTailOver() {
         List<Slot> all = slots(1, 0, 20, 100);
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-a");
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-a");
                 LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
             log.secure(all);
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-a");
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-a");
                 LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
             assertSame(all, slotsAfter(log, Position.START));
             assertTrue(Files.notExists(directory.tailBootFile()));
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-b");
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-b");
                 LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
             assertSame(all, slotsAfter(log, Position.START));
         }
@@ -177,7 +177,7 @@ public class LmdbLogTest {
     void growsItsMaps(FsyncPolicy policy) {
         StorageOptions tiny = new StorageOptions(256 << 10, 256 << 10, 256 << 10, 1 << 16);
         List<Slot> all = slots(1, 0, 500, 6000);
-        try (DataDirectory directory = DataDirectory.open(dataDir, tiny);
+        try (LogDirectory directory = LogDirectory.open(dataDir, tiny);
                 LmdbLog log = LmdbLog.open(directory, policy, tiny, new MetricRegistry())) {
             installFirstView(log);
             for (int i = 0; i < 500; i += 50) {
@@ -186,7 +186,7 @@ public class LmdbLogTest {
             log.flush(1, Order.of(400, 0)); // under durable, the log's own thread folds
             assertSame(all, slotsAfter(log, Position.START));
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, tiny);
+        try (LogDirectory directory = LogDirectory.open(dataDir, tiny);
                 LmdbLog log = LmdbLog.open(directory, policy, tiny, new MetricRegistry())) {
             assertSame(all, slotsAfter(log, Position.START));
         }

@@ -33,7 +33,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
+import org.lockstep.log.LogDirectory;
 
 /** Many slots: files that stay small while slots come and go, and two threads at once under a lazy policy. */
 @Tag("slow")
@@ -51,7 +51,7 @@ class LogEnduranceTest {
         MetricRegistry registry = new MetricRegistry();
         long logBytesEarly = 0;
         ExecutorService foldThread = Executors.newSingleThreadExecutor();
-        try (DataDirectory directory = DataDirectory.open(dataDir, options);
+        try (LogDirectory directory = LogDirectory.open(dataDir, options);
                 LmdbLog log = LmdbLog.openMember(directory, policy, options, registry, foldingOn(foldThread))) {
             installFirstView(log);
             List<Slot> batch = new ArrayList<>();
@@ -79,7 +79,7 @@ class LogEnduranceTest {
             assertTrue((Long) registry.getGauges().get("log.used.bytes").getValue() > 1 << 20);
             assertTrue((Long) registry.getGauges().get("log.freelist.pages").getValue() > 0);
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, options);
+        try (LogDirectory directory = LogDirectory.open(dataDir, options);
                 LmdbLog log = LmdbLog.open(directory, policy, options, registry)) {
             int[] count = {0};
             Position floor = at(1, SLOTS - 1 - KEPT);
@@ -104,7 +104,7 @@ class LogEnduranceTest {
 
     @Test
     void aTrimmedLogDoesNotReplayFromBeforeItsTrim() {
-        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+        try (LogDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
             // Slots are deleted by the next fold, which a non-durable policy does on request.
             log.secure(slots(1, 0, 400, 100));
             log.flushAll();
@@ -120,7 +120,7 @@ class LogEnduranceTest {
     @Test
     void theTailKeepsWhatComesBehindAFoldOfEverythingThatWentFurther() {
         int slots = 300;
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-a");
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-a");
                 LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
             for (int i = 0; i < slots; i++) {
                 log.secure(List.of(slot(at(1, i), 700)));
@@ -131,7 +131,7 @@ class LogEnduranceTest {
                 log.secure(List.of(slot(new Position(1, i, 1), 700)));
             }
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-a");
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-a");
                 LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
             List<Position> found = new ArrayList<>();
             slotsAfter(log, Position.START).forEach(slot -> found.add(slot.position()));
@@ -144,7 +144,7 @@ class LogEnduranceTest {
     void secureAndFoldRunOnTwoThreads() throws Exception {
         int slots = 20_000;
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-a");
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-a");
                 LmdbLog log = openLog(directory, FsyncPolicy.WRITE_BARRIER)) {
             installFirstView(log);
             Thread folder = new Thread(() -> {
@@ -173,7 +173,7 @@ class LogEnduranceTest {
             assertEquals(at(1, slots - 1), log.last());
         }
         // As after a reboot: everything was folded, so nothing is missing.
-        try (DataDirectory directory = DataDirectory.open(dataDir, SMALL, "boot-b");
+        try (LogDirectory directory = LogDirectory.open(dataDir, SMALL, "boot-b");
                 LmdbLog log = openLog(directory, FsyncPolicy.WRITE_BARRIER)) {
             long[] next = {slots - 500};
             slotsAfter(log, at(1, slots - 501)).forEach(slot -> assertEquals(next[0]++, slot.position().index()));

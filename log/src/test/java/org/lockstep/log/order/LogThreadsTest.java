@@ -36,7 +36,7 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
+import org.lockstep.log.LogDirectory;
 import org.lockstep.log.Views;
 
 /**
@@ -118,7 +118,7 @@ class LogThreadsTest {
         policy = each;
         long end = System.nanoTime() + MILLIS * 1_000_000;
         do {
-            try (DataDirectory directory = DataDirectory.open(dataDir, OPTIONS, "boot-a");
+            try (LogDirectory directory = LogDirectory.open(dataDir, OPTIONS, "boot-a");
                     LmdbLog opened = LmdbLog.openMember(directory, policy, OPTIONS, new MetricRegistry())) {
                 log = opened;
                 if (view == null) {

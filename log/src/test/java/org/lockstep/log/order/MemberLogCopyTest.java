@@ -30,8 +30,8 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
+import org.lockstep.log.LogDirectory;
 import org.lockstep.log.Views;
 
 /** A process outside takes the order from a member, stages the base of views that may come, and installs one of them. */
@@ -45,7 +45,7 @@ class MemberLogCopyTest {
     private final MemberLogModel truth = new MemberLogModel(false);
     private String boot = "boot-0";
     private FsyncPolicy policy = FsyncPolicy.DURABLE;
-    private DataDirectory directory;
+    private LogDirectory directory;
     private LmdbLog log;
 
     @BeforeEach
@@ -64,7 +64,7 @@ class MemberLogCopyTest {
     }
 
     private void open() {
-        directory = DataDirectory.open(dataDir, Fixtures.SMALL, boot);
+        directory = LogDirectory.open(dataDir, Fixtures.SMALL, boot);
         log = LmdbLog.openMember(directory, policy, Fixtures.SMALL, new MetricRegistry());
     }
 

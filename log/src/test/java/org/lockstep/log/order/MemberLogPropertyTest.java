@@ -27,8 +27,8 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
+import org.lockstep.log.LogDirectory;
 import org.lockstep.log.Views;
 
 /**
@@ -49,7 +49,7 @@ class MemberLogPropertyTest {
     private Random random;
     private Path dataDir;
     private String boot;
-    private DataDirectory directory;
+    private LogDirectory directory;
     private LmdbLog log;
     private MemberLogModel model;
     private long[] next;
@@ -92,7 +92,7 @@ class MemberLogPropertyTest {
     }
 
     private void open() {
-        directory = DataDirectory.open(dataDir, options, boot);
+        directory = LogDirectory.open(dataDir, options, boot);
         log = LmdbLog.openMember(directory, policy, options, new MetricRegistry());
     }
 

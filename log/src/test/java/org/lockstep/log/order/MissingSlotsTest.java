@@ -17,8 +17,8 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
+import org.lockstep.log.LogDirectory;
 import org.lockstep.log.Views;
 
 /** What a log gives to another one that lacks the end of the view, when it has let go of the beginning itself. */
@@ -31,7 +31,7 @@ class MissingSlotsTest {
     @TempDir
     Path dataDir;
 
-    private DataDirectory directory;
+    private LogDirectory directory;
     private LmdbLog log;
 
     /** Rank 0 sends all the time, rank 1 only when nothing is let go any more. */

@@ -39,8 +39,8 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
+import org.lockstep.log.LogDirectory;
 import org.lockstep.log.Views;
 
 /** Large slots stay in the file to which they were first written. */
@@ -59,7 +59,7 @@ class SegmentsTest implements TailMedium {
     private volatile Position deleted = Position.START;
     private MetricRegistry metrics;
     private ExecutorService foldThread;
-    private DataDirectory directory;
+    private LogDirectory directory;
     private LmdbLog log;
     private int next;
 
@@ -307,7 +307,7 @@ class SegmentsTest implements TailMedium {
     }
 
     private void start(ViewRecord view) {
-        directory = DataDirectory.open(dataDir, OPTIONS);
+        directory = LogDirectory.open(dataDir, OPTIONS);
         openLog();
         log.install(view, view.members().get(0), Effect.Base.EMPTY, Trim.nothing(0));
     }

@@ -39,8 +39,8 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
+import org.lockstep.log.LogDirectory;
 import org.lockstep.log.Views;
 
 /** The tail's files, as kills, power cuts and flipped bits leave them. */
@@ -50,8 +50,8 @@ class TailTest {
     @TempDir
     Path scratch;
 
-    private DataDirectory open(Path dir) {
-        return DataDirectory.open(dir, SMALL, "boot-a");
+    private LogDirectory open(Path dir) {
+        return LogDirectory.open(dir, SMALL, "boot-a");
     }
 
     private static Path tail(Path dir, int number) {
@@ -60,14 +60,14 @@ class TailTest {
 
     /** What is found there. */
     private List<Slot> found(Path dir, FsyncPolicy policy) {
-        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, policy)) {
             return slotsAfter(log, Position.START);
         }
     }
 
     private Path write(String name, FsyncPolicy policy, List<Slot> slots) {
         Path dir = scratch.resolve(name);
-        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, policy)) {
+        try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, policy)) {
             for (Slot slot : slots) {
                 log.secure(List.of(slot));
                 log.sync();
@@ -146,7 +146,7 @@ class TailTest {
         List<Slot> expected = new ArrayList<>();
         int[] next = new int[2];
         for (int life = 0; life < 12; life++) {
-            try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, policy)) {
+            try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, policy)) {
                 for (int i = random.nextInt(60); i >= 0; i--) {
                     List<Slot> together = new ArrayList<>();
                     for (int rank = 0; rank < 2; rank++) {
@@ -175,17 +175,17 @@ class TailTest {
         FsyncPolicy[] policies = {FsyncPolicy.DURABLE, FsyncPolicy.NO_SYNC, FsyncPolicy.DURABLE, FsyncPolicy.WRITE_BARRIER};
         List<Slot> all = slots(1, 0, 40, 200);
         for (int i = 0; i < policies.length; i++) {
-            try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, policies[i])) {
+            try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, policies[i])) {
                 all.subList(10 * i, 10 * i + 10).forEach(slot -> log.secure(List.of(slot)));
             }
         }
-        try (DataDirectory directory = DataDirectory.open(dir, SMALL, "boot-b");
+        try (LogDirectory directory = LogDirectory.open(dir, SMALL, "boot-b");
                 LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
             assertTrue(log.tailDiscarded());
             assertEquals(at(1, 29), log.last());
             log.secure(List.of(slot(at(2, 0), 5)));
         }
-        try (DataDirectory directory = DataDirectory.open(dir, SMALL, "boot-c");
+        try (LogDirectory directory = LogDirectory.open(dir, SMALL, "boot-c");
                 LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
             assertFalse(log.tailDiscarded());
             assertEquals(at(2, 0), log.last());
@@ -199,7 +199,7 @@ class TailTest {
         write("both", FsyncPolicy.NO_SYNC, slots(1, 100, 200, 1500));
         assertEquals(200, found(copy(dir, "whole"), FsyncPolicy.NO_SYNC).size());
         Files.write(tail(dir, 0), new byte[0]);
-        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+        try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
             assertTrue(log.tailDiscarded());
             assertEquals(List.of(), slotsAfter(log, Position.START));
         }
@@ -214,7 +214,7 @@ class TailTest {
         for (int i = 0; i < 30; i++) {
             all.add(slot(new Position(1, i, i % members), PAGE_BYTES / 2 - 56)); // two records to a page
         }
-        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+        try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
             ViewRecord view = Views.view(1, members, null);
             log.install(view, view.members().get(0), Effect.Base.EMPTY, view.trim());
             all.forEach(slot -> log.secure(List.of(slot)));
@@ -224,7 +224,7 @@ class TailTest {
         Arrays.fill(bytes, 5 * PAGE_BYTES, 6 * PAGE_BYTES, (byte) 0);
         Files.write(tail(dir, 0), bytes);
         for (int start = 0; start < 2; start++) {
-            try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+            try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
                 // With several senders, what is left may lack a slot between two others.
                 assertEquals(all.get(members == 1 ? 9 : 4).position(), log.last());
                 assertEquals(members == 1 ? Kept.ALL : Kept.STABLE, log.recovered().kept());
@@ -237,7 +237,7 @@ class TailTest {
     void aLostPageBehindTheLastFsyncDoesNotStopTheStart() throws IOException {
         List<Slot> all = slots(1, 0, 6, 100);
         Path dir = scratch.resolve("unsynced");
-        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+        try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
             ViewRecord view = Views.view(1, 1, null);
             log.install(view, view.members().get(0), Effect.Base.EMPTY, view.trim());
             log.secure(all.subList(0, 3));
@@ -247,7 +247,7 @@ class TailTest {
         byte[] bytes = Files.readAllBytes(tail(dir, 0));
         Arrays.fill(bytes, PAGE_BYTES, 2 * PAGE_BYTES, (byte) 0);
         Files.write(tail(dir, 0), bytes);
-        try (DataDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+        try (LogDirectory directory = open(dir); LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
             assertEquals(all.get(2).position(), log.last());
             assertEquals(Kept.FLUSHED, log.recovered().kept());
         }
@@ -267,7 +267,7 @@ class TailTest {
         Path dir = scratch.resolve("older");
         Path copy = scratch.resolve("log.mdb");
         for (long viewId = 1; viewId <= 2; viewId++) {
-            try (DataDirectory directory = open(dir);
+            try (LogDirectory directory = open(dir);
                     LmdbLog log = LmdbLog.openMember(directory, FsyncPolicy.DURABLE, SMALL, new MetricRegistry())) {
                 ViewRecord view = Views.view(viewId, 1, viewId == 1 ? null : Trim.of(new long[] {2}));
                 log.install(view, view.members().get(0), viewId == 1 ? Effect.Base.EMPTY : Effect.Base.LOG, view.trim());
@@ -278,7 +278,7 @@ class TailTest {
             }
         }
         Files.copy(copy, dir.resolve("lockstep-3/log.mdb"), StandardCopyOption.REPLACE_EXISTING);
-        try (DataDirectory directory = open(dir)) {
+        try (LogDirectory directory = open(dir)) {
             DataDirectoryException e = assertThrows(DataDirectoryException.class,
                     () -> LmdbLog.openMember(directory, FsyncPolicy.DURABLE, SMALL, new MetricRegistry()));
             assertTrue(e.getMessage().contains("it is an older copy"), e.getMessage());
@@ -291,7 +291,7 @@ class TailTest {
     void anOlderCopyOfTheMainLogIsFoundInFilesThatWereReused(int slots) throws IOException {
         Path copy = scratch.resolve("log.mdb");
         Random random = new Random(slots);
-        try (DataDirectory directory = open(scratch.resolve("older"))) {
+        try (LogDirectory directory = open(scratch.resolve("older"))) {
             try (LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
                 Fixtures.installFirstView(log);
                 Files.copy(directory.logFile(), copy);
@@ -325,7 +325,7 @@ class TailTest {
         Path dir = scratch.resolve("fold");
         StorageOptions options = new StorageOptions(64 << 20, 64 << 10, 1 << 20, 1 << 16);
         List<Slot> all = slots(1, 0, 3000, 400);
-        try (DataDirectory directory = DataDirectory.open(dir, options);
+        try (LogDirectory directory = LogDirectory.open(dir, options);
                 LmdbLog log = LmdbLog.open(directory, FsyncPolicy.DURABLE, options, new MetricRegistry())) {
             for (int i = 0; i < all.size(); i += 3) {
                 log.secure(all.subList(i, i + 3));
@@ -333,7 +333,7 @@ class TailTest {
             }
         }
         List<Slot> found = new ArrayList<>();
-        try (DataDirectory directory = DataDirectory.open(dir, options);
+        try (LogDirectory directory = LogDirectory.open(dir, options);
                 LmdbLog log = LmdbLog.open(directory, FsyncPolicy.DURABLE, options, new MetricRegistry())) {
             found.addAll(slotsAfter(log, Position.START));
         }
@@ -350,7 +350,7 @@ class TailTest {
         Path dir = write("long", FsyncPolicy.NO_SYNC, all);
         MetricRegistry registry = new MetricRegistry();
         for (int start = 0; start < 2; start++) {
-            try (DataDirectory directory = open(dir);
+            try (LogDirectory directory = open(dir);
                     LmdbLog log = LmdbLog.open(directory, FsyncPolicy.NO_SYNC, SMALL, registry)) {
                 LmdbLogTest.assertSame(all, slotsAfter(log, Position.START));
                 long waiting = (Long) registry.getGauges().get("log.tail.slots").getValue();
@@ -364,7 +364,7 @@ class TailTest {
     @Test
     void aLogThatFailedTakesNothingMore() {
         Path dir = scratch.resolve("failed");
-        DataDirectory directory = open(dir);
+        LogDirectory directory = open(dir);
         LmdbLog log = openLog(directory, FsyncPolicy.DURABLE);
         log.secure(slots(1, 0, 1, 10));
         Thread.currentThread().interrupt(); // closes the file under the write

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.Fixtures;
+import org.lockstep.log.LogDirectory;
 
 @Tag("slow")
 class UnevenCommitsTest {
@@ -23,7 +23,7 @@ class UnevenCommitsTest {
 
     @Test
     void theFileLevelsOffWhenLargeCommitsFollowSmallOnes() throws IOException {
-        try (DataDirectory directory = Fixtures.openDirectory(dataDir);
+        try (LogDirectory directory = Fixtures.openDirectory(dataDir);
                 LmdbLog log = Fixtures.openLog(directory, FsyncPolicy.NO_SYNC)) {
             Fixtures.installFirstView(log);
             write(log, 12);

@@ -2,7 +2,7 @@ package org.lockstep.server;
 
 import java.io.File;
 import java.nio.file.Files;
-import org.lockstep.log.DataDirectory;
+import org.lockstep.directory.DataDirectory;
 
 /**
  * What lay in the directories of a server when they were counted.

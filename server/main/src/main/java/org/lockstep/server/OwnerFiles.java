@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.directory.DirectoryOwner;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DirectoryFormat;
-import org.lockstep.log.DirectoryOwner;
 import org.lockstep.node.host.OwnerRecord;
 
 /** The owner record in a data directory's files. */

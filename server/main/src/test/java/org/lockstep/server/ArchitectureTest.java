@@ -32,6 +32,6 @@ class ArchitectureTest {
     @Test
     void theConfigurationKnowsNoRoom() {
         noClasses().that().resideInAPackage("org.lockstep.server.config..").should().dependOnClassesThat()
-                .resideInAnyPackage("org.lockstep.replica..", "org.lockstep.log..", "org.lockstep.store..", "org.lockstep.files..", "org.lockstep.state..").check(classes);
+                .resideInAnyPackage("org.lockstep.replica..", "org.lockstep.directory..", "org.lockstep.log..", "org.lockstep.store..", "org.lockstep.files..", "org.lockstep.state..").check(classes);
     }
 }

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.server.serving.TestServer;
 
 class DirectorySizesTest {

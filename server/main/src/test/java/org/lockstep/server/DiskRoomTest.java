@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.store.StateStore;
 

@@ -22,7 +22,7 @@ class ArchitectureTest {
     @Test
     void theReplicaKnowsNeitherSocketsNorTheDisk() {
         noClasses().should().dependOnClassesThat().resideInAnyPackage("org.lockstep.wire.door..", "org.lockstep.ensemble.tcp..",
-                "org.lockstep.log..", "org.lockstep.store..", "org.lockstep.files..", "org.lockstep.server..", "io.netty..", "org.lmdbjava..")
+                "org.lockstep.directory..", "org.lockstep.log..", "org.lockstep.store..", "org.lockstep.files..", "org.lockstep.server..", "io.netty..", "org.lmdbjava..")
                 .check(classesOf("org.lockstep.replica"));
     }
 

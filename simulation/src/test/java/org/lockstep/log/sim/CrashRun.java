@@ -8,11 +8,11 @@ import java.util.Comparator;
 import java.util.Random;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DiskSpace;
-import org.lockstep.log.DataDirectory;
 
 /**
  * One seed of the crash test: a series of processes on one data directory. Each ends in a kill or a power loss, some

@@ -18,7 +18,7 @@ import org.objectweb.asm.Opcodes;
  */
 final class InstrumentedStorage extends ClassLoader {
     private static final List<String> MODULES =
-            List.of("org.lockstep.log.", "org.lockstep.store.", "org.lockstep.files.");
+            List.of("org.lockstep.directory.", "org.lockstep.log.", "org.lockstep.store.", "org.lockstep.files.");
     private static final String TEST = "org.lockstep.log.sim.";
     private static final String CALLS = "org/lockstep/log/sim/FileCalls";
     private static final String CHANNEL = "java/nio/channels/FileChannel";

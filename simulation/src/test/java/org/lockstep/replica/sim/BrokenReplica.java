@@ -13,7 +13,7 @@ import org.lockstep.ensemble.sim.SourceEdit;
  */
 final class BrokenReplica extends ClassLoader {
     private static final List<String> USUAL =
-            List.of("org.lockstep.replica.", "org.lockstep.log.", "org.lockstep.store.", "org.lockstep.files.",
+            List.of("org.lockstep.replica.", "org.lockstep.directory.", "org.lockstep.log.", "org.lockstep.store.", "org.lockstep.files.",
                     "org.lockstep.frontend.", "org.lockstep.node.");
 
     /** The packages that are defined here. A fault below the replica needs all, which costs the JIT more time. */

@@ -10,11 +10,11 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.TailMedium;
 

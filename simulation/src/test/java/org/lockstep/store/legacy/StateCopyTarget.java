@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fuzz.Checksums;
 import org.lockstep.fuzz.Target;
 import org.lockstep.fuzz.Trial;
-import org.lockstep.log.DataDirectory;
 import org.lockstep.store.common.StateChunks;
 import org.lockstep.store.common.StateTransferException;
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.log.DataDirectory;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ConfigQuery;
 import org.lockstep.server.config.ServerConfig;

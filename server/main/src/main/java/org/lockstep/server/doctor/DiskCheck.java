@@ -12,9 +12,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.lockstep.directory.MissingVolume;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.FreeBytes;
-import org.lockstep.log.MissingVolume;
 import org.lockstep.server.config.ServerConfig;
 
 /** Whether the directories can be written, what space they have, and how long a flush takes there. */

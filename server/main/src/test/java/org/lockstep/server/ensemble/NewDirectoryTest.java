@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
-import org.lockstep.log.DataDirectory;
 
 /** A new data directory gets the state format of its ensemble's feature level, and never the other one. */
 class NewDirectoryTest {

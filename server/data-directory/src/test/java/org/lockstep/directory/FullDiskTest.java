@@ -1,11 +1,11 @@
-package org.lockstep.log;
+package org.lockstep.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.directory.Directories.openDirectory;
 import static org.lockstep.log.Fixtures.SMALL;
 import static org.lockstep.log.Fixtures.at;
-import static org.lockstep.log.Fixtures.openDirectory;
 import static org.lockstep.log.Fixtures.openLog;
 import static org.lockstep.log.Fixtures.slot;
 import static org.lockstep.log.Fixtures.slots;

@@ -1,4 +1,4 @@
-package org.lockstep.log;
+package org.lockstep.directory;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -15,7 +15,7 @@ class ArchitectureTest {
     private final JavaClasses classes = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .withImportOption(location -> !location.contains("-tests.jar"))
-            .importPackages("org.lockstep.log", "org.lockstep.store", "org.lockstep.files");
+            .importPackages("org.lockstep.directory", "org.lockstep.log", "org.lockstep.store", "org.lockstep.files");
 
     @Test
     void theLogDoesNotKnowTheDoor() {
@@ -25,11 +25,5 @@ class ArchitectureTest {
     @Test
     void noPackagesNeedEachOther() {
         slices().matching("org.lockstep.(**)").should().beFreeOfCycles().check(classes);
-    }
-
-    @Test
-    void theOrderAndTheZnodesDoNotKnowEachOther() {
-        noClasses().that().resideInAPackage("org.lockstep.log.order").should().dependOnClassesThat()
-                .resideInAnyPackage("org.lockstep.store..", "org.lockstep.state..").check(classes);
     }
 }

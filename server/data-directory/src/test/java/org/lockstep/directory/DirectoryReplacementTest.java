@@ -1,4 +1,4 @@
-package org.lockstep.log;
+package org.lockstep.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

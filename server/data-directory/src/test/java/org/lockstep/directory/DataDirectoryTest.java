@@ -1,11 +1,11 @@
-package org.lockstep.log;
+package org.lockstep.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.directory.Directories.openDirectory;
 import static org.lockstep.log.Fixtures.SMALL;
-import static org.lockstep.log.Fixtures.openDirectory;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -1,4 +1,4 @@
-package org.lockstep.log;
+package org.lockstep.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.files.LmdbLibrary;
+import org.lockstep.log.Fixtures;
 import org.lockstep.store.legacy.LmdbState;
 
 /** A server that is killed, again and again, must not fill the temporary directory with libraries. */
@@ -28,7 +29,7 @@ class NativeLibraryTest {
             if (Boolean.parseBoolean(args[1])) {
                 LmdbLibrary.load();
             }
-            try (DataDirectory opened = Fixtures.openDirectory(Path.of(args[0]));
+            try (DataDirectory opened = Directories.openDirectory(Path.of(args[0]));
                     LmdbState state = LmdbState.open(opened, Fixtures.SMALL)) {
                 Runtime.getRuntime().halt(state.mark() == null ? 7 : 1); // as abrupt as a kill
             }

@@ -1,4 +1,4 @@
-package org.lockstep.log;
+package org.lockstep.directory;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.MetaPages;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.Fixtures;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateBase.Table;
@@ -86,7 +87,7 @@ final class BitFlips {
     }
 
     private Map<String, String> content() {
-        try (DataDirectory directory = Fixtures.openDirectory(dataDir)) {
+        try (DataDirectory directory = Directories.openDirectory(dataDir)) {
             return name.equals("log.mdb") ? log(directory) : state(directory);
         }
     }

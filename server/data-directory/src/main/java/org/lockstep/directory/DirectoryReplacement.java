@@ -1,4 +1,4 @@
-package org.lockstep.log;
+package org.lockstep.directory;
 
 import java.io.IOException;
 import java.nio.file.Files;

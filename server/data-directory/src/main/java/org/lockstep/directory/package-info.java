@@ -5,4 +5,4 @@
  * <p>Native faults would kill the JVM, so each environment is reached through one owner class, opened once per process, and
  * closed by its owner after its threads have stopped.
  */
-package org.lockstep.log;
+package org.lockstep.directory;

@@ -1,4 +1,4 @@
-package org.lockstep.log;
+package org.lockstep.directory;
 
 import java.util.UUID;
 import org.lockstep.ensemble.core.MemberId;
