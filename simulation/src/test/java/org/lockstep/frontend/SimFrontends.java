@@ -5,8 +5,8 @@ import io.netty.channel.EventLoop;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.frontend.connection.FrontendClock;
-import org.lockstep.replica.RequestOrder;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.loop.MainLoop;
 
 /** Front ends that know nothing of the JVM they run in: neither its clocks nor its heap. */

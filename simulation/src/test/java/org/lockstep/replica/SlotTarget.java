@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import org.lockstep.fuzz.NoState;
 import org.lockstep.fuzz.Target;
+import org.lockstep.replica.apply.RequestText;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Checkpoint;

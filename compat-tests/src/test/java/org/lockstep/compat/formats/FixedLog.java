@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.ViewRecord;
-import org.lockstep.replica.StateViews;
+import org.lockstep.replica.apply.StateViews;
 import org.lockstep.state.AclList;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.QueueBudget;
 import org.lockstep.frontend.connection.RequestQueue;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.wire.door.ClientConnection.Pause;
 
 /** Stops reading from a connection whose queue is too long, or whose writes the replica cannot take yet. */

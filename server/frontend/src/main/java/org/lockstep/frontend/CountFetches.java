@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.wire.OpCode;
 

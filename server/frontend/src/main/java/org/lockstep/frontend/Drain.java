@@ -16,7 +16,7 @@ import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.handover.ConnectionExport;
 import org.lockstep.frontend.handover.KeptConnection;
 import org.lockstep.frontend.session.Sessions;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

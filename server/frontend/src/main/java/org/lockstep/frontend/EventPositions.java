@@ -11,7 +11,7 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.EventReceipts;
 import org.lockstep.frontend.connection.FrontendClock;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientConnection;

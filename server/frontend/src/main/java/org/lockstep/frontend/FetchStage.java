@@ -9,8 +9,8 @@ import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.RequestQueue;
 import org.lockstep.frontend.connection.Stage;
-import org.lockstep.replica.FetchQueue;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.fetch.FetchQueue;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.FetchPlan;
 

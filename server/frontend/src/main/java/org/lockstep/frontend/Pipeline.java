@@ -19,7 +19,7 @@ import org.lockstep.frontend.connection.RequestQueue;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.connection.Stage.Outcome;
 import org.lockstep.frontend.session.ExpiryGuard;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.requests.KeeperExtensions;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.wire.OpCode;

@@ -9,7 +9,7 @@ import org.lockstep.frontend.connection.ClientSession;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage.Outcome;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.membership.Membership;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.wire.ErrorCode;

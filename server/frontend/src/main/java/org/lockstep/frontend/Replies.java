@@ -10,7 +10,7 @@ import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.UnreadOutput;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.SlowRequests;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.requests.RemovalBudget;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.wire.ErrorCode;

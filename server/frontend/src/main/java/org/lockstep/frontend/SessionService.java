@@ -16,8 +16,8 @@ import org.lockstep.frontend.session.Handshakes;
 import org.lockstep.frontend.session.ReadOnlySessions;
 import org.lockstep.frontend.session.SessionIds;
 import org.lockstep.frontend.session.Sessions;
-import org.lockstep.replica.RequestOrder;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.wire.door.ConnectRequest;
 import org.lockstep.wire.door.Refusal;
 

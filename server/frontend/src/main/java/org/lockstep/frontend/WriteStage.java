@@ -10,7 +10,7 @@ import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.RequestQueue;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.stats.NamespaceBytes;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.OpCode;
 

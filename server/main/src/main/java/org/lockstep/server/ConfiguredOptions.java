@@ -4,7 +4,7 @@ import org.lockstep.frontend.config.AuthRules;
 import org.lockstep.frontend.config.ClientLimits;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.config.SessionPasswords;
-import org.lockstep.replica.ReplicaOptions;
+import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.DoorOptions;
 

@@ -8,7 +8,7 @@ import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.RequiredFacilities;
 import org.lockstep.node.CondemnedException;
 import org.lockstep.node.StartRefusedException;
-import org.lockstep.replica.StateDiffersException;
+import org.lockstep.replica.digest.StateDiffersException;
 import org.lockstep.server.config.ServerConfig;
 
 /** Gives failures their exit codes. */

@@ -14,7 +14,7 @@ import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.tcp.PeerSecurity;
 import org.lockstep.ensemble.tcp.TcpOptions;
 import org.lockstep.node.host.PeerNetwork;
-import org.lockstep.replica.RoleReport;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 import org.slf4j.Logger;

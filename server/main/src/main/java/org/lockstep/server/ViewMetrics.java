@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.metrics.Meters;
-import org.lockstep.replica.EnsembleView;
-import org.lockstep.replica.ViewListener;
+import org.lockstep.replica.view.EnsembleView;
+import org.lockstep.replica.view.ViewListener;
 
 /** Measures view changes and the periods in which this server has no usable view. Runs on the main event loop. */
 @NullMarked

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.metrics.SummarySnapshot;
-import org.lockstep.replica.EnsembleView;
+import org.lockstep.replica.view.EnsembleView;
 
 class ViewMetricsTest {
     private static final MemberId SELF = new MemberId(1, new UUID(0, 1), 1);

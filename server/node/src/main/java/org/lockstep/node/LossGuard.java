@@ -6,7 +6,7 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.node.host.Storage;
-import org.lockstep.replica.MissingWrites;
+import org.lockstep.replica.apply.MissingWrites;
 
 /** Stops a sole voter that has lost acknowledged {@code durable} writes, until its operator accepts that. */
 @NullMarked

@@ -7,7 +7,7 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.node.host.Storage;
 import org.lockstep.node.host.StoredState;
 import org.lockstep.node.membership.StandaloneGrowth;
-import org.lockstep.replica.DeadlyRequests;
+import org.lockstep.replica.apply.DeadlyRequests;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.machine.StateMachine;
 

@@ -15,10 +15,10 @@ import org.lockstep.node.host.Platform;
 import org.lockstep.node.membership.MembershipKeeper;
 import org.lockstep.node.membership.MembershipReporter;
 import org.lockstep.node.membership.ReconfigPlanner;
-import org.lockstep.replica.EnsembleView;
 import org.lockstep.replica.Replica;
-import org.lockstep.replica.ViewListener;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.view.EnsembleView;
+import org.lockstep.replica.view.ViewListener;
 import org.lockstep.server.config.EnsembleServer;
 
 /** Runs a replica on an open disk, with the tasks that keep its membership, and passes its views to the front end. */

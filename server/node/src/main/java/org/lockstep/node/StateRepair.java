@@ -3,7 +3,7 @@ package org.lockstep.node;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.node.host.StoredState;
-import org.lockstep.replica.StateDiffersException;
+import org.lockstep.replica.digest.StateDiffersException;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.state.InconsistentStateException;
 import org.slf4j.Logger;

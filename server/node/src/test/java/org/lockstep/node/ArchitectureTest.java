@@ -56,7 +56,8 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "org.lockstep.directory..", "org.lockstep.log..",
+                        "org.lockstep.directory..",
+                        "org.lockstep.log..",
                         "org.lockstep.store..",
                         "org.lockstep.files..",
                         "io.netty..",

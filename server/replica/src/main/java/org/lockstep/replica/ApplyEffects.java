@@ -1,93 +1,80 @@
 package org.lockstep.replica;
 
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
-import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
-import org.lockstep.replica.clock.EnsembleClock;
+import org.lockstep.replica.apply.Applier;
+import org.lockstep.replica.barriers.Barriers;
+import org.lockstep.replica.checkpoint.Checkpoints;
 import org.lockstep.replica.disk.LogSide;
-import org.lockstep.replica.loop.MainLoop;
-import org.lockstep.state.BatchReader;
+import org.lockstep.replica.intake.OwnBatches;
+import org.lockstep.replica.replay.Replay;
+import org.lockstep.replica.view.CurrentView;
+import org.lockstep.replica.view.Departure;
 import org.lockstep.state.Turn;
 
 /** Executes one incarnation's effects on the state and the clients: slots, views and roles. On the main event loop. */
 @NullMarked
 final class ApplyEffects implements Effect.Apply.Executor {
-    private final MainLoop loop;
     private final CurrentIncarnation current;
+    private final SlotDelivery delivery;
     private final Incarnations incarnations;
     private final Applier applier;
     private final CurrentView view;
-    private final ReplicaSettings settings;
-    private final RequestIntake requests;
     private final OwnBatches own;
-    private final FreshReads freshReads;
     private final Barriers barriers;
     private final LogSide log;
     private final Checkpoints checkpoints;
-    private final HeldRequest held;
     private final Replay replay;
     private final CatchUp catchUp;
     private final Departure departure;
-    private final EnsembleClock clock;
-    private final ReplicaMetrics metrics;
     private Turn turn = Turn.ENDLESS;
     private boolean finished;
-    /** Whether a slot has been applied since replies last left. */
-    private boolean delivering;
-
-    private long deliveryNanos;
-    private long deliveryMillis;
 
     ApplyEffects(
-            MainLoop loop,
             CurrentIncarnation current,
+            SlotDelivery delivery,
             Incarnations incarnations,
             Applier applier,
             CurrentView view,
-            ReplicaSettings settings,
-            RequestIntake requests,
             OwnBatches own,
-            FreshReads freshReads,
             Barriers barriers,
             LogSide log,
             Checkpoints checkpoints,
-            HeldRequest held,
             Replay replay,
             CatchUp catchUp,
-            Departure departure,
-            EnsembleClock clock,
-            ReplicaMetrics metrics) {
-        this.loop = loop;
+            Departure departure) {
         this.current = current;
+        this.delivery = delivery;
         this.incarnations = incarnations;
         this.applier = applier;
         this.view = view;
-        this.settings = settings;
-        this.requests = requests;
         this.own = own;
-        this.freshReads = freshReads;
         this.barriers = barriers;
         this.log = log;
         this.checkpoints = checkpoints;
-        this.held = held;
         this.replay = replay;
         this.catchUp = catchUp;
         this.departure = departure;
-        this.clock = clock;
-        this.metrics = metrics;
+    }
+
+    /** Forgets what the previous incarnation left in the parts that outlive it. */
+    void reset(@Nullable ViewRecord decided) {
+        view.reset(current.core(), decided);
+        checkpoints.enter(null);
+        replay.end();
+        own.nameOrigin(self().incarnation());
     }
 
     /** Whether {@code effect}, the next in order, can be executed now. If not, a turn is scheduled when it can. */
     boolean isReadyFor(Effect.Apply effect) {
         if (effect instanceof Effect.Deliver deliver) {
-            boolean awaitsCheckpoint = checkpoints.holdsNextSlot();
-            return applier.isInSlot() || !held.holds(deliver.slot()) && !awaitsCheckpoint;
+            return delivery.isReadyFor(deliver.slot());
         }
         if (!(effect instanceof Effect.BeginView begin && begin.fromDisk())) {
             return true;
@@ -108,38 +95,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
 
     @Override
     public void deliver(Effect.Deliver effect) {
-        Slot slot = effect.slot();
-        if (!delivering) {
-            delivering = true;
-            requests.beforeDelivery();
-            deliveryNanos = loop.nanoTime();
-            deliveryMillis = clock.timeMillis();
-        }
-        if (!applier.isInSlot()) {
-            applier.begin(slot, effect.own() ? own.delivered(slot) : null);
-            clock.onStamp(BatchReader.timeMillisOf(slot.payload()), deliveryMillis);
-        }
-        finished = applier.goOn(turn);
-        own.interrupted(applier.ownSlot());
-        if (finished) {
-            delivered(slot, effect.own());
-        } else {
-            applier.outputLeaves();
-        }
-    }
-
-    private void delivered(Slot slot, boolean isOwn) {
-        boolean inView = view.role().isInView();
-        metrics.stats.applied(slot.payload(), isOwn, inView, deliveryMillis);
-        freshReads.applied(slot.position());
-        if (barriers.isDue(applier.sawSync())) {
-            current.get().barrier(slot.position());
-        }
-        checkpoints.applied(slot.payload().length);
-        catchUp.applied(slot, inView);
-        if (!inView) {
-            barriers.followed(slot);
-        }
+        finished = delivery.deliver(effect, turn);
     }
 
     @Override
@@ -151,7 +107,6 @@ final class ApplyEffects implements Effect.Apply.Executor {
             own.beginMembership();
         }
         own.setMayStandBy(ViewRecord.allowsStandby(next) && next.voters().size() > 1);
-        settings.enter(next);
         view.begin(next, self());
         checkpoints.enter(next);
         catchUp.viewBegan(next);
@@ -162,7 +117,6 @@ final class ApplyEffects implements Effect.Apply.Executor {
         // An old view may have another id, because a standalone server draws a new one with a new server id.
         ViewRecord decided = current.core().status().decided();
         network().setEnsembleId((decided == null ? effect.view() : decided).ensembleId());
-        settings.enter(effect.view());
         view.follow(effect.view(), self());
         catchUp.viewFollowed(effect.view());
     }
@@ -170,7 +124,6 @@ final class ApplyEffects implements Effect.Apply.Executor {
     @Override
     public void standsIn(Effect.StandsIn effect) {
         network().setEnsembleId(effect.view().ensembleId());
-        settings.enter(effect.view());
         view.standsIn(effect.view(), self());
     }
 
@@ -206,15 +159,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
 
     /** Everything that could be applied in this turn is, so replies may leave. */
     void turnDone() {
-        long appliedNanos = loop.nanoTime();
-        if (delivering) {
-            delivering = false;
-            metrics.stats.deliveryEnded();
-            metrics.apply.update(appliedNanos - deliveryNanos, TimeUnit.NANOSECONDS);
-        }
-        applier.runAwaitingWhole();
-        requests.afterDelivery();
-        metrics.reply.update(loop.nanoTime() - appliedNanos, TimeUnit.NANOSECONDS);
+        delivery.sendReplies();
         if (!current.isStopping()) {
             log.takeHeldBack();
             checkpoints.workOff();
@@ -222,7 +167,6 @@ final class ApplyEffects implements Effect.Apply.Executor {
         }
         view.zxidsAreUsedUp(own.inFlightCount(), current.core());
         current.followed().flush();
-        requests.resumeBatches();
     }
 
     /** Forgets every unanswered request, because its client is dropped. */
@@ -234,7 +178,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
     /** The incarnation has ended, possibly in the middle of a turn. */
     void abort() {
         dropRequests();
-        delivering = false;
+        delivery.abort();
     }
 
     private NetworkEffects network() {

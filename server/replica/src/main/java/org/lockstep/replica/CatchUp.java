@@ -16,10 +16,13 @@ import org.lockstep.replica.catchup.LeftOutRequests;
 import org.lockstep.replica.catchup.Notes;
 import org.lockstep.replica.catchup.StateTransfers;
 import org.lockstep.replica.catchup.TransferHolds;
+import org.lockstep.replica.checkpoint.Checkpoints;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.settings.ReplicaOptions;
+import org.lockstep.replica.stats.ReplicaMetrics;
 
 /**
  * Catching up, on both sides: this server's while it is outside the view, and that of others from this server. Builds
@@ -103,8 +106,7 @@ final class CatchUp {
                 states,
                 held,
                 notes,
-                metrics.logSyncs,
-                metrics.stateSyncs,
+                metrics,
                 incarnation::scheduleTurn);
     }
 

@@ -4,15 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.FollowedCopy;
+import org.lockstep.replica.view.FreshReads;
+import org.lockstep.replica.view.RunningCore;
 
 /**
  * The {@link Incarnation} that runs now, for the parts that outlive it. Only {@link Incarnations} replaces it. On the
  * main event loop.
  */
 @NullMarked
-final class CurrentIncarnation {
+final class CurrentIncarnation implements RunningCore, FreshReads.Lease {
     private @Nullable Incarnation incarnation;
     private boolean stopping;
 
@@ -28,29 +31,57 @@ final class CurrentIncarnation {
         return requireNonNull(incarnation, "the replica has not been started");
     }
 
-    EnsembleMember core() {
+    @Override
+    public EnsembleMember core() {
         return get().core();
     }
 
-    FollowedCopy followed() {
+    @Override
+    public FollowedCopy followed() {
         return get().followed();
     }
 
-    void scheduleTurn() {
+    @Override
+    public void scheduleTurn() {
         get().scheduleTurn();
     }
 
-    /** No incarnation follows, and no more background work may start. */
     void setStopping() {
         stopping = true;
     }
 
-    boolean isStopping() {
+    @Override
+    public boolean isStopping() {
         return stopping;
     }
 
-    /** Timers must check this, because they run until the loop ends, which is after the threads that they need. */
-    boolean isRunning() {
+    @Override
+    public boolean isRunning() {
         return !stopping && !get().isOver();
+    }
+
+    @Override
+    public void requestFlush(Position applied) {
+        get().requestFlush(applied);
+    }
+
+    @Override
+    public long stableBytes() {
+        return get().stableBytes();
+    }
+
+    @Override
+    public boolean isInTransition() {
+        return get().isInTransition();
+    }
+
+    @Override
+    public boolean test(long nowNanos) {
+        return get().mayRead(nowNanos);
+    }
+
+    @Override
+    public long uncertainNanos(long nowNanos) {
+        return get().isInTransition() ? Long.MAX_VALUE / 2 : core().uncertainNanos(nowNanos);
     }
 }

@@ -11,8 +11,12 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.checkpoint.Checkpoints;
 import org.lockstep.replica.digest.DigestCheck;
+import org.lockstep.replica.digest.StateDiffersException;
 import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.settings.ReplicaSettings;
+import org.lockstep.replica.view.CurrentView;
 
 /** Connects the comparison of digests to a replica. The reports travel with the servers' settings. */
 @NullMarked

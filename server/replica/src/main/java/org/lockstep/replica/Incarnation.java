@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
@@ -20,8 +21,12 @@ import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.clock.ClockExchange;
 import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.clock.SkewLog;
+import org.lockstep.replica.fetch.SlotFetches;
+import org.lockstep.replica.intake.RequestIntake;
+import org.lockstep.replica.loop.Alarm;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.view.FreshReads;
 import org.lockstep.state.Turn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,6 +100,12 @@ final class Incarnation implements TransportListener, Effect.Families {
         this.clocks = new ClockExchange(clock, skewLog, core.self().serverId(), () -> core.status().countedVoterIds(),
                 network::sendClockMessage);
         this.fatal = fatal;
+    }
+
+    /** Prepares the parts that outlive an incarnation for this one, which found {@code found} on its disk. */
+    void reset(Recovered found) {
+        logEffects.useInstalled(found.installed());
+        applyEffects.reset(found.decided());
     }
 
     /** Begins with its connections, which report to this object already; null when nobody else is there. */
@@ -462,6 +473,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         }
         if (any) {
             applyEffects.turnDone();
+            requests.resumeBatches();
         }
     }
 

@@ -10,12 +10,16 @@ import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.apply.Applier;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.catchup.SupersededState;
+import org.lockstep.replica.checkpoint.Checkpoints;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.replay.Replay;
+import org.lockstep.replica.view.CurrentView;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.membership.Membership;
 
@@ -35,11 +39,7 @@ final class Incarnations {
     private final Factory factory;
     private final ReplicaResources resources;
     private final StateMachine state;
-    private final LostWrites lostWrites;
-    private final ReplicaSettings settings;
-    private final OwnBatches own;
     private final LogSide log;
-    private final LogEffects logEffects;
     private final Applier applier;
     private final CurrentView view;
     private final Checkpoints checkpoints;
@@ -56,11 +56,7 @@ final class Incarnations {
             Factory factory,
             ReplicaResources resources,
             StateMachine state,
-            LostWrites lostWrites,
-            ReplicaSettings settings,
-            OwnBatches own,
             LogSide log,
-            LogEffects logEffects,
             Applier applier,
             CurrentView view,
             Checkpoints checkpoints,
@@ -72,11 +68,7 @@ final class Incarnations {
         this.factory = factory;
         this.resources = resources;
         this.state = state;
-        this.lostWrites = lostWrites;
-        this.settings = settings;
-        this.own = own;
         this.log = log;
-        this.logEffects = logEffects;
         this.applier = applier;
         this.view = view;
         this.checkpoints = checkpoints;
@@ -100,19 +92,14 @@ final class Incarnations {
         EnsembleMember core = resources.begin(found.withApplied(applied));
         Incarnation created = factory.create(this, core, catchUp.begin(applied));
         current.set(created);
-        view.resetRole();
-        settings.setCore(core);
-        settings.enter(found.decided());
-        logEffects.useInstalled(found.installed());
-        checkpoints.enter(null);
-        replay.end();
-        own.nameOrigin(core.self().incarnation());
+        created.reset(found);
         return created;
     }
 
     private void begin(Incarnation created, @Nullable Transport connections) {
         created.start(
-                connections, catchUp.newTransfers(created, lostWrites, this::stateReceived, this::discardStateFor));
+                connections,
+                catchUp.newTransfers(created, applier.lostWrites(), this::stateReceived, this::discardStateFor));
     }
 
     /** Passes a change of membership on to the core. To be called after requests were applied. */
@@ -168,8 +155,8 @@ final class Incarnations {
     /** Another server's state has arrived, as of {@code at}. */
     private void stateReceived(Position at, LostWrites before) {
         int exclusions = endReplica("it is reinitializing with the state of another server, as of " + at);
-        lostWrites.addAll(before);
-        byte[] lost = lostWrites.encode();
+        applier.lostWrites().addAll(before);
+        byte[] lost = applier.lostWrites().encode();
         log.execute(stored -> {
             stored.putRecord(LostWrites.RECORD, lost);
             stored.beginCopy(at);

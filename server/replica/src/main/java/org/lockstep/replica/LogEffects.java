@@ -7,19 +7,20 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.replica.clock.EnsembleClock;
+import org.lockstep.replica.checkpoint.Checkpoints;
+import org.lockstep.replica.checkpoint.LogFlushes;
+import org.lockstep.replica.checkpoint.LogTrimmer;
 import org.lockstep.replica.disk.LogSide;
-import org.lockstep.replica.loop.MainLoop;
-import org.lockstep.state.BatchReader;
+import org.lockstep.replica.intake.OwnBatches;
+import org.lockstep.replica.view.CurrentView;
 
 /** Hands the core's log effects to the log, and reports each completion to the core. On the main event loop. */
 @NullMarked
 final class LogEffects implements LogSide.Listener {
-    private final MainLoop loop;
     private final CurrentIncarnation current;
+    private final SlotArrivals arrivals;
     private final LogSide log;
     private final FsyncPolicy configuredPolicy;
     private final LogFlushes flushes;
@@ -28,19 +29,14 @@ final class LogEffects implements LogSide.Listener {
     private final CurrentView view;
     private final OwnBatches own;
     private final BooleanSupplier isQuiet;
-    private final FreshReads freshReads;
-    private final Barriers barriers;
-    private final EnsembleClock clock;
-    private final ReplicaStats stats;
-    private final LoneRequests lone = new LoneRequests();
     private final Completions completions = new Completions();
     private final List<Effect> slots = new ArrayList<>();
     private final List<Effect> others = new ArrayList<>();
 
-    /** @param isQuiet as {@link RequestOrder#setQuiet} */
+    /** @param isQuiet as {@code RequestOrder.setQuiet} */
     LogEffects(
-            MainLoop loop,
             CurrentIncarnation current,
+            SlotArrivals arrivals,
             LogSide log,
             FsyncPolicy configuredPolicy,
             LogFlushes flushes,
@@ -48,13 +44,9 @@ final class LogEffects implements LogSide.Listener {
             Checkpoints checkpoints,
             CurrentView view,
             OwnBatches own,
-            BooleanSupplier isQuiet,
-            FreshReads freshReads,
-            Barriers barriers,
-            EnsembleClock clock,
-            ReplicaStats stats) {
-        this.loop = loop;
+            BooleanSupplier isQuiet) {
         this.current = current;
+        this.arrivals = arrivals;
         this.log = log;
         this.configuredPolicy = configuredPolicy;
         this.flushes = flushes;
@@ -63,10 +55,6 @@ final class LogEffects implements LogSide.Listener {
         this.view = view;
         this.own = own;
         this.isQuiet = isQuiet;
-        this.freshReads = freshReads;
-        this.barriers = barriers;
-        this.clock = clock;
-        this.stats = stats;
     }
 
     /** Keeps the effect until {@link #handOver}. */
@@ -103,19 +91,7 @@ final class LogEffects implements LogSide.Listener {
 
     /** Returns whether the log is already done with the slots. Otherwise {@link #onLogDone} follows. */
     private boolean append() {
-        for (int i = 0; i < slots.size(); i++) {
-            Slot slot = ((Effect.Secure) slots.get(i)).slot();
-            if (!own.sent(slot)) {
-                long nowMillis = clock.timeMillis();
-                stats.received(slot.payload(), nowMillis);
-                // Its client may write here before it is applied.
-                clock.onStamp(BatchReader.timeMillisOf(slot.payload()), nowMillis);
-            }
-        }
-        ViewRecord record = view.record();
-        freshReads.received(slots);
-        barriers.received(slots, record == null ? 0 : record.viewId());
-        lone.noteArrived(slots, view.rank(), loop.nanoTime());
+        arrivals.record(slots);
         // With nobody else to serve, an fsync on the main loop saves two thread switches. A server with peers must keep
         // sending heartbeats, however long its disk takes.
         return log.secure(slots, view.isAlone() && isQuiet.getAsBoolean());
@@ -135,11 +111,6 @@ final class LogEffects implements LogSide.Listener {
         }
         checkpoints.logAdvanced();
         current.get().turn();
-    }
-
-    /** As {@link ReplicaStatus#hasLoneRequests}. */
-    boolean hasLoneRequests() {
-        return lone.areComing(loop.nanoTime());
     }
 
     /** The log has installed this view, or none if it is null. */

@@ -12,6 +12,7 @@ import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.catchup.BaseTransfers;
+import org.lockstep.replica.view.FreshReads;
 
 /** Executes the network effects of one incarnation, over its connections. On the main event loop. */
 @NullMarked

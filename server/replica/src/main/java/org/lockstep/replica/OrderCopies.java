@@ -9,9 +9,12 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.apply.Applier;
+import org.lockstep.replica.checkpoint.LogTrimmer;
 import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.view.CurrentView;
 import org.lockstep.state.machine.StateMachine;
 
 /**

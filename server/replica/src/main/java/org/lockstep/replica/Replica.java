@@ -7,10 +7,16 @@ import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.apply.Applier;
+import org.lockstep.replica.barriers.Barriers;
 import org.lockstep.replica.catchup.CatchUpPacing;
 import org.lockstep.replica.catchup.CatchUpReports;
 import org.lockstep.replica.catchup.Notes;
 import org.lockstep.replica.catchup.TransferHolds;
+import org.lockstep.replica.checkpoint.Backlog;
+import org.lockstep.replica.checkpoint.Checkpoints;
+import org.lockstep.replica.checkpoint.LogFlushes;
+import org.lockstep.replica.checkpoint.LogTrimmer;
 import org.lockstep.replica.clock.EnsembleClock;
 import org.lockstep.replica.clock.SkewLog;
 import org.lockstep.replica.digest.DigestCheck;
@@ -19,9 +25,24 @@ import org.lockstep.replica.disk.FlushWatch;
 import org.lockstep.replica.disk.LogRetention;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.fetch.DiskReaders;
+import org.lockstep.replica.fetch.SlotFetches;
+import org.lockstep.replica.intake.OwnBatches;
+import org.lockstep.replica.intake.RequestIntake;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.replay.HeldRequest;
+import org.lockstep.replica.replay.Replay;
+import org.lockstep.replica.settings.ReplicaOptions;
+import org.lockstep.replica.settings.ReplicaSettings;
+import org.lockstep.replica.stats.ReplicaMetrics;
+import org.lockstep.replica.view.CurrentView;
+import org.lockstep.replica.view.Departure;
+import org.lockstep.replica.view.FreshReads;
+import org.lockstep.replica.view.ViewListener;
+import org.lockstep.replica.view.WriteStall;
 import org.lockstep.state.machine.StateMachine;
 
 /**
@@ -84,9 +105,9 @@ public final class Replica {
         OwnBatches own = new OwnBatches(loop, clock, metrics);
         applier = new Applier(state, applied, lostWrites, () -> log.storeLosses(lostWrites), this::sampleDigest, own::applied,
                 resources.deadlyRequests());
-        FreshReads freshReads = new FreshReads(loop::nanoTime, options.localReads(), new CurrentLease(current), this::submitMarker,
+        FreshReads freshReads = new FreshReads(loop::nanoTime, options.localReads(), current, this::submitMarker,
                 state::hangsOnSessions);
-        view = new CurrentView(state, applier, barriers, freshReads, options.zxidsPerView());
+        view = new CurrentView(state, applier, barriers, freshReads, settings, options.zxidsPerView());
 
         // Checkpoints
         LogFlushes flushes = new LogFlushes(current, options);
@@ -101,7 +122,7 @@ public final class Replica {
 
         // Intake
         CatchUpPacing pacing = new CatchUpPacing(loop, current::scheduleTurn);
-        requests = new RequestIntake(current, state, options, resources::otherServerIds, settings, clock, own, backlog, pacing, view,
+        requests = new RequestIntake(current, resources::otherServerIds, own, backlog, pacing, view,
                 applier, freshReads, barriers, notes, new DiskReaders(loop, "lockstep-fetch-read", fatal), fatal);
 
         // Catching up
@@ -114,23 +135,25 @@ public final class Replica {
         catchUp = new CatchUp(loop, current, resources, options, log, newHolds, checkpoints, held, pacing, notes, metrics, fatal);
 
         // The core's driver, and the executors of its effects
-        LogEffects logEffects = new LogEffects(loop, current, log, options.policy(), flushes, trimmer, checkpoints, view, own,
-                requests::isQuiet, freshReads, barriers, clock, metrics.stats);
+        SlotArrivals arrivals = new SlotArrivals(loop, view, own, freshReads, barriers, clock, metrics.stats);
+        LogEffects logEffects = new LogEffects(current, arrivals, log, options.policy(), flushes, trimmer, checkpoints, view, own,
+                requests::isQuiet);
         log.connect(logEffects, () -> backlog.isBehind() || replay.isUnderWay() || current.get().isBehind());
         Departure departure = new Departure(loop, () -> !current.get().isOver() && current.core().status().isChangingView());
         WriteStall stall = new WriteStall(current, view, settings);
         SkewLog skewLog = new SkewLog();
         Incarnations.Factory factory = (owner, core, followed) -> {
-            ApplyEffects applyEffects = new ApplyEffects(loop, current, owner, applier, view, settings, requests, own, freshReads,
-                    barriers, log, checkpoints, held, replay, catchUp, departure, clock, metrics);
+            SlotDelivery delivery = new SlotDelivery(loop, current, applier, view, requests, own, barriers, checkpoints, held, catchUp,
+                    clock, metrics);
+            ApplyEffects applyEffects = new ApplyEffects(current, delivery, owner, applier, view, own, barriers, log, checkpoints,
+                    replay, catchUp, departure);
             SlotFetches fetches = new SlotFetches(loop, state, slotReaders, current::scheduleTurn);
             return new Incarnation(loop, core, followed, requests, logEffects, applyEffects, fetches, clock, skewLog,
                     () -> backlog.isBehind() || held.isHolding(), stall::tick, fatal);
         };
-        incarnations = new Incarnations(loop, current, factory, resources, state, lostWrites, settings, own, log, logEffects, applier,
-                view, checkpoints, replay, catchUp, fatal);
+        incarnations = new Incarnations(loop, current, factory, resources, state, log, applier, view, checkpoints, replay, catchUp, fatal);
 
-        status = new ReplicaStatus(current, view, stall, applier, own, logEffects, barriers, metrics.stats, flushWatch);
+        status = new ReplicaStatus(current, view, stall, applier, own, arrivals, barriers, metrics.stats, flushWatch);
         shutdown = new ReplicaShutdown(loop, current, departure, log, applier, replay, checkpoints.checkpointer(), fatal);
         registry.gauge("clock.skew.ms", () -> clock::skewMillis);
         registry.gauge("state.digests_compared", () -> digests::matchedCount);

@@ -8,6 +8,7 @@ import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.apply.DeadlyRequests;
 import org.lockstep.replica.catchup.StateCopies;
 import org.lockstep.state.membership.Membership;
 

@@ -9,10 +9,13 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.apply.Applier;
 import org.lockstep.replica.disk.Checkpointer;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.replay.Replay;
+import org.lockstep.replica.view.Departure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,7 +6,15 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.apply.Applier;
+import org.lockstep.replica.barriers.Barriers;
+import org.lockstep.replica.barriers.Exposure;
 import org.lockstep.replica.disk.FlushWatch;
+import org.lockstep.replica.intake.OwnBatches;
+import org.lockstep.replica.stats.ReplicaStats;
+import org.lockstep.replica.view.CurrentView;
+import org.lockstep.replica.view.RoleReport;
+import org.lockstep.replica.view.WriteStall;
 
 /** What tools and probes can ask a replica. It changes nothing. On the main event loop. */
 @NullMarked
@@ -16,7 +24,7 @@ public final class ReplicaStatus {
     private final WriteStall stall;
     private final Applier applier;
     private final OwnBatches own;
-    private final LogEffects logEffects;
+    private final SlotArrivals arrivals;
     private final Barriers barriers;
     private final ReplicaStats stats;
     private final FlushWatch flushWatch;
@@ -27,7 +35,7 @@ public final class ReplicaStatus {
             WriteStall stall,
             Applier applier,
             OwnBatches own,
-            LogEffects logEffects,
+            SlotArrivals arrivals,
             Barriers barriers,
             ReplicaStats stats,
             FlushWatch flushWatch) {
@@ -36,7 +44,7 @@ public final class ReplicaStatus {
         this.stall = stall;
         this.applier = applier;
         this.own = own;
-        this.logEffects = logEffects;
+        this.arrivals = arrivals;
         this.barriers = barriers;
         this.stats = stats;
         this.flushWatch = flushWatch;
@@ -101,7 +109,7 @@ public final class ReplicaStatus {
 
     /** Whether other servers' requests come one at a time, so that a client waits for this server with each. */
     public boolean hasLoneRequests() {
-        return logEffects.hasLoneRequests();
+        return arrivals.hasLoneRequests();
     }
 
     /** The acknowledged writes that a power loss of all servers could lose now. */

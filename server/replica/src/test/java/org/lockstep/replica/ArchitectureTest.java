@@ -2,10 +2,12 @@ package org.lockstep.replica;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.List;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,12 @@ class ArchitectureTest {
     void whatIsDrivenSeesNoFileNoSocketAndNoOtherThread(String room) {
         noClasses().should().dependOnClassesThat().resideInAnyPackage("java.io..", "java.nio.file..", "java.nio.channels..",
                 "java.net..", "java.util.concurrent..").check(classesOf(room));
+    }
+
+    @Test
+    void noConstructorHasMoreThanTwelveParameters() {
+        assertEquals(List.of(), classesOf("org.lockstep.replica").stream().flatMap(type -> type.getConstructors().stream())
+                .filter(constructor -> constructor.getParameters().size() > 12).toList());
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.watches.Watcher;
 import org.lockstep.wire.ErrorCode;

@@ -23,6 +23,8 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.apply.DeadlyRequests;
+import org.lockstep.replica.settings.ReplicaOptions;
 
 /** Replicas that share one order, without clients, disks and sockets. */
 class ReplicaTest {

@@ -76,7 +76,7 @@ public final class ThreadLoop implements MainLoop {
     }
 
     /** Has {@code task} run on the loop, and returns what it returns. */
-    <T> T call(Callable<T> task) {
+    public <T> T call(Callable<T> task) {
         if (isCaller()) {
             throw new IllegalStateException("the loop would wait for itself");
         }

@@ -40,7 +40,7 @@ class AvailabilityTest {
                 6),
         PINGS_NEED_A_LEASE(
                 Mode.LASTING_FAULTS,
-                "server/replica/src/main/java/org/lockstep/replica/FreshReads",
+                "server/replica/src/main/java/org/lockstep/replica/view/FreshReads",
                 "isCertainlyMember() {",
                 "isCertainlyMember() { if (true) { return true; }",
                 "expires \\d+ ms after an answer",
@@ -49,7 +49,7 @@ class AvailabilityTest {
                 Mode.STANDBY_POWER_LOSS, PlantedBug.CUT_IGNORES_STANDBY.edits(), "which the standby had applied", 2),
         WRITERS_ARE_SLOWED(
                 Mode.RETURNING_VOTER,
-                "server/replica/src/main/java/org/lockstep/replica/RequestIntake",
+                "server/replica/src/main/java/org/lockstep/replica/intake/RequestIntake",
                 "pacing.tryPass()",
                 "true",
                 "the voter is not back",

@@ -24,7 +24,7 @@ class ColdCacheSimulationTest {
     /** The text of a source file, what replaces it, the violation that must follow, and a seed to try first. */
     enum Fault {
         SLOT_IS_APPLIED_AT_ONCE(Mode.COLD_RESTART, "replica", "Incarnation", " && !awaitsFetches()", "", WAITS, 1),
-        REPLAY_DOES_NOT_WAIT(Mode.COLD_RESTART, "replica", "Replay", "!fetches.isIdle()", "false", WAITS, 1),
+        REPLAY_DOES_NOT_WAIT(Mode.COLD_RESTART, "replica", "replay/Replay", "!fetches.isIdle()", "false", WAITS, 1),
         READ_DOES_NOT_WAIT(Mode.COLD_RESTART, "frontend", "Pipeline", "forReads.add(fetches);", "", WAITS, 1),
         READS_IGNORE_A_WAITING_SLOT(
                 Mode.COLD_SOLE_VOTER,

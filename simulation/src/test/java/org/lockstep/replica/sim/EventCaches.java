@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.replica.ReplicaOptions;
+import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.replica.sim.SimConfig.Fault;
 import org.lockstep.state.Turn;
 import org.lockstep.state.journal.BackwardScan;

@@ -16,7 +16,7 @@ class FaultSearchTest {
         String original = "slotCount = 0;";
         String faulty = "if (true) { throw new " + error.getName() + "(); }";
         FaultSearch search =
-                new FaultSearch(FaultSearch.Mode.REPLICA, PlantedFault.REPLICA, "Replay", original, faulty);
+                new FaultSearch(FaultSearch.Mode.REPLICA, PlantedFault.REPLICA, "replay/Replay", original, faulty);
 
         Throwable thrown = assertThrows(IllegalStateException.class, () -> search.assertDetected(".*", 1));
 

@@ -24,7 +24,7 @@ class KeeperSimulationTest {
         READS_BELOW_A_REMOVAL_DO_NOT_WAIT(
                 Mode.KEEPER,
                 "replica",
-                "FreshReads",
+                "view/FreshReads",
                 "return writes.touchesSubtrees();",
                 "return false;",
                 "is still there",
@@ -48,13 +48,19 @@ class KeeperSimulationTest {
         REPLAY_IGNORES_REMOVALS(
                 Mode.REMOVALS_IN_REPLAY,
                 "replica",
-                "Replay",
+                "replay/Replay",
                 "mayRemove ? removals",
                 "false ? removals",
                 "removals pile up",
                 1),
         FOLLOWER_IGNORES_REMOVALS(
-                Mode.REMOVALS_IN_FEED, "replica", "Backlog", " || removalsMayFillHeap()", "", "removals pile up", 1);
+                Mode.REMOVALS_IN_FEED,
+                "replica",
+                "checkpoint/Backlog",
+                " || removalsMayFillHeap()",
+                "",
+                "removals pile up",
+                1);
 
         private final FaultSearch search;
         private final String violation;

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.fsync.FsyncPolicy;
-import org.lockstep.replica.ReplicaOptions;
+import org.lockstep.replica.settings.ReplicaOptions;
 
 /**
  * What a seed chooses before the run begins: a few kinds of trouble rather than all of it always.

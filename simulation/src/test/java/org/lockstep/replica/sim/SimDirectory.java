@@ -13,9 +13,8 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.node.host.OwnerRecord;
 import org.lockstep.node.host.Storage;
 import org.lockstep.node.host.StoredState;
-import org.lockstep.replica.DeadlyRequests;
-import org.lockstep.replica.InMemory;
-import org.lockstep.replica.MissingWrites;
+import org.lockstep.replica.apply.DeadlyRequests;
+import org.lockstep.replica.apply.MissingWrites;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.IncomingState;
 import org.lockstep.state.StateDoesNotFitException;
@@ -271,7 +270,7 @@ final class SimDirectory implements Storage, OwnerRecord {
 
     @Override
     public DeadlyRequests openDeadlyRequests(MemberLog log, boolean alone) {
-        return InMemory.deadlyRequests();
+        return DeadlyRequests.inMemory();
     }
 
     @Override

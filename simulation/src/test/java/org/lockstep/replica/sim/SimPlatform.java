@@ -15,9 +15,9 @@ import org.lockstep.node.host.PeerNetwork;
 import org.lockstep.node.host.Platform;
 import org.lockstep.node.host.Storage;
 import org.lockstep.replica.Replica;
-import org.lockstep.replica.ReplicaOptions;
-import org.lockstep.replica.ViewListener;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.settings.ReplicaOptions;
+import org.lockstep.replica.view.ViewListener;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 

@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.metrics.Summary;
 import org.lockstep.metrics.SummarySnapshot;
-import org.lockstep.replica.ReplicaStats;
+import org.lockstep.replica.stats.ReplicaStats;
 import org.lockstep.server.admin.Figure.Kind;
 
 /**

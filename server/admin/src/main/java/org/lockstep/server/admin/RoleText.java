@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.replica.RoleReport;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.wire.ClientText;
 
 /** Writes a {@link RoleReport} for {@code srvr} and HTTP, and reads it back for the command-line tools. */

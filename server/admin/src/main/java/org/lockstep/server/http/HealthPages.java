@@ -2,7 +2,7 @@ package org.lockstep.server.http;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.lockstep.replica.RoleReport;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.admin.ServerFacts;

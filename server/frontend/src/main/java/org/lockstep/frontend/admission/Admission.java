@@ -11,7 +11,7 @@ import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.connection.Stage.Outcome;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.requests.RequestLimits;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.ErrorCode;

@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.lockstep.frontend.connection.FrontendClock;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.JuteWriter;

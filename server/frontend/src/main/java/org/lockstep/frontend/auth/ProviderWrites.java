@@ -12,7 +12,7 @@ import org.lockstep.frontend.connection.ClientSession;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.acl.AclDecisions;
 import org.lockstep.state.acl.AclQuestion;
 import org.lockstep.state.acl.Identities;

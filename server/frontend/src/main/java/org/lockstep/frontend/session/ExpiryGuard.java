@@ -11,7 +11,7 @@ import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
-import org.lockstep.replica.FreshReads;
+import org.lockstep.replica.view.FreshReads;
 import org.lockstep.wire.door.Refusal;
 
 /**

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
-import org.lockstep.replica.Pending;
+import org.lockstep.replica.apply.Pending;
 import org.lockstep.state.Turn;
 
 /**

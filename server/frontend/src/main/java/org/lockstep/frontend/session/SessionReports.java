@@ -8,9 +8,9 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.frontend.connection.FrontendClock;
-import org.lockstep.replica.EnsembleView;
-import org.lockstep.replica.Pending;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.apply.Pending;
+import org.lockstep.replica.intake.RequestOrder;
+import org.lockstep.replica.view.EnsembleView;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.OpCode;
 

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.SharedSettings;
-import org.lockstep.replica.RequestOrder;
+import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;

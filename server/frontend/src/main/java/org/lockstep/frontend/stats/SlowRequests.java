@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.lockstep.replica.AppliedRequest;
+import org.lockstep.replica.apply.AppliedRequest;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientLog;

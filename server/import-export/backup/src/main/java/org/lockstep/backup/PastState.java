@@ -19,7 +19,7 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.StorageOptions;
-import org.lockstep.replica.StateViews;
+import org.lockstep.replica.apply.StateViews;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Checkpoint;

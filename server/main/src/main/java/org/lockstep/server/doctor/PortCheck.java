@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import org.lockstep.replica.RoleReport;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.AdminConfig;
 import org.lockstep.server.config.ServerConfig;

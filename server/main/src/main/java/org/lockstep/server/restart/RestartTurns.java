@@ -9,7 +9,7 @@ import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.replica.Replica;
-import org.lockstep.replica.RoleReport;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.http.RestartAdvice;

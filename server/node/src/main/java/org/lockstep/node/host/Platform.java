@@ -3,9 +3,9 @@ package org.lockstep.node.host;
 import com.codahale.metrics.MetricRegistry;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.EnsembleOptions;
-import org.lockstep.replica.ReplicaOptions;
-import org.lockstep.replica.ViewListener;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.settings.ReplicaOptions;
+import org.lockstep.replica.view.ViewListener;
 import org.lockstep.server.config.EnsembleConfig;
 
 /**

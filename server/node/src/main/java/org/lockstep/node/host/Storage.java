@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
-import org.lockstep.replica.DeadlyRequests;
-import org.lockstep.replica.MissingWrites;
+import org.lockstep.replica.apply.DeadlyRequests;
+import org.lockstep.replica.apply.MissingWrites;
 import org.lockstep.state.IncomingState;
 
 /** An open data directory. It reports damage and carries out repairs, but the node decides on them. */

@@ -1,6 +1,5 @@
 package org.lockstep.replica.catchup;
 
-import com.codahale.metrics.Counter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.stats.ReplicaMetrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +46,7 @@ public final class BaseTransfers {
     private final StateTransfers states;
     private final LeftOutRequests leftOut;
     private final Notes notes;
-    private final Counter logSyncs;
-    private final Counter stateSyncs;
+    private final ReplicaMetrics metrics;
     private final Runnable turn;
     private final Map<Integer, Offer> lastOffers = new HashMap<>();
     private final Map<Integer, Long> warnedForView = new HashMap<>();
@@ -72,10 +71,9 @@ public final class BaseTransfers {
      * @param turn to be called when the core was told something
      */
     public BaseTransfers(MainLoop loop, EnsembleMember core, LogSide log, FollowedCopy followed, FailStop fatal, int slotBytesMax,
-            FsyncPolicy configured, StateTransfers states, LeftOutRequests leftOut, Notes notes, Counter logSyncs, Counter stateSyncs,
+            FsyncPolicy configured, StateTransfers states, LeftOutRequests leftOut, Notes notes, ReplicaMetrics metrics,
             Runnable turn) {
-        this.logSyncs = logSyncs;
-        this.stateSyncs = stateSyncs;
+        this.metrics = metrics;
         this.loop = loop;
         this.core = core;
         this.log = log;
@@ -213,7 +211,7 @@ public final class BaseTransfers {
 
     /** A server outside the view asks this member for the log after its own position. */
     public void followRequested() {
-        logSyncs.inc();
+        metrics.logSyncs.inc();
     }
 
     /** A follower is to be fed from the log of this member. */
@@ -265,7 +263,7 @@ public final class BaseTransfers {
             });
             case WANTED -> heard(() -> sendBase(from, head));
             case BASE -> receiveBase(head, stream);
-            case STATE_WANTED -> heard(() -> stateSyncs.inc(states.send(from, head, SupersededState.evidenceOf(core)) ? 1 : 0));
+            case STATE_WANTED -> heard(() -> metrics.stateSyncs.inc(states.send(from, head, SupersededState.evidenceOf(core)) ? 1 : 0));
             case STATE -> states.receive(from, head, stream, ViewRecord.levelOf(core.status().decided()));
             case STATE_NEEDED -> heard(() -> copyState(from, head.transfer()));
             case REQUEST_HELD, REQUEST_PASSED, REQUEST_LEFT_OUT, REQUEST_IN_DOUBT -> heard(() -> leftOut.hear(from, head));
@@ -278,7 +276,7 @@ public final class BaseTransfers {
         if (over || !isOffered) {
             return;
         }
-        logSyncs.inc();
+        metrics.logSyncs.inc();
         BaseSender sender = new BaseSender(loop, log, leftOut, joiner.serverId(), wanted.transfer(), wanted.from(), offered.fromCopy(),
                 () -> onLogTooShort(joiner.serverId(), wanted));
         BulkHead head = new BulkHead(BulkHead.Kind.BASE, wanted.from(), wanted.transfer());

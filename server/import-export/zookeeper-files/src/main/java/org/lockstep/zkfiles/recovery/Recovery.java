@@ -25,7 +25,7 @@ import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.LogSalvage;
-import org.lockstep.replica.StateViews;
+import org.lockstep.replica.apply.StateViews;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateFiles;

@@ -1,0 +1,89 @@
+package org.lockstep.replica.view;
+
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Role;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.WaitReason;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The core's role at the log position that the state has reached. Everything outside the core reads it here. Changes
+ * are logged. On the main event loop.
+ */
+@NullMarked
+final class AppliedRole {
+    private static final Logger LOG = LoggerFactory.getLogger(AppliedRole.class);
+
+    private Role role = Role.STARTING;
+    private String cause = Role.START_CAUSE;
+
+    Role get() {
+        return role;
+    }
+
+    /** Why the role last changed. While a view is installed, why that view was needed. */
+    String cause() {
+        return cause;
+    }
+
+    /** A new incarnation begins. */
+    void reset() {
+        set(Role.STARTING, Role.START_CAUSE);
+    }
+
+    void apply(Effect.RoleChanged change) {
+        set(change.role(), change.cause());
+        if (change.leavesView()) {
+            LOG.info(
+                    "This server is standby from view {} on, and keeps its clients: {}",
+                    change.decided().viewId(),
+                    cause);
+        } else if (role instanceof Role.Waiting waiting && waiting.reason() == WaitReason.FIRST_VIEW) {
+            LOG.info("This server is waiting for the first view: {}", cause);
+        } else if (!(role instanceof Role.Installing || change.previous() instanceof Role.Installing)) {
+            log(change.previous().servesClients() && !role.servesClients()); // a new view has its own line
+        }
+        if (role.servesClients()
+                && !change.previous().servesClients()
+                && !change.previous().isInView()) {
+            logServing(change.decided());
+        }
+    }
+
+    private void logServing(ViewRecord view) {
+        if (!role.isInView()) {
+            LOG.info("This server serves clients from outside view {}", view.viewId());
+        } else if (view.voters().size() > 1) { // a standalone server says so when it has opened its port
+            LOG.info("This server serves ZooKeeper clients as a member of view {}", view.viewId());
+        }
+    }
+
+    /** This incarnation is over. */
+    void end(Role.Excluded excluded, String why) {
+        boolean served = role.servesClients();
+        set(excluded, why);
+        log(served);
+    }
+
+    /** The whole replica is over, and whoever stops it logs why. */
+    void abandon() {
+        set(new Role.Excluded(0), "it is stopping after an error");
+    }
+
+    private void set(Role next, String why) {
+        role = next;
+        cause = why;
+    }
+
+    private void log(boolean stoppedServing) {
+        String text =
+                new RoleReport(role.label(), cause, role.nextStep(), role.servesClients()).sentences("This server");
+        if (stoppedServing) {
+            LOG.warn(text);
+        } else {
+            LOG.info(text);
+        }
+    }
+}
