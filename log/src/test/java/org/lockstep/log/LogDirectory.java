@@ -28,7 +28,9 @@ public record LogDirectory(Path path, String diskId, String bootId, IoBudget ioB
                 DiskLog.format(path.resolve(LOG_FILE), diskId, null, bootId, options);
                 Tail.format(path);
             }
-            return new LogDirectory(path, DirectoryFormat.read(path), bootId, new IoBudget());
+            LogDirectory opened = new LogDirectory(path, DirectoryFormat.read(path), bootId, new IoBudget());
+            Tail.requirePresent(opened);
+            return opened;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
