@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core;
 
 import java.util.List;
 import java.util.UUID;
+import org.lockstep.ensemble.core.time.DoublingDelay;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -87,6 +88,11 @@ public record EnsembleOptions(List<Integer> voterIds, FsyncPolicy policy, long h
 
     public boolean isObserver(int serverId) {
         return observerIds.contains(serverId);
+    }
+
+    /** A delay that begins at the failure timeout, and doubles up to this many of them. */
+    public DoublingDelay doublingTimeout(int timeoutsMax) {
+        return new DoublingDelay(failureTimeoutNanos, timeoutsMax * failureTimeoutNanos);
     }
 
     /** How often an unanswered message of the view change is sent again. */

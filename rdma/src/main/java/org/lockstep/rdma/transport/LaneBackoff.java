@@ -2,6 +2,7 @@ package org.lockstep.rdma.transport;
 
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.time.DoublingDelay;
 
 /**
  * When the next lane to a peer may be set up: a second after a failure, and twice as long after each further one,
@@ -9,11 +10,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LaneBackoff {
-    private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int DOUBLINGS_MAX = 6;
+    private static final DoublingDelay FIRST = new DoublingDelay(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(64));
     private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private int doublings;
+    private DoublingDelay delay = FIRST;
     private boolean inUse;
     private long inUseSince;
     private long retryAt;
@@ -32,17 +32,17 @@ final class LaneBackoff {
 
     void onFailure(long nowNanos) {
         if (inUse && nowNanos - inUseSince > STABLE_NANOS) {
-            doublings = 0;
+            delay = FIRST;
         }
         inUse = false;
-        retryAt = nowNanos + (FIRST_NANOS << doublings);
-        doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+        retryAt = nowNanos + delay.nanos();
+        delay = delay.doubled();
     }
 
     /** Makes the next {@link #onFailure} choose the longest wait. */
     void waitLongest() {
         inUse = false;
-        doublings = DOUBLINGS_MAX;
+        delay = FIRST.after(Integer.MAX_VALUE);
     }
 
     boolean mayRetry(long nowNanos) {

@@ -11,6 +11,8 @@ import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.time.RunningClock;
+import org.lockstep.ensemble.core.time.StallTimer;
 import org.lockstep.rdma.lane.Lane;
 import org.lockstep.rdma.lane.LaneAddress;
 import org.lockstep.rdma.lane.LaneMemory;
@@ -36,7 +38,9 @@ final class LaneLink implements Inbound.Sink {
     private final int peerRank;
     private final LaneCounts counts;
     private final RecordSums sums;
-    private final SilenceTimer silence;
+    private final RunningClock clock = new RunningClock(System.nanoTime());
+    private final StallTimer silence = new StallTimer(clock::now);
+    private final long silenceNanosMax;
     private final ArrayDeque<Message.Data> waiting = new ArrayDeque<>();
     private TransportListener listener;
     private LaneMemory memory;
@@ -62,7 +66,7 @@ final class LaneLink implements Inbound.Sink {
         this.peerRank = view.rankOf(peer);
         this.counts = counts;
         this.sums = sums;
-        this.silence = new SilenceTimer(TimeUnit.MILLISECONDS.toNanos(silenceMillis));
+        this.silenceNanosMax = TimeUnit.MILLISECONDS.toNanos(silenceMillis);
     }
 
     long number() {
@@ -227,7 +231,7 @@ final class LaneLink implements Inbound.Sink {
         }
         boolean come = lane.poll(this, SLOTS_PER_POLL);
         if (come && !isDead()) {
-            silence.reset();
+            silence.setWaiting(false);
             takeNotices();
             if (isWaiting()) {
                 flush();
@@ -282,14 +286,16 @@ final class LaneLink implements Inbound.Sink {
         }
         checkWrites(nowNanos);
         if (lane.consumed() != heldAt) {
-            silence.reset(); // parts of a large slot
+            silence.setWaiting(false); // parts of a large slot
         }
+        clock.advance(nowNanos, silenceNanosMax / 4); // a pause of this process is not blamed on the lane
+        silence.setWaiting(lane.isReceiving());
         if (pair.isBroken()) {
             fail(pair.failure());
         } else if (notices != null && notices.failure() != null) {
             fail(notices.failure());
-        } else if (lane.isReceiving() && silence.advance(nowNanos)) {
-            fail("nothing has arrived for " + TimeUnit.NANOSECONDS.toMillis(silence.limitNanos()) + " ms");
+        } else if (lane.isReceiving() && isSilent()) {
+            fail("nothing has arrived for " + TimeUnit.NANOSECONDS.toMillis(silenceNanosMax) + " ms");
         } else if (!lane.isHeld() || lane.consumed() != heldAt) {
             heldSince = nowNanos;
             heldAt = lane.consumed();
@@ -310,7 +316,7 @@ final class LaneLink implements Inbound.Sink {
     }
 
     boolean isSilent() {
-        return silence.hasExpired();
+        return silence.nanos() >= silenceNanosMax;
     }
 
     void fail(String why) {

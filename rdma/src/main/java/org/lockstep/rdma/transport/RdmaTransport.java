@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.MemberId;
@@ -216,7 +217,7 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
 
     @Override
     public boolean needsSteadyHeartbeat() {
-        return true; // see SilenceTimer
+        return true; // a silent lane counts as broken
     }
 
     @Override

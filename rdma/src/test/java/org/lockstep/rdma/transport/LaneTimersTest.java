@@ -5,29 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** {@link SilenceTimer} and {@link LaneBackoff}. */
+/** {@link LaneBackoff}. */
 class LaneTimersTest {
     private static final long SECOND = 1_000_000_000;
 
-    private final SilenceTimer silence = new SilenceTimer(500);
     private final LaneBackoff backoff = new LaneBackoff(0);
-
-    @Test
-    void silenceCountsFromTheLastArrival() {
-        for (long now = 0; now < 900; now += 50) {
-            if (now == 400) {
-                silence.reset();
-            }
-            assertFalse(silence.advance(now), "at " + now);
-        }
-        assertTrue(silence.advance(900));
-    }
-
-    @Test
-    void aPauseOfThisProcessIsNotSilence() {
-        silence.advance(0);
-        assertFalse(silence.advance(60_000));
-    }
 
     @Test
     void theWaitDoublesUpTo64Seconds() {

@@ -6,6 +6,7 @@ import org.lockstep.ensemble.core.Effects;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.time.RunningClock;
 
 /** What the parts of one member share: who it is, what it may do, where its effects go, and the time. */
 public final class Context {
@@ -22,7 +23,13 @@ public final class Context {
     public final LagMeter lagMeter;
     public final LagReports lagReports;
     public final DiskPace diskPace = new DiskPace(this);
+    /** Leaves out steps of over half a failure timeout. Silence and stalls are measured by it. */
+    public final RunningClock running = new RunningClock(0);
+    /** Also leaves out short pauses: whatever makes a tick late. Lag and the disk's pace are measured by it. */
+    public final RunningClock awake = new RunningClock(0);
+    /** Real time, which never runs back. A member's own lease ends by it. */
     public long now;
+    private long elapsedNanos;
 
     public Context(MemberId self, EnsembleOptions options) {
         this.self = self;
@@ -30,12 +37,25 @@ public final class Context {
         this.electorate = new Electorate(options);
         this.clones = new Clones(this);
         this.joinHorizon = new JoinHorizon(options.windowBytes());
-        this.peers = new Peers(self, options, electorate, clones, joinHorizon);
+        this.peers = new Peers(this);
         this.schedule = new Schedule(this);
         this.leases = new Leases(this);
         this.settings = new SettingsExchange(this);
         this.lagMeter = new LagMeter(this);
         this.lagReports = new LagReports(this);
+    }
+
+    /** Moves all clocks on. Returns the pause that {@link #running} has left out, or 0. */
+    public long advance(long nowNanos) {
+        long step = Math.max(0, nowNanos - now);
+        long sleep = Math.max(0, schedule.nextTickAt() - now);
+        now += step;
+        elapsedNanos += step;
+        if (awake.advance(elapsedNanos, sleep + LagMeter.TOLERANCE_NANOS) > 0 && sleep <= options.heartbeatNanos()) {
+            lagMeter.paused(step); // while writes come, it has probably begun right after the last input, not only at the deadline
+        }
+        leases.advance(nowNanos);
+        return running.advance(elapsedNanos, step > options.failureTimeoutNanos() / 2 ? 0 : step);
     }
 
     /** The voters may have changed, or who else there is. */

@@ -31,14 +31,9 @@ public final class DiskPace {
         this.context = context;
     }
 
-    /** The start of a wait, for {@link #finished}. This clock stands still while the process is paused. */
-    public long now() {
-        return context.lagMeter.clock();
-    }
-
-    /** An fsync that was requested at {@code startNanos} has completed. */
-    public void finished(long startNanos) {
-        long nanos = Math.max(0, now() - startNanos - TICK_NANOS);
+    /** An fsync has completed after this long, by {@link Context#awake}. */
+    public void finished(long waitedNanos) {
+        long nanos = Math.max(0, waitedNanos - TICK_NANOS);
         if (samples[next] != nanos) {
             samples[next] = nanos;
             System.arraycopy(samples, 0, sorted, 0, SAMPLES);

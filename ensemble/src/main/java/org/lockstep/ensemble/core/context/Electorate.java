@@ -12,6 +12,7 @@ import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
+import org.lockstep.ensemble.core.time.DoublingDelay;
 
 /**
  * Who votes on the next view, and who is to vote on the one after it. The voters are those that the last decided view lists. A
@@ -25,7 +26,7 @@ public final class Electorate {
     /** For a new voter that is heard, and copies: so many failure timeouts. One that is not heard is missed sooner. */
     private static final int PATIENCE_TIMEOUTS = 10;
     private static final int SILENCE_TIMEOUTS = 2;
-    private static final int FAILURES_MAX = 6;
+    private static final int RETRY_TIMEOUTS_MAX = 64;
 
     private final EnsembleOptions options;
     private final Map<Integer, PeerAddress> addresses = new HashMap<>();
@@ -37,11 +38,12 @@ public final class Electorate {
     private List<Integer> voterIds;
     private List<Integer> countedIds;
     private long pendingSince;
-    private int failures;
+    private DoublingDelay retryDelay;
     private long notBefore = Long.MIN_VALUE / 2;
 
     Electorate(EnsembleOptions options) {
         this.options = options;
+        retryDelay = options.doublingTimeout(RETRY_TIMEOUTS_MAX);
         roster = new Roster(0, options.voterIds(), options.observerIds(), List.of());
         findVoters();
         note(roster);
@@ -58,7 +60,7 @@ public final class Electorate {
         }
         roster = newer;
         pendingSince = nowNanos;
-        failures = 0;
+        retryDelay = options.doublingTimeout(RETRY_TIMEOUTS_MAX);
         notBefore = nowNanos;
         findVoters();
     }
@@ -91,8 +93,8 @@ public final class Electorate {
             adopt(view.roster(), nowNanos);
         }
         if (isPending()) {
-            notBefore = nowNanos + (options.failureTimeoutNanos() << failures);
-            failures = Math.min(failures + 1, FAILURES_MAX);
+            notBefore = nowNanos + retryDelay.nanos();
+            retryDelay = retryDelay.doubled();
         }
     }
 
@@ -219,17 +221,17 @@ public final class Electorate {
         }
         int present = 0;
         for (int serverId : roster.voterIds()) {
-            boolean joins = peers.asksToJoin(serverId, decided.viewId(), nowNanos);
+            boolean joins = peers.asksToJoin(serverId, decided.viewId());
             if (!joins && !isVoter(serverId) && isWorthWaiting(serverId, peers, nowNanos)) {
                 return null;
             }
-            present += joins || counts(serverId) && peers.hears(serverId, nowNanos) ? 1 : 0;
+            present += joins || counts(serverId) && peers.hears(serverId) ? 1 : 0;
         }
         return present > roster.voterIds().size() / 2 ? roster : null;
     }
 
     private boolean isWorthWaiting(int serverId, Peers peers, long nowNanos) {
-        boolean catchesUp = peers.mayCatchUp(serverId, nowNanos);
+        boolean catchesUp = peers.mayCatchUp(serverId);
         int timeouts = catchesUp ? PATIENCE_TIMEOUTS : SILENCE_TIMEOUTS;
         return catchesUp && decided.settings() == null || nowNanos - pendingSince < timeouts * options.failureTimeoutNanos();
     }

@@ -25,7 +25,7 @@ public final class LagMeter {
     private static final long TIMEOUT_NANOS_MIN = 25 * MILLI;
 
     /** This process counts as paused once a tick is later than this. */
-    private static final long TOLERANCE_NANOS = 15 * MILLI;
+    static final long TOLERANCE_NANOS = 15 * MILLI;
 
     /** A healthy voter answers pings at least this often. */
     private static final long USUAL_SILENCE_NANOS = 30 * MILLI;
@@ -62,7 +62,6 @@ public final class LagMeter {
     private final Context context;
     private final Map<Integer, Server> servers = new TreeMap<>();
     private Server own;
-    private long clock;
     private long tickedAt;
 
     private static final class Server {
@@ -125,20 +124,9 @@ public final class LagMeter {
         own = new Server(0);
     }
 
-    /** The time for which this process has certainly been running. */
-    public long clock() {
-        return clock;
-    }
-
-    /** To be called before {@link Context#now} moves on to {@code nowNanos}. */
-    public void advance(long nowNanos) {
-        long sleep = Math.max(0, context.schedule.nextTickAt() - context.now);
-        long gap = Math.max(0, nowNanos - context.now);
-        clock += Math.min(gap, sleep + TOLERANCE_NANOS);
-        if (gap > sleep + TOLERANCE_NANOS && sleep <= context.options.heartbeatNanos()) {
-            // While writes come, the pause has probably begun right after the last input, not only at the deadline.
-            own.addDelay(gap - USUAL_SILENCE_NANOS);
-        }
+    /** This process was paused for up to that long. */
+    void paused(long nanos) {
+        own.addDelay(nanos - USUAL_SILENCE_NANOS);
     }
 
     /**
@@ -146,13 +134,13 @@ public final class LagMeter {
      * @param view the one that this process is a member of, if any
      */
     public void tick(long lateNanos, @Nullable ViewRecord view) {
-        long step = clock - tickedAt;
-        tickedAt = clock;
+        long step = context.awake.now() - tickedAt;
+        tickedAt += step;
         if (!context.options.lag().isEnabled()) {
             return;
         }
         own.addDelay(lateNanos - TOLERANCE_NANOS);
-        own.advance(clock);
+        own.advance(tickedAt);
         servers.keySet().removeIf(serverId -> context.peers.of(serverId) == null);
         for (int serverId : context.peers.serverIds()) {
             if (context.electorate.isToVote(serverId)) {
@@ -165,22 +153,22 @@ public final class LagMeter {
         Server server = server(serverId);
         Peers.Peer peer = context.peers.of(serverId);
         server.unheard =
-                peer.messages == server.messages ? server.unheard + step : Math.min(step, context.now - peer.heardAt);
+                peer.messages == server.messages ? server.unheard + step : Math.min(step, context.running.now() - peer.heardAt);
         server.messages = peer.messages;
         long quiet = isEnabledIn(view) ? Math.min(server.unheard, context.schedule.watchfulNanos()) : 0;
         // The answer to the first ping needs a round trip.
         long firstAnswer = server.roundTrips.smallest() == UNKNOWN ? 0 : server.roundTrips.smallest();
         server.silence = Math.max(0, Math.min(quiet, context.schedule.watchfulNanos() - firstAnswer));
-        server.advance(clock);
+        server.advance(tickedAt);
         if (view == null || !isEnabledIn(view)) {
             return;
         }
         boolean isMember = view.memberOn(serverId) != null;
-        if (!context.peers.hears(serverId, context.now)) {
+        if (!context.peers.hears(serverId)) {
             return;
         }
-        if (clock - server.pingedAt >= (isMember && quiet < QUIET_NANOS ? ROUTINE_PING_NANOS : URGENT_PING_NANOS)) {
-            server.pingedAt = clock;
+        if (tickedAt - server.pingedAt >= (isMember && quiet < QUIET_NANOS ? ROUTINE_PING_NANOS : URGENT_PING_NANOS)) {
+            server.pingedAt = tickedAt;
             context.out.send(serverId, new Message.Ping(context.now, false));
         }
         if (isMember) {

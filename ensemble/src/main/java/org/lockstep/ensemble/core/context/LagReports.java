@@ -100,7 +100,7 @@ public final class LagReports {
             StandbyReason reason = of(serverId, serverId);
             boolean isOutside = serverId == context.self.serverId()
                     ? selfIsOutside
-                    : context.peers.liveViewOf(serverId, context.now) == 0;
+                    : context.peers.liveViewOf(serverId) == 0;
             if (reason != null && isOutside) {
                 found.put(serverId, reason);
             }

@@ -5,6 +5,7 @@ import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.time.RunningClock;
 
 /**
  * Who may answer reads: only a member that certainly is in the view still, since whoever was voted out without knowing it would
@@ -54,7 +55,7 @@ public final class Leases {
     /** One that it will accept as soon as the leases have ended, or null. */
     private ViewRecord held;
     /** Time as it passed here for certain: a clock that leaps, or a process that slept, counts for one long tick. */
-    private long passed;
+    private final RunningClock passed = new RunningClock(0);
     private long sentAt = NEVER;
     private long renewAt = NEVER;
     private long lastAsked;
@@ -100,7 +101,7 @@ public final class Leases {
             return known == null ? new Other(serverId) : known;
         }).toArray(Other[]::new);
         for (Other other : others) {
-            other.boundUntil = Math.max(other.boundUntil, passed + withMargin(unstatedNanos()));
+            other.boundUntil = Math.max(other.boundUntil, passed.now() + withMargin(unstatedNanos()));
         }
     }
 
@@ -153,7 +154,7 @@ public final class Leases {
         if (clockRanBack) {
             forget(); // what was asked from here on until it has caught up says nothing
         }
-        passed += Math.min(context.now - advancedAt, context.options.failureTimeoutNanos() / 4);
+        passed.advance(time(), context.options.failureTimeoutNanos() / 4);
         advancedAt = context.now;
     }
 
@@ -271,7 +272,7 @@ public final class Leases {
 
     private void onRequest(Other other, Message.Lease lease) {
         // The holder's stated duration counts, because this voter's own timeouts may be shorter.
-        long until = passed + withMargin(lease.nanos() == 0 ? unstatedNanos() : lease.nanos());
+        long until = passed.now() + withMargin(lease.nanos() == 0 ? unstatedNanos() : lease.nanos());
         boolean isRepeatedWithGrant = lease.granted() > 0 && lease.asked() <= other.answered;
         if (isRepeatedWithGrant || clockRanBack || !mayGrant(other.member)) {
             other.boundUntil = Math.min(other.boundUntil, until);
@@ -356,9 +357,9 @@ public final class Leases {
         if (other == null || replaced) {
             return false; // this process itself, or one that is dead
         }
-        if (passed < other.boundUntil) {
-            context.schedule.tickBy(context.now + other.boundUntil - passed);
+        if (passed.now() < other.boundUntil) {
+            context.schedule.tickBy(context.now + other.boundUntil - passed.now());
         }
-        return passed < other.boundUntil;
+        return passed.now() < other.boundUntil;
     }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
@@ -12,6 +11,7 @@ import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.time.DoublingDelay;
 
 /**
  * What this process knows of the other configured servers, in a view or not: for liveness only, except that {@link Leases} relies on the view that a peer has said it knows. Observers are
@@ -21,25 +21,23 @@ import org.lockstep.ensemble.core.ViewRecord;
 public final class Peers {
     /** No server has this id. */
     public static final int NOBODY = -1;
-    private static final int JOIN_FAILURES_MAX = 6;
+    private static final int JOIN_DELAY_TIMEOUTS_MAX = 64;
     private static final int GUEST_SILENCE_TIMEOUTS = 3;
 
-    private final EnsembleOptions options;
+    private final Context context;
     private final MemberId self;
     private final Electorate electorate;
-    private final Clones clones;
-    private final JoinHorizon horizon;
+    private final long timeoutNanos;
     private List<Integer> listedIds;
     private List<Integer> serverIds;
     /** The listed servers, followed by the guests. */
     private Peer[] peers = {};
 
-    Peers(MemberId self, EnsembleOptions options, Electorate electorate, Clones clones, JoinHorizon horizon) {
-        this.horizon = horizon;
-        this.clones = clones;
-        this.self = self;
-        this.options = options;
-        this.electorate = electorate;
+    Peers(Context context) {
+        this.context = context;
+        self = context.self;
+        electorate = context.electorate;
+        timeoutNanos = context.options.failureTimeoutNanos();
         followElectorate();
     }
 
@@ -68,9 +66,9 @@ public final class Peers {
     }
 
     /** Forgets the guests that have been silent for a while. */
-    public void expireGuests(long now) {
+    public void expireGuests() {
         for (int i = peers.length - 1; i >= listedIds.size(); i--) {
-            if (now - peers[i].heardAt > GUEST_SILENCE_TIMEOUTS * options.failureTimeoutNanos()) {
+            if (context.running.now() - peers[i].heardAt > GUEST_SILENCE_TIMEOUTS * timeoutNanos) {
                 forgetIfGuest(peers[i].serverId);
             }
         }
@@ -92,14 +90,15 @@ public final class Peers {
         return listedIds;
     }
 
-    public Standing.Contacts contacts(long now) {
+    public Standing.Contacts contacts() {
         List<Integer> all = Stream.concat(Stream.of(self.serverId()), serverIds.stream()).sorted().toList();
-        return new Standing.Contacts(all.stream().filter(id -> hears(id, now)).toList(),
-                all.stream().filter(id -> hearsWithoutView(id, now)).toList(), serverIds.stream().skip(listedIds.size()).sorted().toList(),
-                serverIds.stream().filter(id -> hears(id, now)).map(id -> of(id).member).toList());
+        return new Standing.Contacts(all.stream().filter(id -> hears(id)).toList(),
+                all.stream().filter(id -> hearsWithoutView(id)).toList(), serverIds.stream().skip(listedIds.size()).sorted().toList(),
+                serverIds.stream().filter(id -> hears(id)).map(id -> of(id).member).toList());
     }
 
-    public static final class Peer {
+    /** {@code heardAt}, {@code statusAt} and {@code answeredMeAt} are by {@link Context#running}. */
+    public final class Peer {
         final int serverId;
         public MemberId member;
         public Message.Status status;
@@ -110,7 +109,7 @@ public final class Peers {
         long joinViewId;
         Position joinPosition;
         long joinNotBefore = Long.MIN_VALUE / 2;
-        int joinFailures;
+        DoublingDelay joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
         boolean joinsIfNeeded;
         long messages;
         Message.Lag lag;
@@ -145,7 +144,7 @@ public final class Peers {
         return Arrays.stream(peers).filter(peer -> electorate.counts(peer.serverId)).toList();
     }
 
-    public void heard(MemberId from, long now) {
+    public void heard(MemberId from) {
         Peer peer = of(from.serverId());
         if (!from.equals(peer.member)) {
             peer.member = from;
@@ -155,38 +154,38 @@ public final class Peers {
             peer.commitLimitNanos = 0;
             peer.answeredMeAt = Long.MIN_VALUE / 2;
             peer.joinAt = Long.MIN_VALUE / 2;
-            peer.joinFailures = 0;
+            peer.joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
             peer.joinNotBefore = Long.MIN_VALUE / 2;
         }
-        peer.heardAt = now;
+        peer.heardAt = context.running.now();
         peer.isDisconnected = false;
         peer.messages++;
     }
 
     /** A row has come: the server is a live member of that view, and no learner. */
-    public void livesIn(int serverId, long viewId, boolean cutOff, long now) {
+    public void livesIn(int serverId, long viewId, boolean cutOff) {
         Peer peer = of(serverId);
         if (peer.status == null || peer.status.liveViewId() != viewId || peer.status.cutOff() != cutOff) {
             peer.status = new Message.Status(viewId, viewId, false, cutOff);
             peer.joinAt = Long.MIN_VALUE / 2;
-            peer.joinFailures = 0;
+            peer.joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
         }
-        peer.statusAt = now;
+        peer.statusAt = context.running.now();
     }
 
-    private boolean isFresh(long at, long now) {
-        return now - at < options.failureTimeoutNanos();
+    private boolean isFresh(long at) {
+        return context.running.now() - at < timeoutNanos;
     }
 
-    public boolean hears(int serverId, long now) {
+    public boolean hears(int serverId) {
         Peer peer = of(serverId);
-        return serverId == self.serverId() || peer != null && isFresh(peer.heardAt, now);
+        return serverId == self.serverId() || peer != null && isFresh(peer.heardAt);
     }
 
     /** Whether a server that votes, or is to, was heard from recently although it is not a member of this view. */
-    public boolean hearsVoterOutside(ViewRecord view, long now) {
+    public boolean hearsVoterOutside(ViewRecord view) {
         for (Peer peer : peers) {
-            if (isFresh(peer.heardAt, now) && view.rankOf(peer.member) < 0 && electorate.isToVote(peer.serverId)) {
+            if (isFresh(peer.heardAt) && view.rankOf(peer.member) < 0 && electorate.isToVote(peer.serverId)) {
                 return true;
             }
         }
@@ -194,28 +193,28 @@ public final class Peers {
     }
 
     /** Whether this very process was heard from recently. */
-    public boolean hears(MemberId member, long now) {
+    public boolean hears(MemberId member) {
         Peer peer = of(member.serverId());
-        return member.equals(self) || peer != null && member.equals(peer.member) && isFresh(peer.heardAt, now);
+        return member.equals(self) || peer != null && member.equals(peer.member) && isFresh(peer.heardAt);
     }
 
     /** Whether this server is running, and can be admitted once it has caught up. */
-    boolean mayCatchUp(int serverId, long now) {
-        return hears(serverId, now) && !clones.isClone(serverId == self.serverId() ? self : of(serverId).member);
+    boolean mayCatchUp(int serverId) {
+        return hears(serverId) && !context.clones.isClone(serverId == self.serverId() ? self : of(serverId).member);
     }
 
     /** Whether this server has recently reported that it knows no view. Always true for the own one. */
-    public boolean hearsWithoutView(int serverId, long now) {
+    public boolean hearsWithoutView(int serverId) {
         Peer peer = of(serverId);
         return serverId == self.serverId()
-                || peer != null && peer.status != null && isFresh(peer.statusAt, now) && peer.status.decidedViewId() == 0;
+                || peer != null && peer.status != null && isFresh(peer.statusAt) && peer.status.decidedViewId() == 0;
     }
 
     /** Whether a majority of the voters, including this one, was heard from recently. A server with a new disk has no vote yet. */
-    public boolean hearsMajority(long now) {
+    public boolean hearsMajority() {
         int count = electorate.counts(self.serverId()) ? 1 : 0;
         for (Peer peer : peers) {
-            count += isFresh(peer.heardAt, now) && electorate.counts(peer.member) ? 1 : 0;
+            count += isFresh(peer.heardAt) && electorate.counts(peer.member) ? 1 : 0;
         }
         return count >= electorate.majority();
     }
@@ -224,11 +223,11 @@ public final class Peers {
      * A server that said of late that it is a live member of a view not older than {@code viewId}, and not that it hears too
      * few to help anybody; {@link #NOBODY} when there is none. {@code turn}: among several, which.
      */
-    public int liveMember(long viewId, long now, int turn) {
+    public int liveMember(long viewId, int turn) {
         List<Peer> best = new ArrayList<>();
         long bestView = Math.max(1, viewId);
         for (Peer peer : peers) {
-            long liveIn = peer.isDisconnected ? 0 : liveViewOf(peer, now);
+            long liveIn = peer.isDisconnected ? 0 : liveViewOf(peer);
             if (liveIn > bestView) {
                 best.clear();
                 bestView = liveIn;
@@ -241,32 +240,32 @@ public final class Peers {
     }
 
     /** The view that this server said of late that it lives in; 0: none, or it hears too few to help anybody. */
-    public long liveViewOf(int serverId, long now) {
+    public long liveViewOf(int serverId) {
         Peer peer = of(serverId);
-        return peer == null ? 0 : liveViewOf(peer, now);
+        return peer == null ? 0 : liveViewOf(peer);
     }
 
-    private long liveViewOf(Peer peer, long now) {
-        boolean says = peer.status != null && isFresh(peer.statusAt, now) && !peer.status.cutOff();
+    private long liveViewOf(Peer peer) {
+        boolean says = peer.status != null && isFresh(peer.statusAt) && !peer.status.cutOff();
         return says ? peer.status.liveViewId() : 0;
     }
 
     /** The voters' processes outside any view that were heard from recently, by server id. Clones are left out. */
-    public List<MemberId> outsiders(long now) {
-        List<MemberId> found = outside(voters(), now);
-        found.removeIf(clones::isClone);
+    public List<MemberId> outsiders() {
+        List<MemberId> found = outside(voters());
+        found.removeIf(context.clones::isClone);
         return found;
     }
 
     /** The same of those, too, that are to vote. */
-    public List<MemberId> learners(long now) {
-        return outside(Arrays.stream(peers).filter(peer -> electorate.isToVote(peer.serverId)).toList(), now);
+    public List<MemberId> learners() {
+        return outside(Arrays.stream(peers).filter(peer -> electorate.isToVote(peer.serverId)).toList());
     }
 
-    private List<MemberId> outside(List<Peer> those, long now) {
+    private List<MemberId> outside(List<Peer> those) {
         List<MemberId> found = new ArrayList<>();
         for (Peer peer : those) {
-            if (peer.status != null && isFresh(peer.statusAt, now) && peer.status.liveViewId() == 0) {
+            if (peer.status != null && isFresh(peer.statusAt) && peer.status.liveViewId() == 0) {
                 found.add(peer.member);
             }
         }
@@ -274,10 +273,10 @@ public final class Peers {
     }
 
     /** The observers that said of late that they serve clients. */
-    public List<Integer> servingObservers(long now) {
+    public List<Integer> servingObservers() {
         List<Integer> found = new ArrayList<>();
         for (Peer peer : peers) {
-            if (!electorate.isToVote(peer.serverId) && peer.status != null && isFresh(peer.statusAt, now) && !peer.status.cutOff()) {
+            if (!electorate.isToVote(peer.serverId) && peer.status != null && isFresh(peer.statusAt) && !peer.status.cutOff()) {
                 found.add(peer.serverId);
             }
         }
@@ -286,10 +285,10 @@ public final class Peers {
     }
 
     /** The newest decided view that anybody heard of late knows. */
-    public long newestDecided(long now) {
+    public long newestDecided() {
         long newest = 0;
         for (Peer peer : peers) {
-            if (peer.status != null && isFresh(peer.statusAt, now)) {
+            if (peer.status != null && isFresh(peer.statusAt)) {
                 newest = Math.max(newest, peer.status.decidedViewId());
             }
         }
@@ -297,9 +296,9 @@ public final class Peers {
     }
 
     /** Whether every outsider heard of late is blank; true when there is none. */
-    public boolean allBlank(long now) {
+    public boolean allBlank() {
         for (Peer peer : voters()) {
-            if (peer.status != null && isFresh(peer.statusAt, now) && !peer.status.blank()) {
+            if (peer.status != null && isFresh(peer.statusAt) && !peer.status.blank()) {
                 return false;
             }
         }
@@ -307,9 +306,9 @@ public final class Peers {
     }
 
     /** A learner that has caught up asks to be admitted. */
-    public void asksToJoin(int serverId, Message.JoinRequest request, long now) {
+    public void asksToJoin(int serverId, Message.JoinRequest request) {
         Peer peer = of(serverId);
-        peer.joinAt = now;
+        peer.joinAt = context.now;
         peer.joinViewId = request.decidedViewId();
         peer.joinPosition = request.applied();
         peer.joinsIfNeeded = request.ifNeeded();
@@ -325,15 +324,15 @@ public final class Peers {
     }
 
     /** The lowest {@link Message.CommitLimit} of the live members; 0 if none has sent one. */
-    public long commitLimitNanos(long now) {
-        return Arrays.stream(peers).filter(peer -> peer.commitLimitNanos > 0 && liveViewOf(peer, now) > 0)
+    public long commitLimitNanos() {
+        return Arrays.stream(peers).filter(peer -> peer.commitLimitNanos > 0 && liveViewOf(peer) > 0)
                 .mapToLong(peer -> peer.commitLimitNanos).min().orElse(0);
     }
 
     /** Whether the process on this server and this one hear each other: it has answered of late. */
-    public boolean answers(int serverId, long now) {
+    public boolean answers(int serverId) {
         Peer peer = of(serverId);
-        return peer == null || isFresh(peer.answeredMeAt, now);
+        return peer == null || isFresh(peer.answeredMeAt);
     }
 
     /**
@@ -341,10 +340,10 @@ public final class Peers {
      * {@code viewId}. {@code needed}: also those that are to wait because they could not be admitted before, or because of a
      * broken link.
      */
-    public List<MemberId> joinCandidates(long viewId, boolean needed, long now) {
+    public List<MemberId> joinCandidates(long viewId, boolean needed) {
         List<MemberId> found = new ArrayList<>();
         for (Peer peer : peers) {
-            if (asksToJoin(peer, viewId, now) && (needed || now >= peer.joinNotBefore
+            if (asksToJoin(peer, viewId) && (needed || context.now >= peer.joinNotBefore
                     && (!peer.joinsIfNeeded || electorate.needsAsMember(peer.serverId)))) {
                 found.add(peer.member);
             }
@@ -353,45 +352,36 @@ public final class Peers {
     }
 
     /** The servers outside the view that could replace a member now: they have nearly all of the log, and a working disk. */
-    public List<MemberId> spares(long now) {
-        return electorate.decided() == null ? List.of() : joinCandidates(electorate.decided().viewId(), true, now);
+    public List<MemberId> spares() {
+        return electorate.decided() == null ? List.of() : joinCandidates(electorate.decided().viewId(), true);
     }
 
-    private boolean asksToJoin(Peer peer, long viewId, long now) {
-        return electorate.isToVote(peer.serverId) && isFresh(peer.joinAt, now) && peer.joinViewId == viewId
-                && horizon.isReachedBy(peer.joinPosition) && !clones.isClone(peer.member);
+    private boolean asksToJoin(Peer peer, long viewId) {
+        return electorate.isToVote(peer.serverId) && context.now - peer.joinAt < timeoutNanos && peer.joinViewId == viewId
+                && context.joinHorizon.isReachedBy(peer.joinPosition) && !context.clones.isClone(peer.member);
     }
 
     /** Whether this server asks to be admitted to the view after {@code viewId}, and was not tried in vain of late. */
-    boolean asksToJoin(int serverId, long viewId, long now) {
+    boolean asksToJoin(int serverId, long viewId) {
         Peer peer = of(serverId);
-        return peer != null && asksToJoin(peer, viewId, now) && now >= peer.joinNotBefore;
+        return peer != null && asksToJoin(peer, viewId) && context.now >= peer.joinNotBefore;
     }
 
     /**
      * This process could not be admitted in time: it waits longer each time. Every attempt stops the view for a while, and a
      * learner whose disk is stuck, say, would stop it for ever.
      */
-    public void joinFailed(MemberId joiner, long now) {
+    public void joinFailed(MemberId joiner) {
         Peer peer = of(joiner.serverId());
         if (peer != null && joiner.equals(peer.member)) {
-            peer.joinFailures = Math.min(peer.joinFailures + 1, JOIN_FAILURES_MAX);
-            peer.joinNotBefore = now + (options.failureTimeoutNanos() << peer.joinFailures);
+            peer.joinDelay = peer.joinDelay.doubled();
+            peer.joinNotBefore = context.now + peer.joinDelay.nanos();
         }
     }
 
     /** Whether {@link #joinFailed} was said of this process since it was last a member. */
     public boolean hasFailedToJoin(MemberId joiner) {
         Peer peer = of(joiner.serverId());
-        return peer != null && joiner.equals(peer.member) && peer.joinFailures > 0;
-    }
-
-    /** This process slept: nobody's silence meanwhile means anything. */
-    public void forgive(long gap) {
-        for (Peer peer : peers) {
-            peer.heardAt += gap;
-            peer.statusAt += gap;
-            peer.answeredMeAt += gap;
-        }
+        return peer != null && joiner.equals(peer.member) && peer.joinDelay.failures() > 0;
     }
 }

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.context;
 
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
  * When this process needs its next tick. A settled member sleeps until its next heartbeat. It ticks often only while it
@@ -16,15 +17,16 @@ public final class Schedule {
 
     private final Context context;
     private final long shortTickNanos;
+    private final StallTimer watchful;
     private long idleHeartbeatNanos;
     private long tickedAt;
     private long dueAt;
     private long waitingSince = NEVER;
-    private long watchfulSince = NEVER;
     private boolean unsettled;
 
     Schedule(Context context) {
         this.context = context;
+        watchful = new StallTimer(context.awake::now);
         EnsembleOptions options = context.options;
         shortTickNanos = (options.lag().isEnabled() ? 10 : 25) * MILLI;
         long quarter = Math.min(IDLE_HEARTBEAT_NANOS_MAX, options.failureTimeoutNanos() / 4);
@@ -77,11 +79,11 @@ public final class Schedule {
     }
 
     private void updateWatchful() {
-        watchfulSince = unsettled || waitingSince != NEVER ? Math.min(watchfulSince, context.lagMeter.clock()) : NEVER;
+        watchful.setWaiting(unsettled || waitingSince != NEVER);
     }
 
     /** For how long this process has been watchful without a break, not counting its pauses; 0 if it is not. */
     long watchfulNanos() {
-        return watchfulSince == NEVER ? 0 : context.lagMeter.clock() - watchfulSince;
+        return watchful.nanos();
     }
 }

@@ -63,7 +63,7 @@ public final class SettingsExchange {
             return own == null ? null : own.settings();
         }
         Peers.Peer peer = context.peers.of(serverId);
-        return peer != null && context.peers.hears(serverId, context.now) ? peer.settings : null;
+        return peer != null && context.peers.hears(serverId) ? peer.settings : null;
     }
 
     /** Whether the successor of {@code view} would have other settings, so that a view change is worthwhile. */
@@ -131,7 +131,7 @@ public final class SettingsExchange {
             ServerSettings settings = of(serverId);
             if (settings != null) {
                 level = Math.min(level, settings.wanted().featureLevel());
-            } else if (context.peers.hears(serverId, context.now)) {
+            } else if (context.peers.hears(serverId)) {
                 return SharedSettings.LEVEL_MIN;
             }
         }

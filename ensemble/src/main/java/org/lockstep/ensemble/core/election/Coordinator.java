@@ -172,18 +172,18 @@ final class Coordinator {
      * wait again, because a new ballot needs new fsyncs.
      */
     private boolean awaitsNeededServer() {
-        if (!context.peers.hearsMajority(context.now)) {
+        if (!context.peers.hearsMajority()) {
             return false;
         }
         if (phase == Phase.ACCEPT) {
-            return !isNewCut || context.peers.hears(value.source(), context.now);
+            return !isNewCut || context.peers.hears(value.source());
         }
         if (phase == Phase.GATHER) {
             return !choice.isQuorum(votes.size()) || !votes.containsKey(context.self.serverId());
         }
         List<MemberId> rest = value.members().stream().filter(member -> !isMissing(member)).toList();
         List<ViewChoice.Vote> promises = List.copyOf(votes.values());
-        return value.members().stream().allMatch(member -> context.peers.hears(member, context.now))
+        return value.members().stream().allMatch(member -> context.peers.hears(member))
                 && (isMissing(value.source()) || choice.without(value, rest, promises) == null && !choice.hasSubstitute(value, promises));
     }
 
@@ -326,7 +326,7 @@ final class Coordinator {
                     kept.add(member);
                 }
             } else if (member.serverId() != context.self.serverId()) {
-                context.peers.joinFailed(member, context.now);
+                context.peers.joinFailed(member);
                 context.out.note("gave up waiting for server " + member.serverId()
                         + ", which did not receive the catch-up data for view " + viewId() + " within "
                         + (context.now - stageSince) / 1_000_000 + " ms; it will be retried later. If this keeps happening, raise "

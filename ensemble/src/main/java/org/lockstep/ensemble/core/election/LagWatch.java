@@ -65,21 +65,21 @@ final class LagWatch {
         long order = view.sequencer().firstPendingOrder();
         if (order != head || order == Order.NONE) {
             head = order;
-            headSince = meter.clock();
+            headSince = context.awake.now();
         }
-        if (headSince == meter.clock() || !hasFsyncedHead(view.me())) {
-            headUnsyncedAt = meter.clock();
+        if (headSince == context.awake.now() || !hasFsyncedHead(view.me())) {
+            headUnsyncedAt = context.awake.now();
         }
         long lagging = 0;
         for (int rank = 0; rank < ranks; rank++) {
-            StandbyReason reason = judgeMember(rank, meter.clock() - headSince);
+            StandbyReason reason = judgeMember(rank, context.awake.now() - headSince);
             if (reason != null) {
                 report.put(view.serverId(rank), reason);
                 lagging |= 1L << rank;
             }
         }
         for (int serverId : context.electorate.voterIds()) {
-            if (view.record().memberOn(serverId) == null && context.peers.hears(serverId, context.now)) {
+            if (view.record().memberOn(serverId) == null && context.peers.hears(serverId)) {
                 judgeOutsider(serverId);
             }
         }
@@ -122,7 +122,7 @@ final class LagWatch {
         long patience = Math.max(
                 PATIENT_TIMEOUTS * meter.timeoutOf(view.serverId(rank), view.record()),
                 context.diskPace.viewChangeNanos());
-        return meter.clock() - headUnsyncedAt > patience
+        return context.awake.now() - headUnsyncedAt > patience
                 && !view.table().isFlushedByEnough(Order.rank(head), Order.index(head));
     }
 
@@ -188,7 +188,7 @@ final class LagWatch {
     }
 
     private int replacements() {
-        return context.peers.spares(context.now).size();
+        return context.peers.spares().size();
     }
 
     private boolean isEnough(long out, int replacements) {

@@ -1,25 +1,27 @@
 package org.lockstep.ensemble.core.election;
 
+import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.steady.ActiveView;
+import org.lockstep.ensemble.core.time.DoublingDelay;
+import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
  * When a live member coordinates the election of the next view: the lowest-ranked unsuspected member at once, the others
  * after it, each a while later, unless somebody is at work.
  */
 public final class Succession {
-    private static final long NEVER = Long.MAX_VALUE;
     /** A restarted voter serves nobody until it is admitted, so its wait must not grow with the failure timeout. */
     private static final long ADMISSION_WAIT_NANOS_MAX = 500_000_000;
 
     private final Context context;
     private final ActiveView view;
     private final Suspicion suspicion;
-    private final BackOff backOff;
+    private final StallTimer wish;
     private final long beganAt;
     private boolean planned;
-    private long wantedSince = NEVER;
+    private DoublingDelay backOff;
     private long activityAt = Long.MIN_VALUE / 2;
 
     /** {@code before}: of the view before, or null. */
@@ -28,7 +30,17 @@ public final class Succession {
         this.view = view;
         this.suspicion = suspicion;
         beganAt = context.now;
-        backOff = new BackOff(context.options, before == null ? null : before.backOff);
+        wish = new StallTimer(() -> context.now);
+        backOff = before == null ? newBackOff(context.options) : before.backOff.halved(1);
+    }
+
+    /**
+     * A rival's patience, which doubles with each failed attempt, so that rivals draw apart. However small it begins, it must come to
+     * exceed a coordinator's silence, or rivals would interrupt every attempt that waits for a joiner. It grows by at most the
+     * length of an attempt.
+     */
+    public static DoublingDelay newBackOff(EnsembleOptions options) {
+        return new DoublingDelay(options.patienceNanos(), options.patienceNanos() + Coordinator.longest(options));
     }
 
     /** A view change is asked for, with whoever is a member now. */
@@ -38,23 +50,18 @@ public final class Succession {
 
     /** An own attempt has failed: rivals that disturb each other draw apart. */
     public void failed() {
-        backOff.failed();
+        backOff = backOff.doubled();
         activity();
     }
 
     /** Some coordinator is at work. */
     public void activity() {
-        activityAt = context.now;
-    }
-
-    /** This member was paused, and has yet to read what a coordinator has sent meanwhile. */
-    public void forgive(long gapNanos) {
-        activityAt += gapNanos;
+        activityAt = context.running.now();
     }
 
     /** Whether a view change was wanted at the last {@link #isDue}, or the view is too young to tell. */
     public boolean isWanted() {
-        return wantedSince != NEVER || context.now - beganAt <= context.options.patienceNanos();
+        return wish.isWaiting() || context.now - beganAt <= context.options.patienceNanos();
     }
 
     public boolean isDue() {
@@ -62,18 +69,15 @@ public final class Succession {
         boolean wanted = planned || suspicion.any() || view.isWedged()
             || isSettled(Math.min(patience, ADMISSION_WAIT_NANOS_MAX)) && canAdmit()
             || isSettled(patience) && (canChangeVoters() || context.settings.isChangeDue(view.record()));
+        wish.setWaiting(wanted);
         if (!wanted) {
-            wantedSince = NEVER;
             return false;
         }
-        if (wantedSince == NEVER) {
-            wantedSince = context.now;
-        }
-        long from = Math.max(wantedSince, activityAt + patience);
+        long waited = Math.min(wish.nanos(), context.running.now() - activityAt - patience);
         // Who is to go could only have the voters stay as they are.
         long others = yields(view.me()) ? Coordinator.longest(context.options) : 0;
-        long due = from + position() * patience + backOff.nanos() + others;
-        return context.peers.hearsMajority(context.now) && context.now >= due;
+        long due = (position() - 1) * patience + backOff.nanos() + others;
+        return context.peers.hearsMajority() && waited >= due;
     }
 
     /** Whether everybody has begun the view, a while ago: before that nothing is improved. */
@@ -88,7 +92,7 @@ public final class Succession {
 
     /** Whether learners among the voters have caught up. */
     private boolean canAdmit() {
-        return context.peers.joinCandidates(view.record().viewId(), false, context.now).stream()
+        return context.peers.joinCandidates(view.record().viewId(), false).stream()
                 .anyMatch(learner -> context.electorate.isVoter(learner.serverId()) && !view.record().members().contains(learner));
     }
 

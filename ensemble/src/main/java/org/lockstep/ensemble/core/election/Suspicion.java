@@ -1,11 +1,13 @@
 package org.lockstep.ensemble.core.election;
 
 import java.util.Arrays;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.steady.ActiveView;
+import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
  * Whom this member holds for failed, in one view. Suspicion is sticky in the view and spreads: failed is what the members
@@ -21,18 +23,15 @@ public final class Suspicion {
     private final ActiveView view;
     private final int ranks;
     private final LagWatch lagWatch;
-    private final long[] beats;
-    private final long[] beatAt;
-    private final long[] unheardSince;
+    private final StallTimer[] beats;
+    private final StallTimer[] deafness;
     private final long[] lagTarget;
-    private final long[] lagSince;
-    private final long[] flushedMarks;
-    private final long[] flushSince;
+    private final StallTimer[] applying;
+    private final StallTimer[] flushing;
+    private final StallTimer head;
     private long barrier = Order.NONE;
     private final long beganAt;
-    private long headOrder = Order.NONE;
-    private long headSince;
-    private long startSince;
+    private final long startSince;
     private long gone;
     private long suspected;
 
@@ -41,23 +40,20 @@ public final class Suspicion {
         this.view = view;
         ranks = view.record().members().size();
         lagWatch = new LagWatch(context, view);
-        beats = new long[ranks];
-        beatAt = filled();
-        unheardSince = filled();
+        beats = timers();
+        deafness = timers();
         lagTarget = new long[ranks];
         Arrays.fill(lagTarget, Order.NONE);
-        lagSince = filled();
-        flushedMarks = new long[ranks];
-        flushSince = filled();
+        applying = timers();
+        flushing = timers();
+        head = new StallTimer(context.running::now);
+        head.watch(Order.NONE);
         beganAt = context.now;
-        headSince = context.now;
-        startSince = context.now;
+        startSince = context.running.now();
     }
 
-    private long[] filled() {
-        long[] times = new long[ranks];
-        Arrays.fill(times, context.now);
-        return times;
+    private StallTimer[] timers() {
+        return Stream.generate(() -> new StallTimer(context.running::now).restart()).limit(ranks).toArray(StallTimer[]::new);
     }
 
     boolean any() {
@@ -67,7 +63,7 @@ public final class Suspicion {
     /** Whether every other member is unsuspected, hears this one, and has missed no idle heartbeat. */
     public boolean isCalm() {
         for (int k = 0; k < ranks; k++) {
-            if (k != view.me() && (context.now - beatAt[k] > context.schedule.idleHeartbeatNanos() * 3 / 2 || !view.table().hears(k, view.me()))) {
+            if (k != view.me() && (beats[k].nanos() > context.schedule.idleHeartbeatNanos() * 3 / 2 || !view.table().hears(k, view.me()))) {
                 return false;
             }
         }
@@ -88,18 +84,6 @@ public final class Suspicion {
         barrier = view.policy().isLazy() ? order : Order.NONE;
     }
 
-    /** This member slept for {@code gapNanos}: nobody's silence meanwhile means anything. */
-    public void forgive(long gapNanos) {
-        for (int k = 0; k < ranks; k++) {
-            beatAt[k] += gapNanos;
-            unheardSince[k] += gapNanos;
-            lagSince[k] += gapNanos;
-            flushSince[k] += gapNanos;
-        }
-        headSince += gapNanos;
-        startSince += gapNanos;
-    }
-
     public void tick() {
         long found = gone | spread();
         long silent = 0;
@@ -118,7 +102,7 @@ public final class Suspicion {
         if ((found & ~suspected) != 0 && canDoWithout(suspected | found)) {
             suspected |= found;
         }
-        if (context.peers.hearsMajority(context.now)) {
+        if (context.peers.hearsMajority()) {
             suspected |= lagWatch.check(suspected);
         }
         view.publishSuspects(suspected);
@@ -127,10 +111,10 @@ public final class Suspicion {
     /** A suspicion that could not lead to a next view is ignored: wedging the view would help nobody. */
     private boolean canDoWithout(long mask) {
         // Who is to begin this view is among the ranks already.
-        long outsiders = context.peers.outsiders(context.now).stream()
+        long outsiders = context.peers.outsiders().stream()
                 .filter(member -> view.record().rankOf(member) < 0 && !context.lagReports.isStopping(member.serverId())).count();
         long remaining = ranks - Long.bitCount(mask) + outsiders;
-        return context.peers.hearsMajority(context.now) && remaining >= context.electorate.minView();
+        return context.peers.hearsMajority() && remaining >= context.electorate.minView();
     }
 
     private long spread() {
@@ -172,7 +156,7 @@ public final class Suspicion {
 
     private boolean isWell(int rank) {
         return rank != view.me() && !isSuspected(rank)
-                && context.now - beatAt[rank] < context.options.failureTimeoutNanos() / 2;
+                && beats[rank].nanos() < context.options.failureTimeoutNanos() / 2;
     }
 
     /** Whether the link with that member is broken, others reach it, and it is for this one to leave. */
@@ -199,7 +183,7 @@ public final class Suspicion {
     }
 
     private boolean isFresh(int rank) {
-        return context.now - beatAt[rank] <= context.options.failureTimeoutNanos();
+        return beats[rank].nanos() <= context.options.failureTimeoutNanos();
     }
 
     /**
@@ -207,51 +191,42 @@ public final class Suspicion {
      * and its disk may take as long for that as one may that holds back a slot.
      */
     private boolean isSilent(int rank) {
-        long beat = view.table().heartbeat(rank);
-        if (beat != beats[rank]) {
-            beats[rank] = beat;
-            beatAt[rank] = context.now;
+        beats[rank].watch(view.table().heartbeat(rank));
+        Peers.Peer peer = context.peers.of(view.serverId(rank));
+        if (peer != null && !view.table().hasStarted(rank) && context.running.now() - startSince <= context.diskPace.slowTimeoutNanos()) {
+            beats[rank].limitTo(context.running.now() - peer.heardAt);
         }
-        if (!view.table().hasStarted(rank) && context.now - startSince <= context.diskPace.slowTimeoutNanos()) {
-            Peers.Peer peer = context.peers.of(view.record().members().get(rank).serverId());
-            beatAt[rank] = peer == null ? beatAt[rank] : Math.max(beatAt[rank], peer.heardAt);
-        }
-        return context.now - beatAt[rank] > context.options.failureTimeoutNanos();
+        return beats[rank].nanos() > context.options.failureTimeoutNanos();
     }
 
     /** A link that works one way only is no link. */
     private boolean isDeaf(int rank) {
         if (view.table().hears(rank, view.me())) {
-            unheardSince[rank] = context.now;
+            deafness[rank].restart();
         }
-        return context.now - unheardSince[rank] > context.options.failureTimeoutNanos();
+        return deafness[rank].nanos() > context.options.failureTimeoutNanos();
     }
 
     /** Another process speaks for that server: the member is dead. */
     private boolean isReplaced(int rank) {
         MemberId member = view.record().members().get(rank);
         Peers.Peer peer = context.peers.of(member.serverId());
-        return peer != null && peer.member != null && !peer.member.equals(member) && peer.heardAt > beganAt;
+        return peer != null && peer.member != null && !peer.member.equals(member) && peer.heardAt > startSince;
     }
 
     /** It does not apply what was delivered here long ago. */
     private boolean lags(int rank) {
         if (view.table().applied(rank) >= lagTarget[rank]) {
             lagTarget[rank] = view.sequencer().delivered();
-            lagSince[rank] = context.now;
+            applying[rank].restart();
         }
-        return context.now - lagSince[rank] > context.diskPace.slowTimeoutNanos();
+        return applying[rank].nanos() > context.diskPace.slowTimeoutNanos();
     }
 
     /** Who has held back the next slot for too long; nobody as long as it may be this member itself. */
     private long blockers() {
         long order = view.sequencer().firstPendingOrder();
-        if (order == Order.NONE || order != headOrder) {
-            headOrder = order;
-            headSince = context.now;
-            return 0;
-        }
-        if (context.now - headSince <= context.diskPace.slowTimeoutNanos()) {
+        if (head.watch(order, order != Order.NONE) <= context.diskPace.slowTimeoutNanos()) {
             return 0;
         }
         long mask = 0;
@@ -274,11 +249,7 @@ public final class Suspicion {
         long mask = 0;
         for (int k = 0; k < ranks; k++) {
             long mark = view.table().flushedMarks()[k];
-            if (mark != flushedMarks[k] || mark >= wanted) {
-                flushedMarks[k] = mark;
-                flushSince[k] = context.now;
-            }
-            mask |= context.now - flushSince[k] > context.diskPace.slowTimeoutNanos() ? 1L << k : 0;
+            mask |= flushing[k].watch(mark, mark < wanted) > context.diskPace.slowTimeoutNanos() ? 1L << k : 0;
         }
         return (mask >> view.me() & 1) != 0 ? 0 : mask;
     }

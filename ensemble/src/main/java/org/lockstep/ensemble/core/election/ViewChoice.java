@@ -138,10 +138,10 @@ public final class ViewChoice {
 
     /** Whether a voter that {@code value} leaves out could take the place of one of its joiners. */
     boolean hasSubstitute(ViewRecord value, List<Vote> votes) {
-        List<MemberId> outside = active == null ? context.peers.outsiders(context.now)
-                : context.peers.joinCandidates(previous.viewId(), true, context.now);
+        List<MemberId> outside = active == null ? context.peers.outsiders()
+                : context.peers.joinCandidates(previous.viewId(), true);
         return Stream.concat(outside.stream(), votes.stream().filter(this::livedInPrevious).map(Vote::from))
-                .anyMatch(member -> value.memberOn(member.serverId()) == null && context.peers.hears(member, context.now)
+                .anyMatch(member -> value.memberOn(member.serverId()) == null && context.peers.hears(member)
                         && !isStopping(member) && value.voters().stream().anyMatch(voter -> voter.serverId() == member.serverId()));
     }
 
@@ -248,7 +248,7 @@ public final class ViewChoice {
     }
 
     private List<MemberId> candidates(List<Integer> voterIds, boolean needed) {
-        return context.peers.joinCandidates(previous.viewId(), needed, context.now).stream()
+        return context.peers.joinCandidates(previous.viewId(), needed).stream()
                 .filter(learner -> voterIds.contains(learner.serverId())).toList();
     }
 
@@ -297,7 +297,7 @@ public final class ViewChoice {
     }
 
     private Proposal restart(List<Vote> votes, boolean patient) {
-        List<MemberId> around = context.peers.outsiders(context.now);
+        List<MemberId> around = context.peers.outsiders();
         boolean awaitsPromise = around.stream().anyMatch(m -> previous.listsDisk(m.serverId(), m.diskId())
                 && votes.stream().noneMatch(vote -> vote.from().equals(m)));
         if (patient && awaitsPromise) {

@@ -35,13 +35,13 @@ final class DiskProbe {
 
     /** Has the disk flush again if it is time to, and no flush is under way. */
     void tick() {
-        if (token == 0 && context.now - askedAt >= context.options.failureTimeoutNanos() / 2 + restNanos) {
+        if (token == 0 && context.running.now() - askedAt >= context.options.failureTimeoutNanos() / 2 + restNanos) {
             token = context.out.flushAll();
             if (context.lagReports.ownWish() == null) { // a pinned standby would commit for ever, and to no purpose
                 token = context.out.probeDisk();
             }
-            askedAt = context.now;
-            commitSince = context.now;
+            askedAt = context.running.now();
+            commitSince = context.running.now();
             isPostponed = false;
         }
     }
@@ -50,7 +50,7 @@ final class DiskProbe {
     void postpone() {
         if (token == 0 && works()) {
             isPostponed |= answers();
-            askedAt = Math.max(askedAt, context.now - restNanos);
+            askedAt = Math.max(askedAt, context.running.now() - restNanos);
             worksUntil = Math.max(worksUntil, context.now + context.options.failureTimeoutNanos() + restNanos);
         }
     }
@@ -72,31 +72,25 @@ final class DiskProbe {
 
     /** Whether the disk works, but its commits take longer than the members will wait for. */
     boolean isSlow() {
-        long limitNanos = context.peers.commitLimitNanos(context.now);
+        long limitNanos = context.peers.commitLimitNanos();
         return works() && limitNanos > 0 && commitNanos > limitNanos;
     }
 
     /** Everything asked for up to the flush {@code done} is on the medium. */
     void flushedAll(long done) {
         if (token == 0 || done < token) {
-            commitSince = context.now;
+            commitSince = context.running.now();
             return;
         }
         token = 0;
-        long tookNanos = context.now - askedAt;
+        long tookNanos = context.running.now() - askedAt;
         long timeoutNanos = context.options.failureTimeoutNanos();
-        commitNanos = Math.min(lastCommitNanos, context.now - commitSince);
-        lastCommitNanos = context.now - commitSince;
+        commitNanos = Math.min(lastCommitNanos, context.running.now() - commitSince);
+        lastCommitNanos = context.running.now() - commitSince;
         restNanos = REST_FACTOR * Math.min(lastCommitNanos, context.options.slowTimeoutNanos());
         worksUntil = context.now + restNanos + timeoutNanos + OVERDUE_FACTOR * tookNanos;
-        if (tookNanos < Math.max(timeoutNanos, context.peers.commitLimitNanos(context.now))) {
+        if (tookNanos < Math.max(timeoutNanos, context.peers.commitLimitNanos())) {
             answersUntil = context.now + restNanos + timeoutNanos;
         }
-    }
-
-    /** This process slept: its disk may have, too. */
-    void forgive(long gapNanos) {
-        askedAt += gapNanos;
-        commitSince += gapNanos;
     }
 }

@@ -15,11 +15,11 @@ final class FirstViewWait {
     }
 
     boolean lacksVoters() {
-        return context.peers.outsiders(context.now).size() + 1 < context.options.bootstrapExpect();
+        return context.peers.outsiders().size() + 1 < context.options.bootstrapExpect();
     }
 
     String reason() {
-        List<Integer> present = context.peers.outsiders(context.now).stream()
+        List<Integer> present = context.peers.outsiders().stream()
                 .map(MemberId::serverId)
                 .toList();
         List<Integer> missing = context.electorate.voterIds().stream()

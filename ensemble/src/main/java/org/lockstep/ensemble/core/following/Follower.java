@@ -62,13 +62,13 @@ final class Follower {
 
     /** Whether a feeder has sent something recently. */
     boolean isFed() {
-        return phase == Phase.FOLLOWING && context.now - fedAt < context.options.failureTimeoutNanos();
+        return phase == Phase.FOLLOWING && context.running.now() - fedAt < context.options.failureTimeoutNanos();
     }
 
     /** This feed could not be used. The next one shows the gap, and starts another stream. */
     void skip(Message.Feed feed) {
         skipped |= !feed.slots().isEmpty() || !feed.views().isEmpty();
-        fedAt = context.now;
+        fedAt = context.running.now();
     }
 
     /** Whether this stream was applied whole. If not, a fence would make this process forward the skipped writes again. */
@@ -117,25 +117,25 @@ final class Follower {
     }
 
     private boolean isFeederLeftOut(ViewRecord decided) {
-        return decided != null && decided.memberOn(feederId) == null && context.peers.liveViewOf(feederId, context.now) < decided.viewId();
+        return decided != null && decided.memberOn(feederId) == null && context.peers.liveViewOf(feederId) < decided.viewId();
     }
 
     private boolean feederServes(long decidedViewId) {
-        long viewId = context.peers.liveViewOf(feederId, context.now);
+        long viewId = context.peers.liveViewOf(feederId);
         if (viewId >= decidedViewId) {
-            abreastAt = context.now;
+            abreastAt = context.running.now();
         }
-        boolean silent = phase == Phase.FOLLOWING && context.now - heardAt > context.options.failureTimeoutNanos();
-        return viewId > 0 && !silent && context.now - abreastAt <= context.options.failureTimeoutNanos();
+        boolean silent = phase == Phase.FOLLOWING && context.running.now() - heardAt > context.options.failureTimeoutNanos();
+        return viewId > 0 && !silent && context.running.now() - abreastAt <= context.options.failureTimeoutNanos();
     }
 
     private void choose(long decidedViewId) {
-        int live = context.peers.liveMember(decidedViewId, context.now, context.self.serverId() + changes);
+        int live = context.peers.liveMember(decidedViewId, context.self.serverId() + changes);
         if (live == Peers.NOBODY) {
             leaveFeeder();
         } else {
             changes++;
-            abreastAt = context.now;
+            abreastAt = context.running.now();
             follow(live);
         }
     }
@@ -150,7 +150,7 @@ final class Follower {
         feederId = serverId;
         near = false;
         skipped = false;
-        heardAt = context.now;
+        heardAt = context.running.now();
         ackedAt = context.now;
         context.out.send(serverId, new Message.Follow(++stream, applied));
     }
@@ -162,13 +162,6 @@ final class Follower {
         } else if (!up && serverId == feederId) {
             leaveFeeder();
         }
-    }
-
-    /** Who slept himself was not left alone. */
-    void forgive(long gapNanos) {
-        heardAt += gapNanos;
-        fedAt += gapNanos;
-        abreastAt += gapNanos;
     }
 
     /** The feeder may have forgotten this process, and would pass over what it forwards until that was found out. */
@@ -184,8 +177,8 @@ final class Follower {
 
     /** More of the order; {@code deliver} takes its slots. */
     void onFeed(Message.Feed feed, Consumer<Slot> deliver) {
-        heardAt = context.now;
-        fedAt = context.now;
+        heardAt = context.running.now();
+        fedAt = context.running.now();
         LogRange range = new LogRange(feed.after(), feed.views(), feed.slots());
         if (phase != Phase.FOLLOWING || !feed.after().equals(applied) || !range.isUnbroken()) {
             // Something was passed over here while it could not be used: ask for it again.

@@ -16,7 +16,8 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.WaitReason;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Peers;
-import org.lockstep.ensemble.core.election.BackOff;
+import org.lockstep.ensemble.core.election.Succession;
+import org.lockstep.ensemble.core.time.DoublingDelay;
 
 /**
  * A process that is not a live member of any view: it says so, and depending on whom it hears follows a live view, helps to
@@ -35,7 +36,7 @@ public final class Outside {
     private final Follower follower;
     private final Forwards forwards;
     private final DiskProbe probe;
-    private final BackOff afterFailures;
+    private DoublingDelay backOff;
     private final LongWait wait;
     private final FirstViewWait firstView;
     private final Consumer<Slot> deliver = this::deliver;
@@ -63,12 +64,12 @@ public final class Outside {
         follower = new Follower(context, applied, stream);
         forwards = new Forwards(context);
         probe = new DiskProbe(context);
-        afterFailures = new BackOff(context.options, null);
+        backOff = Succession.newBackOff(context.options);
         wait = new LongWait(context);
         firstView = new FirstViewWait(context);
         beganAt = context.now;
-        aloneSince = context.now;
-        attemptAt = context.now;
+        aloneSince = context.running.now();
+        attemptAt = context.running.now();
     }
 
     /** This process has just left the view, and keeps its clients. {@code undelivered}: what it has submitted, in order. */
@@ -88,9 +89,9 @@ public final class Outside {
         return follower.stream();
     }
 
-    /** Since when no live member has been heard. */
-    public long aloneSince() {
-        return aloneSince;
+    /** For how long no live member has been heard. */
+    public long aloneNanos() {
+        return context.running.now() - aloneSince;
     }
 
     /** The previous incarnation had heard no live member for this long. */
@@ -116,14 +117,14 @@ public final class Outside {
 
     /** An own attempt has failed: rivals that disturb each other draw apart. */
     public void failed() {
-        afterFailures.failed();
+        backOff = backOff.doubled();
         backOff();
     }
 
     /** An attempt of this process or a rival is under way: wait before the next. */
     public void backOff() {
         gathering = false;
-        attemptAt = context.now + context.options.patienceNanos();
+        attemptAt = context.running.now() + context.options.patienceNanos();
     }
 
     /** A view change needs this disk. */
@@ -131,19 +132,15 @@ public final class Outside {
         probe.postpone();
     }
 
-    public void forgive(long gapNanos) {
-        aloneSince += gapNanos;
-        attemptAt += gapNanos;
-        nearAt += probation.reason() == null ? 0 : gapNanos;
+    /** This process has been paused, so it has not kept up. */
+    public void resume(long pauseNanos) {
+        nearAt += probation.reason() == null ? 0 : pauseNanos;
         probation.check(false, false);
-        follower.forgive(gapNanos);
-        if (serves() && gapNanos > context.options.failureTimeoutNanos()) {
+        if (serves() && pauseNanos > context.options.failureTimeoutNanos()) {
             long before = follower.stream();
             follower.renew(); // members are to hear soon which clients live: they keep the time of their sessions
             pauseIfChanged(before);
         }
-        probe.forgive(gapNanos);
-        links.forgive(gapNanos);
     }
 
     /** {@link Effect.FlushAll} is done up to this token. */
@@ -184,7 +181,7 @@ public final class Outside {
             return Wish.NOTHING;
         }
         if (follower.feederId() != Peers.NOBODY || hasLiveMember(decided)) {
-            aloneSince = context.now;
+            aloneSince = context.running.now();
             return Wish.NOTHING;
         }
         return mayCoordinate(decidedViewId, status.blank()) ? Wish.COORDINATE : Wish.NOTHING;
@@ -194,7 +191,7 @@ public final class Outside {
     private boolean hasLiveMember(ViewRecord decided) {
         Peers peers = context.peers;
         return decided != null && decided.members().stream().anyMatch(
-                member -> peers.hears(member, context.now) && peers.liveViewOf(member.serverId(), context.now) > 0);
+                member -> peers.hears(member) && peers.liveViewOf(member.serverId()) > 0);
     }
 
     private boolean isOnProbation(ViewRecord decided) {
@@ -235,7 +232,7 @@ public final class Outside {
         if (follower.feederId() != Peers.NOBODY) {
             return new Role.CatchingUp(false);
         }
-        boolean isNew = status.blank() && !onlyFollows() && context.peers.newestDecided(context.now) == 0 && firstView.lacksVoters();
+        boolean isNew = status.blank() && !onlyFollows() && context.peers.newestDecided() == 0 && firstView.lacksVoters();
         long timeToAnswer = isNew ? 2 * context.options.resendNanos() : context.options.failureTimeoutNanos();
         if (role.get().equals(Role.STARTING) && context.now - beganAt < timeToAnswer) {
             return Role.STARTING;
@@ -412,21 +409,21 @@ public final class Outside {
      * for, so that the view is not changed at once for him; once everybody is there is nobody to wait for.
      */
     private boolean mayCoordinate(long decidedViewId, boolean blank) {
-        List<MemberId> others = context.peers.outsiders(context.now);
+        List<MemberId> others = context.peers.outsiders();
         int around = others.size() + 1;
         int needed = decidedViewId == 0 ? context.options.bootstrapExpect() : context.electorate.majority();
-        boolean mayFound = decidedViewId == 0 && blank && context.peers.allBlank(context.now);
+        boolean mayFound = decidedViewId == 0 && blank && context.peers.allBlank();
         if (!context.electorate.counts(context.self.serverId()) || around < needed || context.clones.isClone(context.self)
-                || context.peers.newestDecided(context.now) > decidedViewId || decidedViewId == 0 && !mayFound) {
-            attemptAt = Math.max(attemptAt, context.now + 2 * context.options.resendNanos());
+                || context.peers.newestDecided() > decidedViewId || decidedViewId == 0 && !mayFound) {
+            attemptAt = Math.max(attemptAt, context.running.now() + 2 * context.options.resendNanos());
             gathering = true;
             return false;
         }
         if (gathering && around == context.electorate.countedIds().size()) {
             gathering = false;
-            attemptAt = context.now;
+            attemptAt = context.running.now();
         }
         long before = others.stream().filter(member -> member.serverId() < context.self.serverId()).count();
-        return context.now >= attemptAt + before * context.options.patienceNanos() + afterFailures.nanos();
+        return context.running.now() >= attemptAt + (before - 1) * context.options.patienceNanos() + backOff.nanos();
     }
 }

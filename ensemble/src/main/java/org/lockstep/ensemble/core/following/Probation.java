@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.time.DoublingDelay;
 
 /**
  * When a standby voter may return to the view: once it has kept up for a while, without a complaint from any member.
@@ -11,19 +12,20 @@ import org.lockstep.ensemble.core.context.Context;
  */
 @NullMarked
 public final class Probation {
-    private static final int DOUBLINGS_MAX = 7;
+    private static final int PERIOD_TIMEOUTS_MAX = 128;
 
     /** A return stops all writes too, so on a slow disk the period is at least this many times as long as that. */
     private static final int VIEW_CHANGES_PER_PERIOD = 10;
 
     private final Context context;
-    private int demotions;
+    private DoublingDelay period;
     private long memberSince;
     private long keptUpSince;
     private @Nullable StandbyReason reason;
 
     public Probation(Context context) {
         this.context = context;
+        period = context.options.doublingTimeout(PERIOD_TIMEOUTS_MAX);
     }
 
     /** This process has joined the view. */
@@ -40,15 +42,10 @@ public final class Probation {
             return wish;
         }
         // Every 64 failure timeouts as a member forgive one demotion.
-        long forgiven = (context.now - memberSince) / period(DOUBLINGS_MAX - 1);
-        demotions = (int) Math.min(DOUBLINGS_MAX, Math.max(0, demotions - forgiven) + 1);
+        period = period.halved((context.now - memberSince) / (period.longestNanos() / 2)).doubled();
         keptUpSince = context.now;
         reason = complaint == null ? StandbyReason.STALLED : complaint;
         return reason;
-    }
-
-    private long period(int doublings) {
-        return context.options.failureTimeoutNanos() << Math.max(1, doublings);
     }
 
     /**
@@ -69,7 +66,8 @@ public final class Probation {
 
     /** Whether this process joins only if there would be no view without it. */
     boolean keepsOut() {
-        long nanos = Math.max(period(demotions), VIEW_CHANGES_PER_PERIOD * context.diskPace.viewChangeNanos());
+        long shortest = Math.max(2 * period.firstNanos(), VIEW_CHANGES_PER_PERIOD * context.diskPace.viewChangeNanos());
+        long nanos = Math.max(period.nanos(), shortest);
         return context.lagReports.ownWish() != null || reason != null && context.now - keptUpSince < nanos;
     }
 

@@ -21,7 +21,7 @@ public final class ReachableVoters {
         voters = context.electorate.countedIds();
         majority = context.electorate.majority();
         for (int serverId : voters) {
-            if (!context.peers.hears(serverId, context.now)) {
+            if (!context.peers.hears(serverId)) {
                 unreachable.add(serverId);
             } else if (decided != null && !hasListedDisk(context, decided, serverId)) {
                 withNewDisk.add(serverId);

@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.member;
 
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
  * Notices that this process's disk has stopped to answer. A live member with such a disk would hold up everybody: it cannot
@@ -9,14 +10,15 @@ import org.lockstep.ensemble.core.context.Context;
  */
 final class DiskWatch {
     private final Context context;
+    private final StallTimer stall;
+    private final StallTimer fsync;
     private long storedUpTo;
     private long flushedUpTo;
-    private boolean waiting;
-    private long since;
-    private long timedFrom;
 
     DiskWatch(Context context) {
         this.context = context;
+        stall = new StallTimer(context.running::now);
+        fsync = new StallTimer(context.awake::now);
     }
 
     void stored(long recordNumber) {
@@ -30,32 +32,21 @@ final class DiskWatch {
     }
 
     private void progressed() {
-        context.diskPace.finished(waiting ? timedFrom : context.diskPace.now());
-        restart();
-    }
-
-    private void restart() {
-        since = context.now;
-        timedFrom = context.diskPace.now();
-    }
-
-    /** This process slept: its disk may have, too. */
-    void forgive() {
-        since = context.now;
+        context.diskPace.finished(fsync.nanos());
+        fsync.limitTo(0);
+        stall.limitTo(0);
     }
 
     void tick() {
         boolean waits = context.out.recordNumber() > storedUpTo || context.out.flushToken() > flushedUpTo;
-        if (!waits || !waiting) {
-            restart();
-        }
-        waiting = waits;
+        stall.setWaiting(waits);
+        fsync.setWaiting(waits);
         if (waits) {
             context.schedule.unsettle();
         }
     }
 
     boolean isStuck() {
-        return waiting && context.now - since > context.diskPace.slowTimeoutNanos();
+        return stall.nanos() > context.diskPace.slowTimeoutNanos();
     }
 }

@@ -68,7 +68,7 @@ public final class EnsembleMember {
 
     /** What this process knows of the others. It is computed for each call. */
     public Standing standing() {
-        return lifecycle.handler().standing(context.peers.contacts(context.now));
+        return lifecycle.handler().standing(context.peers.contacts());
     }
 
     /** What the configuration of this server, or of another one, asks for; null if it is unreachable or has not said. */
@@ -176,16 +176,9 @@ public final class EnsembleMember {
      * apart, so the driver calls this before each message and each {@link #endTurn}.
      */
     public void advance(long nowNanos) {
-        if (!lifecycle.isRunning()) {
-            return;
-        }
-        long gap = nowNanos - context.now;
-        context.lagMeter.advance(nowNanos);
-        context.now = Math.max(context.now, nowNanos);
-        context.leases.advance(nowNanos);
-        if (gap > context.options.failureTimeoutNanos() / 2) {
-            diskWatch.forgive();
-            lifecycle.forgive(gap);
+        long pauseNanos = lifecycle.isRunning() ? context.advance(nowNanos) : 0;
+        if (pauseNanos > 0) {
+            lifecycle.resume(pauseNanos);
             context.schedule.unsettle();
         }
     }
@@ -203,7 +196,7 @@ public final class EnsembleMember {
         advance(nowNanos);
         long lateNanos = isFirst ? 0 : context.now - nextTickAt();
         context.schedule.beginTick();
-        context.peers.expireGuests(context.now);
+        context.peers.expireGuests();
         ViewRecord view = status().view();
         context.settings.tick(view != null);
         context.lagMeter.tick(lateNanos, view);
@@ -237,14 +230,14 @@ public final class EnsembleMember {
             if (context.peers.of(from.serverId()) == null && !context.peers.addGuest(from.serverId())) {
                 return;
             }
-            context.peers.heard(from, context.now);
+            context.peers.heard(from);
         }
         if (message instanceof Message.Ping ping) {
             context.lagMeter.onPing(from, ping);
             return;
         }
         if (message instanceof Message.RowUpdate update) {
-            context.peers.livesIn(from.serverId(), update.row().viewId(), update.row().cutOff(), context.now);
+            context.peers.livesIn(from.serverId(), update.row().viewId(), update.row().cutOff());
         } else if (message instanceof Message.Lag report) {
             context.lagReports.onReport(from.serverId(), report);
         }
@@ -360,7 +353,7 @@ public final class EnsembleMember {
         } else if (message instanceof Message.CommitLimit limit) {
             context.peers.of(from.serverId()).commitLimitNanos = limit.nanos();
         } else if (message instanceof Message.JoinRequest request) {
-            context.peers.asksToJoin(from.serverId(), request, context.now);
+            context.peers.asksToJoin(from.serverId(), request);
         } else if (message instanceof Message.Decided decided) {
             lifecycle.learnDecided(decided.view());
         } else if (message instanceof Message.TransferRequest request) {

@@ -75,7 +75,7 @@ final class InView implements RoleHandler {
                 && suspicion.isCalm()
                 && !succession.isWanted()
                 && context.lagReports.isQuiet()
-                && !context.peers.hearsVoterOutside(view.record(), context.now);
+                && !context.peers.hearsVoterOutside(view.record());
     }
 
     /** Heartbeats, suspicions, background fsyncs, and the election of the next view. */
@@ -105,13 +105,6 @@ final class InView implements RoleHandler {
                 context.out.send(serverId, greeting);
             }
         }
-    }
-
-    @Override
-    public void forgive(long gapNanos) {
-        suspicion.forgive(gapNanos);
-        succession.forgive(gapNanos);
-        feeder.forgive(gapNanos);
     }
 
     @Override
@@ -260,13 +253,13 @@ final class InView implements RoleHandler {
         IntStream suspected = IntStream.range(0, view.record().members().size()).filter(suspicion::isSuspected);
         return new Standing(
                 suspected.map(view::serverId).sorted().boxed().toList(),
-                context.peers.learners(context.now).stream()
+                context.peers.learners().stream()
                         .map(MemberId::serverId)
                         .toList(),
-                context.peers.servingObservers(context.now),
+                context.peers.servingObservers(),
                 Peers.NOBODY,
                 context.lagReports.standbys(false),
-                context.peers.spares(context.now).stream()
+                context.peers.spares().stream()
                         .map(spare -> context.lagReports.of(spare.serverId(), spare.serverId()))
                         .anyMatch(StandbyReason::allowsSpare),
                 contacts);

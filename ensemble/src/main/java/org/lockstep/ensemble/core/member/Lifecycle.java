@@ -114,7 +114,7 @@ final class Lifecycle {
     }
 
     long aloneNanos() {
-        return outside == null ? 0 : context.now - outside.aloneSince();
+        return outside == null ? 0 : outside.aloneNanos();
     }
 
     Role role() {
@@ -166,11 +166,10 @@ final class Lifecycle {
                 active != null && active.isCutOff() || idleObserver);
     }
 
-    /** Who slept himself suspects nobody yet. */
-    void forgive(long gapNanos) {
-        context.peers.forgive(gapNanos);
-        stall.forgive(gapNanos);
-        handler.forgive(gapNanos);
+    void resume(long pauseNanos) {
+        if (outside != null) {
+            outside.resume(pauseNanos);
+        }
     }
 
     /** Whether the decided view is being installed: until it is, nothing of an election counts. */

@@ -28,8 +28,8 @@ final class News {
     void onStatus(MemberId from, Message.Status status, ViewRecord decided, Message.Status own) {
         Peers.Peer peer = context.peers.of(from.serverId());
         peer.status = status;
-        peer.statusAt = context.now;
-        peer.answeredMeAt = status.answers() ? context.now : peer.answeredMeAt;
+        peer.statusAt = context.running.now();
+        peer.answeredMeAt = status.answers() ? context.running.now() : peer.answeredMeAt;
         context.clones.report(from);
         compare(from, status.decidedViewId(), decided, own);
         if (own.liveViewId() != 0 && status.liveViewId() == 0) {

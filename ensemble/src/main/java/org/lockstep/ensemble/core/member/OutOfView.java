@@ -41,13 +41,8 @@ final class OutOfView implements RoleHandler {
         Outside.Wish wish = outside.tick(lifecycle.greeting(), lifecycle.decided());
         if (wish == Outside.Wish.COORDINATE && lifecycle.mayCoordinate()) {
             outside.backOff();
-            lifecycle.coordinate(null, outside.aloneSince());
+            lifecycle.coordinate(null, context.now - outside.aloneNanos());
         }
-    }
-
-    @Override
-    public void forgive(long gapNanos) {
-        outside.forgive(gapNanos);
     }
 
     @Override

@@ -23,9 +23,6 @@ interface RoleHandler {
 
     default void tick(boolean diskIsStuck) {}
 
-    /** This process was paused, so the silence of others meanwhile means nothing. */
-    default void forgive(long gapNanos) {}
-
     /** Returns false to leave the message to the handling that all roles share. */
     default boolean onMessage(MemberId from, Message message) {
         return false;

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.steady.ActiveView;
+import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
  * Notices that no write can commit here, whether or not a client is trying. It only informs probes and operators.
@@ -19,65 +20,60 @@ import org.lockstep.ensemble.core.steady.ActiveView;
  */
 @NullMarked
 final class StallWatch {
-    private static final long NEVER = Long.MIN_VALUE / 2;
-
     /** Replacing a silent member takes up to two failure timeouts, and readiness must fail within three. */
     private static final int HALF_TIMEOUTS = 5;
 
     private final Context context;
+    private final StallTimer stall;
     private @Nullable ActiveView view;
-    private long[] beats = {};
-    private long[] beatAt = {};
+    private StallTimer[] beats = {};
     private long delivered;
-    private long progressAt;
-    private long decidedAt = NEVER;
+    private boolean progressedSinceDecision = true;
 
     StallWatch(Context context) {
         this.context = context;
+        stall = new StallTimer(context.running::now).restart();
     }
 
     /** @param begun null if this process has left the view */
     void watch(@Nullable ActiveView begun) {
         view = begun;
         delivered = Order.NONE;
-        beats = new long[begun == null ? 0 : begun.record().members().size()];
-        beatAt = new long[beats.length];
-        Arrays.fill(beatAt, NEVER);
+        beats = new StallTimer[begun == null ? 0 : begun.record().members().size()];
+        Arrays.setAll(beats, rank -> new StallTimer(context.running::now));
     }
 
     /** A new view counts as progress, unless the one before it achieved nothing either. */
     void viewDecided() {
-        if (progressAt != decidedAt) {
-            progressAt = context.now;
-            decidedAt = context.now;
+        if (progressedSinceDecision) {
+            stall.restart();
+            progressedSinceDecision = false;
         }
-    }
-
-    /** This process was paused, so it could not see any progress. */
-    void forgive(long gapNanos) {
-        progressAt = Math.min(context.now, progressAt + gapNanos);
     }
 
     void tick(boolean installing) {
         ActiveView active = view;
-        if (active == null) {
-            progressAt = installing ? progressAt : context.now;
-            return;
-        }
-        long allBeatAt = context.now;
-        for (int rank = 0; rank < beats.length; rank++) {
-            if (rank == active.me() || active.table().heartbeat(rank) != beats[rank]) {
-                beats[rank] = active.table().heartbeat(rank);
-                beatAt[rank] = context.now;
+        long sinceProgress = installing ? Long.MAX_VALUE : 0;
+        if (active != null) {
+            for (int rank = 0; rank < beats.length; rank++) {
+                beats[rank].watch(active.table().heartbeat(rank), rank != active.me());
+                sinceProgress = Math.max(sinceProgress, silenceOf(rank));
             }
-            allBeatAt = Math.min(allBeatAt, beatAt[rank]);
+            if (active.sequencer().delivered() != delivered) {
+                delivered = active.sequencer().delivered();
+                sinceProgress = 0;
+            } else if (active.isWedged() || active.sequencer().firstPendingOrder() != Order.NONE) {
+                return;
+            }
         }
-        if (active.sequencer().delivered() != delivered) {
-            delivered = active.sequencer().delivered();
-            progressAt = context.now;
-        } else if (!installing && !active.isWedged() && active.sequencer().firstPendingOrder() == Order.NONE) {
-            progressAt = Math.max(progressAt, allBeatAt);
+        if (sinceProgress < stall.nanos()) {
+            stall.limitTo(sinceProgress);
+            progressedSinceDecision = true;
         }
+    }
+
+    private long silenceOf(int rank) {
+        return beats[rank].isWaiting() ? beats[rank].nanos() : Long.MAX_VALUE;
     }
 
     /** Why no write can commit, as a clause that other servers can repeat; null if writes can. */
@@ -86,7 +82,7 @@ final class StallWatch {
         ActiveView active = view;
         // Disks that are always slow are no outage.
         long limit = HALF_TIMEOUTS * context.options.failureTimeoutNanos() / 2 + context.diskPace.viewChangeNanos();
-        if (context.now - progressAt <= limit
+        if (stall.nanos() <= limit
                 || active != null && active.sequencer().delivered() != delivered) {
             return null;
         }
@@ -99,7 +95,7 @@ final class StallWatch {
     private String explain(ActiveView active) {
         long viewId = active.record().viewId();
         List<Integer> silent =
-                members(active, rank -> context.now - beatAt[rank] > context.options.failureTimeoutNanos());
+                members(active, rank -> silenceOf(rank) > context.options.failureTimeoutNanos());
         if (!silent.isEmpty()) {
             return "view " + viewId + " gets no response from " + servers(silent) + ", and no other view has formed";
         }

@@ -89,7 +89,7 @@ final class ViewChangeCause {
                 return "left (" + reported.description() + ")";
             }
         }
-        return context.peers.hears(member, context.now)
+        return context.peers.hears(member)
                 ? "lost contact with another member, or held up the log"
                 : "stopped responding";
     }

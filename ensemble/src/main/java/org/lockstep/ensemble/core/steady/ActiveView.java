@@ -238,7 +238,7 @@ public final class ActiveView {
         if (timedRank < 0 && !policy.isLazy()) {
             timedRank = rank;
             timedIndex = index;
-            fsyncRequestedAt = context.diskPace.now();
+            fsyncRequestedAt = context.awake.now();
         }
         if (!wedged) {
             table.raiseSecured(me, rank, index);
@@ -257,7 +257,7 @@ public final class ActiveView {
         flushedHere[rank] = Math.max(flushedHere[rank], index);
         if (rank == timedRank && index >= timedIndex) {
             timedRank = -1;
-            context.diskPace.finished(fsyncRequestedAt);
+            context.diskPace.finished(context.awake.now() - fsyncRequestedAt);
         }
         // What was secured after the report is nowhere in the table.
         table.raiseFlushed(me, rank, Math.min(flushedHere[rank], table.secured(me, rank)));
@@ -268,7 +268,7 @@ public final class ActiveView {
     /** Lazy policies: the stable order up to here is on this member's medium. */
     public void onFlushed(long upTo) {
         table.raiseFlushed(me, upTo);
-        context.diskPace.finished(fsyncRequestedAt);
+        context.diskPace.finished(context.awake.now() - fsyncRequestedAt);
         row.changed();
         flushIfWanted();
         progress();
@@ -344,7 +344,7 @@ public final class ActiveView {
         boolean underWay = flushAskedUpTo > table.flushedMarks()[me];
         if (!wedged && !underWay && flushWantedUpTo > flushAskedUpTo) {
             flushAskedUpTo = sequencer.delivered();
-            fsyncRequestedAt = context.diskPace.now();
+            fsyncRequestedAt = context.awake.now();
             context.out.add(new Effect.Flush(record.viewId(), flushAskedUpTo));
         }
     }
@@ -483,7 +483,7 @@ public final class ActiveView {
 
     /** Whether this member hears less than a majority of the voters. */
     public boolean isCutOff() {
-        return !context.peers.hearsMajority(context.now);
+        return !context.peers.hearsMajority();
     }
 
     /** No rows come from these members, whatever else may come: rows may have a way of their own, which is broken. */
@@ -494,7 +494,7 @@ public final class ActiveView {
     private long hearsNow() {
         long mask = 0;
         for (int k = 0; k < ranks; k++) {
-            mask |= context.peers.hears(serverId(k), context.now) ? 1L << k : 0;
+            mask |= context.peers.hears(serverId(k)) ? 1L << k : 0;
         }
         return mask & ~silent;
     }

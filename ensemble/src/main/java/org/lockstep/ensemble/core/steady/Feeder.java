@@ -117,7 +117,7 @@ public final class Feeder {
         if (record.rankOf(from) >= 0 || before != null && before.follower.equals(from) && before.stream >= request.stream()) {
             return;
         }
-        Follow follow = new Follow(from, request, context.now);
+        Follow follow = new Follow(from, request, context.running.now());
         followers.put(from.serverId(), follow);
         handover.open(from, request.stream());
         feed(follow);
@@ -136,7 +136,7 @@ public final class Feeder {
         if (follow == null) {
             return;
         }
-        follow.heardAt = context.now;
+        follow.heardAt = context.running.now();
         follow.acknowledged = ack.applied();
         while (!follow.underWay.isEmpty() && follow.underWay.peek().upTo().compareTo(ack.applied()) <= 0) {
             follow.bytesUnderWay -= follow.underWay.poll().bytes();
@@ -153,7 +153,7 @@ public final class Feeder {
 
     private boolean isOver(Follow follow) {
         boolean over = follow.broken
-                || context.now - follow.heardAt > FORGET_TIMEOUTS * context.options.failureTimeoutNanos();
+                || context.running.now() - follow.heardAt > FORGET_TIMEOUTS * context.options.failureTimeoutNanos();
         if (over) {
             handover.forget(follow.follower);
         }
@@ -267,11 +267,6 @@ public final class Feeder {
             }
         }
         handover.onHeartbeat();
-    }
-
-    /** This member slept: nobody's silence meanwhile means anything. */
-    public void forgive(long gapNanos) {
-        followers.values().forEach(follow -> follow.heardAt += gapNanos);
     }
 
     /** The place behind which some follower may still ask for the order; null without followers. */

@@ -15,12 +15,17 @@ public record DoublingDelay(long firstNanos, long longestNanos, int failures) {
                 : Math.min(firstNanos << failures, longestNanos);
     }
 
+    /** The delay after that many failures in all. */
+    public DoublingDelay after(int count) {
+        return new DoublingDelay(firstNanos, longestNanos, count);
+    }
+
     public DoublingDelay doubled() {
-        return nanos() < longestNanos ? new DoublingDelay(firstNanos, longestNanos, failures + 1) : this;
+        return nanos() < longestNanos ? after(failures + 1) : this;
     }
 
     /** Forgets up to that many failures. */
     public DoublingDelay halved(long times) {
-        return new DoublingDelay(firstNanos, longestNanos, (int) Math.max(0, failures - times));
+        return after((int) Math.max(0, failures - times));
     }
 }

@@ -38,6 +38,17 @@ public final class StallTimer {
         }
     }
 
+    /** The same, but it also restarts while nothing is {@code due}. Returns {@link #nanos}. */
+    public long watch(long counter, boolean due) {
+        watch(counter);
+        return due ? nanos() : restart().nanos();
+    }
+
+    /** There was progress that long ago. */
+    public void limitTo(long nanos) {
+        since = Math.max(since, clock.getAsLong() - nanos);
+    }
+
     public boolean isWaiting() {
         return since != STOPPED;
     }

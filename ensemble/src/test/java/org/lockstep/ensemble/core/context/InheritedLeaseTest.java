@@ -49,8 +49,8 @@ class InheritedLeaseTest {
         ViewRecord decided = view(2, SERVERS);
         context.leases.advance(context.now);
         context.leases.followVote(decided, true, false, null, null);
-        context.peers.heard(HOLDER, context.now);
-        context.peers.livesIn(HOLDER.serverId(), holdersViewId, false, context.now);
+        context.peers.heard(HOLDER);
+        context.peers.livesIn(HOLDER.serverId(), holdersViewId, false);
 
         context.leases.onLease(HOLDER, message);
         context.now += 10 * MILLI;

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.member.Bench;
+import org.lockstep.ensemble.core.time.DoublingDelay;
 import org.lockstep.fsync.FsyncPolicy;
 
 class BackOffTest {
@@ -20,19 +22,15 @@ class BackOffTest {
                 DEFAULTS.windowSlots(), DEFAULTS.windowBytes(), DEFAULTS.slotBytesMax(), DEFAULTS.ensembleId());
     }
 
-    private static BackOff afterFailures(int count, EnsembleOptions options) {
-        BackOff backOff = new BackOff(options, null);
-        for (int i = 0; i < count; i++) {
-            backOff.failed();
-        }
-        return backOff;
+    private static DoublingDelay afterFailures(int count, EnsembleOptions options) {
+        return Stream.iterate(Succession.newBackOff(options), DoublingDelay::doubled).skip(count).findFirst().orElseThrow();
     }
 
     @Test
     void itDoublesWithEachFailure() {
-        assertEquals(0, afterFailures(0, DEFAULTS).nanos());
-        assertEquals(500 * Bench.MILLI, afterFailures(1, DEFAULTS).nanos());
-        assertEquals(1500 * Bench.MILLI, afterFailures(2, DEFAULTS).nanos());
+        assertEquals(500 * Bench.MILLI, afterFailures(0, DEFAULTS).nanos());
+        assertEquals(1000 * Bench.MILLI, afterFailures(1, DEFAULTS).nanos());
+        assertEquals(2000 * Bench.MILLI, afterFailures(2, DEFAULTS).nanos());
     }
 
     @Test
@@ -44,18 +42,13 @@ class BackOffTest {
 
     @Test
     void nobodyWaitsLongerThanAnAttemptCanTake() {
-        assertEquals(4000 * Bench.MILLI, afterFailures(1000, DEFAULTS).nanos());
-        assertEquals(4000 * Bench.MILLI, afterFailures(1000, patience(1)).nanos());
+        assertEquals(4500 * Bench.MILLI, afterFailures(1000, DEFAULTS).nanos());
+        assertEquals(4001 * Bench.MILLI, afterFailures(1000, patience(1)).nanos());
     }
 
     @Test
-    void eachViewTakesOneFailureBack() {
-        BackOff backOff = afterFailures(1000, DEFAULTS);
-        for (int view = 0; view < 4; view++) {
-            backOff = new BackOff(DEFAULTS, backOff);
-        }
-
-        assertEquals(0, backOff.nanos());
-        assertEquals(0, new BackOff(DEFAULTS, backOff).nanos());
+    void failuresBeyondTheLimitNeedNotBeTakenBack() {
+        assertEquals(afterFailures(0, DEFAULTS), afterFailures(1000, DEFAULTS).halved(4));
+        assertEquals(afterFailures(0, DEFAULTS), afterFailures(1000, DEFAULTS).halved(5));
     }
 }

@@ -21,7 +21,9 @@ class DiskProbeTest {
     private final DiskProbe probe = new DiskProbe(context);
 
     private void at(long millis) {
-        context.now = millis * Bench.MILLI;
+        while (context.now < millis * Bench.MILLI) {
+            context.advance(context.now + Bench.MILLI);
+        }
         probe.tick();
     }
 
@@ -40,7 +42,7 @@ class DiskProbeTest {
 
     private void hearLimit(long millis) {
         context.peers.heard(new MemberId(2, new UUID(2, 0), 1), context.now);
-        context.peers.livesIn(2, 1, false, context.now);
+        context.peers.livesIn(2, 1, false);
         context.peers.of(2).commitLimitNanos = millis * Bench.MILLI;
     }
 
@@ -141,8 +143,7 @@ class DiskProbeTest {
     @Test
     void whoSleptWasNotLeftAloneByItsDisk() {
         at(0);
-        context.now += 5000 * Bench.MILLI;
-        probe.forgive(4900 * Bench.MILLI);
+        context.advance(5000 * Bench.MILLI);
         probe.flushedAll(context.out.flushToken());
         assertTrue(probe.answers());
     }

@@ -92,9 +92,9 @@ public enum PlantedBug {
     GRANTS_TO_OUTDATED_MEMBER(edit("context/Leases", " && knowsVoters(other)", "")),
     /** A voter counts a grant from its last tick, which can be long ago. */
     GRANT_COUNTED_FROM_TICK(
-            edit("context/Leases", "long until = passed +", "long until = passedAtTick +"),
+            edit("context/Leases", "long until = passed.now() +", "long until = passedAtTick +"),
             edit("context/Leases", "public void tick(boolean isIdle) {",
-                    "long passedAtTick; public void tick(boolean isIdle) { passedAtTick = passed;")),
+                    "long passedAtTick; public void tick(boolean isIdle) { passedAtTick = passed.now();")),
     /** A member sleeps until its next heartbeat although a slot is waiting. */
     SLEEPS_WHILE_SLOT_WAITS(edit("context/Schedule", "if (waiting != (waitingSince != NEVER))", "if (false)")),
     /** A member uses the fsync policy of its configuration instead of the view's. */
@@ -130,7 +130,7 @@ public enum PlantedBug {
     VIEW_CHANGES_ARE_FREE(edit("context/DiskPace", "WAITS_PER_VIEW_CHANGE * usualNanos()", "0")),
     /** A coordinator gives up after a fixed time, even on a server that the view needs. */
     FIXED_DEADLINES(
-            edit("election/Coordinator", "!context.peers.hearsMajority(context.now)", "true"),
+            edit("election/Coordinator", "!context.peers.hearsMajority()", "true"),
             edit("election/Deadlines", "context.diskPace.viewChangeNanos()", "0"),
             edit("election/Deadlines", "if (!hasOwnPromise)", "if (false)")),
     /** A standby with a slow disk never asks to join. */
@@ -138,7 +138,7 @@ public enum PlantedBug {
     /** A standby counts as a spare until its request to join expires, however far behind it has fallen. */
     LAGGING_SPARE_COUNTED(edit("context/JoinHorizon", "applied.compareTo(horizon) >= 0", "true")),
     /** A standby counts as a spare whenever its flapping link is up. */
-    FLAPPING_LINK_TRUSTED(edit("following/Links", "broke && !areWhole()", "broke && brokenSince != NEVER")),
+    FLAPPING_LINK_TRUSTED(edit("following/Links", "broke && !areWhole()", "broke && broken.isWaiting()")),
     /** A standby that returns counts as a spare before every member has answered it. */
     UNTRIED_LINK_TRUSTED(edit("following/Links", "!wereWhole && !allAnswer(view)", "false")),
     /** A restart believes an outdated disk, although a standby has applied more. */

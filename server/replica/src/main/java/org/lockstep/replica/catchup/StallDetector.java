@@ -1,5 +1,6 @@
 package org.lockstep.replica.catchup;
 
+import org.lockstep.ensemble.core.time.StallTimer;
 import org.lockstep.replica.loop.MainLoop;
 
 /**
@@ -7,18 +8,16 @@ import org.lockstep.replica.loop.MainLoop;
  * On the main event loop.
  */
 final class StallDetector {
-    private final MainLoop loop;
-    private long since;
+    private final StallTimer silence;
     private int underWayHere;
 
     StallDetector(MainLoop loop) {
-        this.loop = loop;
-        this.since = loop.nanoTime();
+        silence = new StallTimer(loop::nanoTime).restart();
     }
 
     /** Something has come that needs no work yet. */
     void progressed() {
-        since = loop.nanoTime();
+        silence.restart();
     }
 
     /** Something has come, and this server is at work on it. */
@@ -29,11 +28,11 @@ final class StallDetector {
     /** It is done with: the sender may go on. */
     void workEnds() {
         underWayHere--;
-        since = loop.nanoTime();
+        silence.restart();
     }
 
     /** Whether the sender could have sent something for so long, and has not. */
     boolean isStalled(long nanos) {
-        return underWayHere == 0 && loop.nanoTime() - since > nanos;
+        return underWayHere == 0 && silence.nanos() > nanos;
     }
 }
