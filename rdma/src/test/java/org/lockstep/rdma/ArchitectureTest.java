@@ -32,7 +32,7 @@ class ArchitectureTest {
     void theTransportStandsOnTheCoreAndOnTcp() {
         noClasses().that().resideInAPackage("org.lockstep.rdma.transport")
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.rdma..", "org.lockstep.ensemble.core",
-                        "org.lockstep.ensemble.tcp", "io.netty..", "org.slf4j..", "org.jspecify..", "java..").check(classes);
+                        "org.lockstep.ensemble.core.time", "org.lockstep.ensemble.tcp", "io.netty..", "org.slf4j..", "org.jspecify..", "java..").check(classes);
         noClasses().that().resideOutsideOfPackages("org.lockstep.rdma.transport", "org.lockstep.rdma.selftest")
                 .should().dependOnClassesThat().resideInAPackage("org.lockstep.rdma.transport").check(classes);
     }

@@ -19,11 +19,15 @@ public sealed interface Input {
     /** While {@code held}, a blank server founds no ensemble. It still joins an existing one that connects to it. */
     record HoldFirstView(boolean held) implements Input {}
 
-    /** Before the first tick: the previous incarnation's {@link Role.Excluded} or {@link MemberStatus} count. */
-    record EarlierExclusions(int count) implements Input {}
-
-    /** Before the first tick: how long the previous incarnation had waited for a full-cluster restart. */
-    record EarlierWait(long nanos) implements Input {}
+    /**
+     * Before the first tick: what the previous incarnation in this process has passed on.
+     *
+     * @param exclusions how often this server was excluded recently
+     * @param aloneNanos how long it has waited for a full-cluster restart
+     */
+    record CarryOver(int exclusions, long aloneNanos) implements Input {
+        public static final CarryOver NONE = new CarryOver(0, 0);
+    }
 
     /** The connection to a server was made or lost. */
     record Connection(int serverId, boolean up) implements Input {}

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param isChangingView whether its view has ended, and enough voters are reachable to decide the next
  * @param isVoterFarBehind whether it is a voter that follows a member, and is too far behind to ask for admission
  * @param countedVoterIds the voters among which majorities are counted; before the first view, the configured ones
- * @param exclusions the next incarnation's {@link Input.EarlierExclusions}, if the driver ends this one
  */
 @NullMarked
 public record MemberStatus(
@@ -22,8 +21,7 @@ public record MemberStatus(
         @Nullable ViewRecord decided,
         boolean isChangingView,
         boolean isVoterFarBehind,
-        List<Integer> countedVoterIds,
-        int exclusions) {
+        List<Integer> countedVoterIds) {
     /** Whether the role serves clients. */
     public boolean serves() {
         return role.servesClients();

@@ -191,12 +191,8 @@ public sealed interface Role {
         }
     }
 
-    /**
-     * This incarnation is over. The driver drops its clients and starts another.
-     *
-     * @param exclusions what the next one is to be told ({@link Input.EarlierExclusions})
-     */
-    record Excluded(int exclusions) implements Role {
+    /** This incarnation is over. The driver drops its clients and starts another. */
+    record Excluded() implements Role {
         @Override
         public String label() {
             return "excluded";

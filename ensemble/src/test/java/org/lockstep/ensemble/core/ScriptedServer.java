@@ -120,11 +120,11 @@ public abstract class ScriptedServer {
             applied.follow(follow.view());
         } else if (effect instanceof Effect.Deliver deliver) {
             applied.deliver(deliver.slot());
-        } else if (effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Excluded excluded) {
-            startAgain(excluded.exclusions());
+        } else if (effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Excluded) {
+            startAgain();
         } else if (effect instanceof Effect.FetchState fetch) {
             applied.copy(server(fetch.feederId()).applied);
-            startAgain(0);
+            startAgain();
         } else if (effect instanceof Effect.ReadLog read) {
             applied.read(read).accept(core);
         } else if (effect instanceof Effect.SendTransfer transfer) {
@@ -134,8 +134,9 @@ public abstract class ScriptedServer {
         }
     }
 
-    private void startAgain(int exclusions) {
+    private void startAgain() {
+        Input carried = core.carryOver();
         start();
-        core.handle(new Input.EarlierExclusions(exclusions));
+        core.handle(carried);
     }
 }

@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
@@ -40,8 +41,7 @@ final class SimNode {
     private MemberId self;
     private EnsembleMember core;
     private long process;
-    private int exclusions;
-    private long earlierWaitNanos;
+    private CarryOver carried = CarryOver.NONE;
     private boolean dead;
     private boolean servesOutside;
     private long clockOffset;
@@ -136,9 +136,7 @@ final class SimNode {
         disk.configure(options.policy());
         core = new EnsembleMember(self, options, disk.recover());
         simulation.settings().configure(serverId, core);
-        core.handle(new Input.EarlierExclusions(exclusions));
-        core.handle(new Input.EarlierWait(earlierWaitNanos));
-        exclusions = 0;
+        core.handle(carried);
         if (core.status().decided() != null) {
             simulation.checker().onDecided(core.status().decided(), simulation); // who was alone has told nobody
         }
@@ -148,8 +146,8 @@ final class SimNode {
         simulation.trace(serverId, "starts", self.incarnation());
         simulation.network().started(serverId);
         clock = simulation.now() + clockOffset;
-        startedAt = clock - earlierWaitNanos;
-        earlierWaitNanos = 0;
+        startedAt = clock - carried.aloneNanos();
+        carried = CarryOver.NONE;
         tickAt = Long.MAX_VALUE;
         hasTicked = false;
         scheduleTick(1);
@@ -360,10 +358,8 @@ final class SimNode {
 
     /** The process begins again with a state that it has copied. */
     void startOver(History copied) {
-        int excludedBefore = core.status().exclusions();
-        earlierWaitNanos = core.aloneNanos();
+        carried = core.carryOver();
         kill(false);
-        exclusions = excludedBefore;
         disk.replaceState(copied);
         simulation.after(SimConfig.MILLI, this::start);
     }
@@ -599,8 +595,8 @@ final class SimNode {
     private void changeRole(Effect.RoleChanged change) {
         Role role = change.role();
         simulation.traceNote(serverId, "is " + role.label() + ": " + change.cause());
-        if (role instanceof Role.Excluded excluded) {
-            leave(excluded);
+        if (role instanceof Role.Excluded) {
+            leave();
         } else if (change.leavesView()) {
             servesOutside = true;
             reads.drop(); // they go through the log now, which the replica's simulator checks
@@ -611,9 +607,9 @@ final class SimNode {
         }
     }
 
-    private void leave(Role.Excluded excluded) {
+    private void leave() {
+        carried = core.carryOver();
         kill(false);
-        exclusions = excluded.exclusions();
         simulation.after(SimConfig.MILLI, this::start);
     }
 

@@ -10,7 +10,8 @@ import org.lockstep.ensemble.core.time.DoublingDelay;
  */
 @NullMarked
 final class LaneBackoff {
-    private static final DoublingDelay FIRST = new DoublingDelay(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(64));
+    private static final DoublingDelay FIRST =
+            new DoublingDelay(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(64));
     private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private DoublingDelay delay = FIRST;

@@ -294,7 +294,7 @@ final class LaneLink implements Inbound.Sink {
             fail(pair.failure());
         } else if (notices != null && notices.failure() != null) {
             fail(notices.failure());
-        } else if (lane.isReceiving() && isSilent()) {
+        } else if (isSilent()) {
             fail("nothing has arrived for " + TimeUnit.NANOSECONDS.toMillis(silenceNanosMax) + " ms");
         } else if (!lane.isHeld() || lane.consumed() != heldAt) {
             heldSince = nowNanos;

@@ -243,7 +243,7 @@ final class FrontendRig implements AutoCloseable {
                 held.clear();
                 holding = false;
                 incarnation++;
-                role = new Role.Excluded(0);
+                role = new Role.Excluded();
                 frontend.excluded();
             });
         }

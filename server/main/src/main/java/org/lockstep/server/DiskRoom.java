@@ -133,7 +133,7 @@ final class DiskRoom implements AutoCloseable {
                 return; // the store may be closed
             }
             if (flushes != null) {
-                flushes.look(System.nanoTime());
+                flushes.look();
             }
             boolean wrote = written;
             written = false;

@@ -60,7 +60,7 @@ class ViewMetricsTest {
         beginView(200, SELF, OTHER);
         beginView(500, SELF);
         assertEquals(300L, leaderUptime());
-        role = new Role.Excluded(0);
+        role = new Role.Excluded();
         views.excluded();
         assertNull(leaderUptime());
     }

@@ -6,7 +6,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Roster;
@@ -26,8 +26,8 @@ final class Incarnations implements ReplicaResources {
     private final ServerMembership membership;
     private final OpenDisk disk;
     private final Consumer<CarryOver> reopen;
+    private final CarryOver carried;
     private @Nullable EnsembleMember core;
-    private CarryOver carried;
 
     /**
      * @param carried what the last core of the previous opening passes on to the first one here
@@ -53,9 +53,7 @@ final class Incarnations implements ReplicaResources {
     @Override
     public EnsembleMember begin(Recovered found) {
         EnsembleMember next = membership.newCore(membership.newSelf(disk.storage()), found);
-        next.handle(new Input.EarlierExclusions(carried.exclusions()));
-        next.handle(new Input.EarlierWait(carried.aloneNanos()));
-        carried = CarryOver.NONE;
+        next.handle(core == null ? carried : core.carryOver());
         core = next;
         return next;
     }
@@ -113,7 +111,7 @@ final class Incarnations implements ReplicaResources {
     }
 
     @Override
-    public void startOver(int exclusionsNow) {
-        reopen.accept(new CarryOver(exclusionsNow, core().aloneNanos()));
+    public void startOver() {
+        reopen.accept(core().carryOver());
     }
 }

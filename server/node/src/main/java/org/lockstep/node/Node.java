@@ -2,6 +2,7 @@ package org.lockstep.node;
 
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.node.host.Closer;
 import org.lockstep.node.host.Host;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.frontend.ServerLists;

@@ -134,19 +134,18 @@ final class Incarnations {
         }
         log.reopen(found -> log.execute(stored -> {
             stored.flushAll();
-            loop.execute(fatal.guard("new incarnation", () -> checkpointThenBegin(found, role)));
+            loop.execute(fatal.guard("new incarnation", () -> checkpointThenBegin(found)));
         }));
     }
 
     /** What the next incarnation follows is stored from its checkpoint on, so that must be up to date. */
-    private void checkpointThenBegin(Recovered found, Role.Excluded before) {
+    private void checkpointThenBegin(Recovered found) {
         if (current.isStopping()) {
             return;
         }
         checkpoints.writeAll(() -> {
             if (!current.isStopping()) {
                 Incarnation next = create(found);
-                next.core().handle(new Input.EarlierExclusions(before.exclusions()));
                 begin(next, resources.connect(next.core(), next));
             }
         });
@@ -154,13 +153,13 @@ final class Incarnations {
 
     /** Another server's state has arrived, as of {@code at}. */
     private void stateReceived(Position at, LostWrites before) {
-        int exclusions = endReplica("it is reinitializing with the state of another server, as of " + at);
+        endReplica("it is reinitializing with the state of another server, as of " + at);
         applier.lostWrites().addAll(before);
         byte[] lost = applier.lostWrites().encode();
         log.execute(stored -> {
             stored.putRecord(LostWrites.RECORD, lost);
             stored.beginCopy(at);
-            resources.startOver(exclusions);
+            resources.startOver();
         });
     }
 
@@ -176,37 +175,34 @@ final class Incarnations {
         if (reasonToKeep.isPresent()) {
             return reasonToKeep;
         }
-        int exclusions = endReplica("it is reinitializing, to make room for the state of another server");
+        endReplica("it is reinitializing, to make room for the state of another server");
         log.execute(stored -> {
             resources.discardStateOnClose();
-            resources.startOver(exclusions);
+            resources.startOver();
         });
         return Optional.empty();
     }
 
     /** Reopens everything as a restart would, which finds out what on this disk is still of use. */
     void startOver() {
-        int exclusions = endReplica("it is reinitializing, because its state does not fit the log");
-        log.execute(stored -> resources.startOver(exclusions));
+        endReplica("it is reinitializing, because its state does not fit the log");
+        log.execute(stored -> resources.startOver());
     }
 
     /** An observer's state moves on without its log, which must record from where, or it looks like an old copy. */
     private void switchVoterAndObserver() {
         Position checkpointed = checkpoints.durableState();
-        int exclusions = endReplica("it is reinitializing, because it has changed between voter and observer");
+        endReplica("it is reinitializing, because it has changed between voter and observer");
         log.execute(stored -> {
             FollowedCopy.goOn(stored, checkpointed);
-            resources.startOver(exclusions);
+            resources.startOver();
         });
     }
 
-    /** Returns the count of exclusions for the next replica's core. */
-    private int endReplica(String cause) {
-        int exclusions = current.core().status().exclusions();
+    private void endReplica(String cause) {
         current.get().end();
         replay.end();
-        view.leave(new Role.Excluded(exclusions), cause);
-        return exclusions;
+        view.leave(new Role.Excluded(), cause);
     }
 
     /** After a fatal error nothing more is sent, applied or answered. */

@@ -97,7 +97,7 @@ public final class Replica {
         ReplicaMetrics metrics = new ReplicaMetrics(registry);
 
         // The log, and the state with what waits for it
-        FlushWatch flushWatch = new FlushWatch(options.fsyncWarningMillis(), registry);
+        FlushWatch flushWatch = new FlushWatch(options.fsyncWarningMillis(), loop::nanoTime, registry);
         log = new LogSide(loop, memberLog, resources::openLog, options.policy().isLazy(), flushWatch, fatal);
         barriers = new Barriers(state.barrierPaths(), loop::nanoTime, millis -> loop.schedule(this::startPostponedBarrier, millis));
         settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()),

@@ -55,10 +55,8 @@ public interface ReplicaResources extends StateCopies {
     /**
      * Everything is to be opened again: a state was taken, whole, and the log told where it stands; or the own one is of no use
      * any more.
-     *
-     * @param exclusions of which the next core is to be told
      */
-    void startOver(int exclusions);
+    void startOver();
 
     /**
      * The connections of the incarnation that {@code core} is; null for a server that is alone. Those of the incarnation before

@@ -155,7 +155,7 @@ final class ReplicaRig implements ViewListener {
             }
 
             @Override
-            public void startOver(int exclusions) {
+            public void startOver() {
                 throw new IllegalStateException("no state can come: the memory disk lets nothing go");
             }
 

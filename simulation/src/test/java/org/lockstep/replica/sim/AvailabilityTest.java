@@ -34,8 +34,8 @@ class AvailabilityTest {
         BLANK_DISK_HAS_NO_VOTE(
                 Mode.LASTING_FAULTS,
                 CORE + "/context/Peers",
-                "now) && electorate.counts(peer.member) ? 1 : 0",
-                "now) && electorate.counts(peer.serverId) ? 1 : 0",
+                ") && electorate.counts(peer.member) ? 1 : 0",
+                ") && electorate.counts(peer.serverId) ? 1 : 0",
                 "serves without a majority",
                 6),
         PINGS_NEED_A_LEASE(

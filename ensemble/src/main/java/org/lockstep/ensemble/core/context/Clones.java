@@ -58,8 +58,7 @@ public final class Clones {
             return context.self.serverId();
         }
         for (int serverId : context.peers.listedIds()) {
-            if (context.peers.hears(serverId)
-                    && takesPrecedence(context.peers.of(serverId).member, process)) {
+            if (context.peers.hears(serverId) && takesPrecedence(context.peers.of(serverId).member, process)) {
                 return serverId;
             }
         }

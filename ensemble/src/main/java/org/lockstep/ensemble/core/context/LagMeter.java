@@ -152,8 +152,9 @@ public final class LagMeter {
     private void measure(int serverId, long step, @Nullable ViewRecord view) {
         Server server = server(serverId);
         Peers.Peer peer = context.peers.of(serverId);
-        server.unheard =
-                peer.messages == server.messages ? server.unheard + step : Math.min(step, context.running.now() - peer.heardAt);
+        server.unheard = peer.messages == server.messages
+                ? server.unheard + step
+                : Math.min(step, context.running.now() - peer.heardAt);
         server.messages = peer.messages;
         long quiet = isEnabledIn(view) ? Math.min(server.unheard, context.schedule.watchfulNanos()) : 0;
         // The answer to the first ping needs a round trip.

@@ -98,9 +98,8 @@ public final class LagReports {
         SortedMap<Integer, StandbyReason> found = new TreeMap<>();
         for (int serverId : context.electorate.voterIds()) {
             StandbyReason reason = of(serverId, serverId);
-            boolean isOutside = serverId == context.self.serverId()
-                    ? selfIsOutside
-                    : context.peers.liveViewOf(serverId) == 0;
+            boolean isOutside =
+                    serverId == context.self.serverId() ? selfIsOutside : context.peers.liveViewOf(serverId) == 0;
             if (reason != null && isOutside) {
                 found.put(serverId, reason);
             }

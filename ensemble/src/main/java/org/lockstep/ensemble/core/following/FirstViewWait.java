@@ -19,9 +19,8 @@ final class FirstViewWait {
     }
 
     String reason() {
-        List<Integer> present = context.peers.outsiders().stream()
-                .map(MemberId::serverId)
-                .toList();
+        List<Integer> present =
+                context.peers.outsiders().stream().map(MemberId::serverId).toList();
         List<Integer> missing = context.electorate.voterIds().stream()
                 .filter(serverId -> serverId != context.self.serverId() && !present.contains(serverId))
                 .toList();

@@ -42,7 +42,8 @@ public final class Probation {
             return wish;
         }
         // Every 64 failure timeouts as a member forgive one demotion.
-        period = period.halved((context.now - memberSince) / (period.longestNanos() / 2)).doubled();
+        period = period.halved((context.now - memberSince) / (period.longestNanos() / 2))
+                .doubled();
         keptUpSince = context.now;
         reason = complaint == null ? StandbyReason.STALLED : complaint;
         return reason;

@@ -4,6 +4,7 @@ import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Effects;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Message;
@@ -99,9 +100,9 @@ public final class EnsembleMember {
         return lifecycle.active() == null ? Long.MAX_VALUE / 2 : context.leases.uncertainNanos(nowNanos);
     }
 
-    /** How long this process, outside the view, has heard no live member: the next incarnation's {@link Input.EarlierWait}. */
-    public long aloneNanos() {
-        return lifecycle.aloneNanos();
+    /** What the next incarnation is to be told, once this one has ended. */
+    public CarryOver carryOver() {
+        return lifecycle.carryOver();
     }
 
     /** False before the first tick, and after an exclusion. */
@@ -259,10 +260,8 @@ public final class EnsembleMember {
             context.tellPeers(); // servers that stay may have moved
         } else if (input instanceof Input.HoldFirstView hold) {
             lifecycle.holdFirstView(hold.held());
-        } else if (input instanceof Input.EarlierExclusions exclusions) {
-            lifecycle.setExclusions(exclusions.count());
-        } else if (input instanceof Input.EarlierWait wait) {
-            lifecycle.setEarlierWait(wait.nanos());
+        } else if (input instanceof CarryOver carried) {
+            lifecycle.inherit(carried);
         } else if (input instanceof Input.ProcessGone gone) {
             lifecycle.processGone(gone.process());
         } else if (input instanceof Input.Connection connection && lifecycle.isRunning()) {

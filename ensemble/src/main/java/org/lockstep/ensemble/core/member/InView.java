@@ -253,9 +253,7 @@ final class InView implements RoleHandler {
         IntStream suspected = IntStream.range(0, view.record().members().size()).filter(suspicion::isSuspected);
         return new Standing(
                 suspected.map(view::serverId).sorted().boxed().toList(),
-                context.peers.learners().stream()
-                        .map(MemberId::serverId)
-                        .toList(),
+                context.peers.learners().stream().map(MemberId::serverId).toList(),
                 context.peers.servingObservers(),
                 Peers.NOBODY,
                 context.lagReports.standbys(false),

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.member;
 
 import java.util.List;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemberStatus;
@@ -94,10 +95,10 @@ final class Lifecycle {
         MemberStatus last = status;
         if (last != null && last.role() == role.get() && last.view() == view && last.decided() == decided
                 && last.isChangingView() == isChangingView && last.isVoterFarBehind() == isFarBehind
-                && last.countedVoterIds() == voterIds && last.exclusions() == exclusions) {
+                && last.countedVoterIds() == voterIds) {
             return last;
         }
-        status = new MemberStatus(role.get(), view, decided, isChangingView, isFarBehind, voterIds, exclusions);
+        status = new MemberStatus(role.get(), view, decided, isChangingView, isFarBehind, voterIds);
         return status;
     }
 
@@ -105,16 +106,13 @@ final class Lifecycle {
         firstViewHeld = held;
     }
 
-    void setExclusions(int count) {
-        exclusions = count;
+    void inherit(CarryOver carried) {
+        exclusions = carried.exclusions();
+        earlierWaitNanos = carried.aloneNanos();
     }
 
-    void setEarlierWait(long nanos) {
-        earlierWaitNanos = nanos;
-    }
-
-    long aloneNanos() {
-        return outside == null ? 0 : outside.aloneNanos();
+    CarryOver carryOver() {
+        return new CarryOver(exclusions, outside == null ? 0 : outside.aloneNanos());
     }
 
     Role role() {
@@ -334,8 +332,8 @@ final class Lifecycle {
     }
 
     void exclude(String why) {
-        int count = active == null ? exclusions : Links.exclusions(exclusions, context.now - liveSince, context.options);
-        role.become(new Role.Excluded(count), why, decided);
+        exclusions = active == null ? exclusions : Links.exclusions(exclusions, context.now - liveSince, context.options);
+        role.become(new Role.Excluded(), why, decided);
         active = null;
         outside = null;
         handler = RoleHandler.IDLE;

@@ -82,8 +82,7 @@ final class StallWatch {
         ActiveView active = view;
         // Disks that are always slow are no outage.
         long limit = HALF_TIMEOUTS * context.options.failureTimeoutNanos() / 2 + context.diskPace.viewChangeNanos();
-        if (stall.nanos() <= limit
-                || active != null && active.sequencer().delivered() != delivered) {
+        if (stall.nanos() <= limit || active != null && active.sequencer().delivered() != delivered) {
             return null;
         }
         if (installing) {
@@ -94,8 +93,7 @@ final class StallWatch {
 
     private String explain(ActiveView active) {
         long viewId = active.record().viewId();
-        List<Integer> silent =
-                members(active, rank -> silenceOf(rank) > context.options.failureTimeoutNanos());
+        List<Integer> silent = members(active, rank -> silenceOf(rank) > context.options.failureTimeoutNanos());
         if (!silent.isEmpty()) {
             return "view " + viewId + " gets no response from " + servers(silent) + ", and no other view has formed";
         }

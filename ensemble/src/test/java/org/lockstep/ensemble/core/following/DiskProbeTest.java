@@ -41,7 +41,7 @@ class DiskProbeTest {
     }
 
     private void hearLimit(long millis) {
-        context.peers.heard(new MemberId(2, new UUID(2, 0), 1), context.now);
+        context.peers.heard(new MemberId(2, new UUID(2, 0), 1));
         context.peers.livesIn(2, 1, false);
         context.peers.of(2).commitLimitNanos = millis * Bench.MILLI;
     }

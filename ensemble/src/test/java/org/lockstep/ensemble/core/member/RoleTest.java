@@ -122,7 +122,7 @@ class RoleTest {
         assertRefused(voter, Role.GUEST, view);
         voter.become(Role.CUT_OFF, "", view);
         assertRefused(voter, new Role.Standby(StandbyReason.STALLED), view);
-        voter.become(new Role.Excluded(0), "", view);
+        voter.become(new Role.Excluded(), "", view);
         assertRefused(voter, Role.STARTING, view);
 
         CurrentRole observer = new CurrentRole(new Effects(), true);

@@ -3,6 +3,8 @@ package org.lockstep.replica.disk;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.lockstep.ensemble.core.time.StallTimer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,30 +13,31 @@ public final class FlushWatch {
     /** Under ZooKeeper's name, as {@code mntr} shows it. */
     static final String EXCEEDED = "fsync.threshold.exceed.count";
     private static final Logger LOG = LoggerFactory.getLogger(FlushWatch.class);
-    private static final long NONE = Long.MIN_VALUE;
 
     private final long thresholdNanos;
     private final long thresholdMillis;
     private final Counter exceeded;
-    private volatile long flushBeganNanos = NONE;
-    private long toldOf = NONE;
+    private final StallTimer flush;
+    private volatile boolean warned;
 
     /** @param thresholdMillis {@code fsync.warningthresholdms}: what takes longer is counted and logged */
-    public FlushWatch(long thresholdMillis, MetricRegistry registry) {
+    public FlushWatch(long thresholdMillis, LongSupplier nanoTime, MetricRegistry registry) {
+        this.flush = new StallTimer(nanoTime);
         this.thresholdMillis = thresholdMillis;
         this.thresholdNanos = TimeUnit.MILLISECONDS.toNanos(thresholdMillis);
         this.exceeded = registry.counter(EXCEEDED);
     }
 
     /** The caller is about to wait for the medium; one does at a time. */
-    void flushBegins(long nowNanos) {
-        flushBeganNanos = nowNanos;
+    void flushBegins() {
+        flush.restart();
+        warned = false;
     }
 
     /** Returns how long the flush took. */
-    long flushEnds(long nowNanos) {
-        long nanos = nowNanos - flushBeganNanos;
-        flushBeganNanos = NONE;
+    long flushEnds() {
+        long nanos = flush.nanos();
+        flush.setWaiting(false);
         took(nanos);
         return nanos;
     }
@@ -43,13 +46,13 @@ public final class FlushWatch {
      * Tells, once, of a flush that has taken too long and is not over: it may never be. For one thread that never waits for the
      * medium itself, as the main event loop may.
      */
-    public void look(long nowNanos) {
-        long began = flushBeganNanos;
-        if (began != NONE && began != toldOf && nowNanos - began > thresholdNanos) {
-            toldOf = began;
+    public void look() {
+        long nanos = flush.nanos();
+        if (!warned && nanos > thresholdNanos) {
+            warned = true;
             LOG.warn("fsync of the log has not finished after {} ms (fsync.warningthresholdms={}): the disk may be hung, and "
                     + "requests that need it are blocked; check the disk and the kernel log",
-                    TimeUnit.NANOSECONDS.toMillis(nowNanos - began),
+                    TimeUnit.NANOSECONDS.toMillis(nanos),
                     thresholdMillis);
         }
     }

@@ -117,13 +117,12 @@ public final class LogSide implements LogThread.Listener {
         log.secure(securing);
         securing.clear();
         listener.onSecured(slots);
+        watch.took(loop.nanoTime() - startNanos);
         boolean flushesHere = !lazy && here && groupCommit.isEmpty() && thread.isIdle();
         if (flushesHere) {
-            watch.flushBegins(startNanos);
+            watch.flushBegins();
             log.sync();
-            watch.flushEnds(loop.nanoTime());
-        } else {
-            watch.took(loop.nanoTime() - startNanos);
+            watch.flushEnds();
         }
         if (!lazy && !flushesHere) {
             groupCommit.add(slots);

@@ -159,16 +159,16 @@ final class LogThread {
 
     /** Does the effect at {@code first}, with the slots behind it if it is one; returns where to go on. */
     private int perform(int first) {
-        watch.flushBegins(loop.nanoTime());
+        watch.flushBegins();
         Effect.Log effect = (Effect.Log) working.get(first);
         effect.runOn(writer);
         if (effect instanceof Effect.Secure) {
             int next = endOfSlots(first); // one fsync has covered them all
-            lastSyncNanos = watch.flushEnds(loop.nanoTime());
+            lastSyncNanos = watch.flushEnds();
             listener.onDone(lastOfEachSender(first, next));
             return next;
         }
-        watch.flushEnds(loop.nanoTime());
+        watch.flushEnds();
         listener.onDone(List.of(effect));
         return first + 1;
     }

@@ -69,7 +69,7 @@ final class AppliedRole {
 
     /** The whole replica is over, and whoever stops it logs why. */
     void abandon() {
-        set(new Role.Excluded(0), "it is stopping after an error");
+        set(new Role.Excluded(), "it is stopping after an error");
     }
 
     private void set(Role next, String why) {

@@ -49,7 +49,7 @@ class BaseSenderTest {
     private Gets joinerAt(long index) throws Exception {
         FatalHandler fatal = (what, cause) -> outcome.completeExceptionally(cause);
         ThreadLoop loop = new ThreadLoop("base", fatal);
-        LogSide log = new LogSide(loop, uncutLog(), null, true, new FlushWatch(1000, new MetricRegistry()), fatal);
+        LogSide log = new LogSide(loop, uncutLog(), null, true, new FlushWatch(1000, loop::nanoTime, new MetricRegistry()), fatal);
         log.start();
         try {
             BaseSender sender = new BaseSender(loop, log, null, 2, new Message.Transfer(Ballot.NONE, 1, NEXT, null),

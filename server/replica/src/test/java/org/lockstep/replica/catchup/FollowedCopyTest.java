@@ -53,7 +53,8 @@ class FollowedCopyTest {
         try (DataDirectory directory = DataDirectory.open(temp, StorageOptions.DEFAULT)) {
             MetricRegistry metrics = new MetricRegistry();
             LmdbLog stored = LmdbLog.openMember(directory, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, metrics);
-            LogSide log = new LogSide(loop, stored, null, false, new FlushWatch(60_000, metrics), fatal);
+            LogSide log =
+                    new LogSide(loop, stored, null, false, new FlushWatch(60_000, loop::nanoTime, metrics), fatal);
             log.start();
             try {
                 FollowedCopy copy = new FollowedCopy(log, () -> Position.START, Position.START, () -> {}, 1 << 20);

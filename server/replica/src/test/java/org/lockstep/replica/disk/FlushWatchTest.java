@@ -10,7 +10,7 @@ class FlushWatchTest {
     @Test
     void countsOnlyWhatTakesLongerThanTheThreshold() {
         MetricRegistry registry = new MetricRegistry();
-        FlushWatch watch = new FlushWatch(20, registry);
+        FlushWatch watch = new FlushWatch(20, System::nanoTime, registry);
         watch.took(TimeUnit.MILLISECONDS.toNanos(20));
         assertEquals(0, registry.counter(FlushWatch.EXCEEDED).getCount());
         watch.took(TimeUnit.MILLISECONDS.toNanos(20) + 1);
