@@ -48,6 +48,16 @@ public record LogRange(Position after, List<ViewRecord> views, List<Slot> slots)
                 slots.subList(first.slots.size(), slots.size()));
     }
 
+    /** Whether a view in this range has cut off the slot at {@code position}. */
+    public boolean cutsOff(Position position) {
+        for (ViewRecord view : views) {
+            if (view.viewId() == position.viewId() + 1 && !view.continues(position)) {
+                return after.compareTo(position) < 0;
+            }
+        }
+        return false;
+    }
+
     /** About how much memory it takes. */
     public long bytes() {
         long bytes = (long) ENTRY_BYTES * views.size();

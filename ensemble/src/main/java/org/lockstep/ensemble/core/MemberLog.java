@@ -99,7 +99,7 @@ public interface MemberLog extends AutoCloseable {
     /**
      * Appends stable slots to the copy, and the views that begin among them, one after the other. What it already holds is passed
      * over. It is on the medium after the next {@link #stage} or {@link #flushAll}; until then a power cut takes a part of the
-     * end.
+     * end. A range that {@linkplain LogRange#cutsOff cuts off} the copy's end replaces it, here and in {@link #stage}.
      *
      * @throws IllegalArgumentException when {@code range} leaves a gap behind the copy's end
      */

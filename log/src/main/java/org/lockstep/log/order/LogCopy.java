@@ -10,7 +10,7 @@ import org.lockstep.ensemble.core.ViewRecord;
 
 /**
  * The copy: what a process outside takes from a member, in the table that does not hold the order. Up to {@link #upTo} it is
- * stable for good; what lies behind that was staged for values of one view that is not decided yet, all of which share it.
+ * stable; what lies behind that was staged for values of one view that is not decided yet, all of which share it.
  *
  * <p>What was staged goes when that view is decided to be another (something of it or a later one is copied), when a later view
  * is staged, and at an install. Until then it stays: a value that only one voter accepted may come back.
@@ -63,9 +63,26 @@ final class LogCopy {
         return end;
     }
 
+    /**
+     * Under a non-durable policy, a restart without this server can lose slots that it had copied. The range that shows this
+     * replaces them. Returns the end of the copy.
+     */
+    private Position dropLostEnd(LogRange range) {
+        Position end = requireBegun();
+        if (!range.cutsOff(end)) {
+            return end;
+        }
+        SlotArea area = disk.copy();
+        Position kept = range.after().compareTo(from()) > 0 ? range.after() : from();
+        disk.change("drop lost slots from", disk.member().changes().unstage().copiedUpTo(kept), txn -> area.cutBehind(txn, kept));
+        disk.reload(area::reload);
+        partsOf = null;
+        return kept;
+    }
+
     /** @see MemberLog#copy */
     void append(LogRange range) {
-        Position end = requireBegun();
+        Position end = dropLostEnd(range);
         requireNoGap(range, end);
         MemberRecords.Changes changes = addViews(range);
         long newestView = range.end().viewId();
@@ -82,7 +99,7 @@ final class LogCopy {
 
     /** @see MemberLog#stage */
     void stage(ViewRecord value, LogRange range, boolean whole) {
-        Position end = requireBegun();
+        Position end = dropLostEnd(range);
         long stagedFor = disk.member().stagedFor();
         if (stagedFor > value.viewId()) {
             throw new IllegalArgumentException("view " + value.viewId() + " is staged after view " + stagedFor);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Kept;
@@ -201,6 +202,23 @@ class MemberLogCopyTest {
         assertEquals(List.of(), log.recovered().staged());
         ViewRecord view = Views.view(5, RANKS, truth.last());
         log.stage(view, rest(nth(140), view.trim()), true);
+        log.install(view, view.members().get(1), Effect.Base.STAGED, view.trim());
+        reopen(true);
+        assertInstalled(view, nth(20));
+    }
+
+    /** The view that has cut the slot off is copied, is in the staged base, or is the staged view itself. */
+    @ParameterizedTest
+    @CsvSource({"119, 130", "119, 100", "159, 100"})
+    void aCopiedSlotThatARestartHasLostIsDropped(int lastKept, int copiedAgainUpTo) {
+        log.beginCopy(nth(20));
+        log.copy(range(nth(20), nth(lastKept)));
+        Slot lost = Fixtures.slot(new Position(nth(lastKept).viewId(), 700, 1), 100);
+        log.copy(new LogRange(nth(lastKept), List.of(), List.of(lost)));
+        reopen(true);
+        log.copy(range(nth(10), nth(copiedAgainUpTo)));
+        ViewRecord view = Views.view(5, RANKS, truth.last());
+        log.stage(view, rest(nth(copiedAgainUpTo), view.trim()), true);
         log.install(view, view.members().get(1), Effect.Base.STAGED, view.trim());
         reopen(true);
         assertInstalled(view, nth(20));

@@ -43,6 +43,9 @@ enum PlantedStorageFault {
                     "disk.append(disk.copy(), missing(range.slots(), end), whole ?",
                     "if (whole) { disk.change(\"\", disk.member().changes().stage(value), txn -> {}); }"
                             + " disk.append(disk.copy(), missing(range.slots(), end), whole ?")),
+    /** Releases up to 0.5.0 had this one. */
+    COPY_KEEPS_A_LOST_SLOT(
+            "was cut off or dropped, and is back", edit("log/order/LogCopy", "!range.cutsOff(end)", "true")),
     LOG_MARKED_WITHOUT_AN_FSYNC(
             "acknowledged slot .* is lost",
             edit("log/order/LmdbLog", "flushAll();\n                ViewRecord", "ViewRecord")),

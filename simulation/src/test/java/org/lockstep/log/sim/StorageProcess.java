@@ -261,11 +261,18 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         history.copiedBase = base;
         log.beginCopy(history.deletable);
         Position after = history.deletable;
+        List<ViewRecord> views = List.of();
+        if (after.viewId() > 0 && history.view.continues(after)) {
+            // It has copied a slot that a restart then lost.
+            Slot lost = new Slot(new Position(after.viewId(), Integer.MAX_VALUE, 0), new byte[1]);
+            log.copy(new LogRange(after, List.of(), List.of(lost)));
+            views = List.of(history.view);
+        }
         int from = 0;
         boolean staging = false;
         do {
             int to = random.nextBoolean() ? base.size() : from + random.nextInt(base.size() - from + 1);
-            LogRange part = new LogRange(after, List.of(), base.subList(from, to));
+            LogRange part = new LogRange(after, from == 0 ? views : List.of(), base.subList(from, to));
             staging |= to == base.size() || part.end().compareTo(history.applied) > 0;
             if (staging) {
                 scheduler.mayCrashSoon(2);

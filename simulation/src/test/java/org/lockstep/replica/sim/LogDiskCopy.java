@@ -69,7 +69,8 @@ final class LogDiskCopy {
     }
 
     void append(LogRange range) {
-        requireNoGap(range, requireBegun());
+        dropLostEnd(range);
+        requireNoGap(range, upTo);
         long newest = addViews(range);
         if ((partsOf == null ? stagedFor() : partsOf.viewId()) <= newest) {
             unstage();
@@ -80,7 +81,7 @@ final class LogDiskCopy {
     }
 
     void stage(ViewRecord value, LogRange range, boolean whole) {
-        requireBegun();
+        dropLostEnd(range);
         if (stagedFor() > value.viewId()) {
             throw new IllegalArgumentException("view " + value.viewId() + " is staged behind view " + stagedFor());
         }
@@ -98,6 +99,15 @@ final class LogDiskCopy {
             staged.add(value);
         }
         flush();
+    }
+
+    private void dropLostEnd(LogRange range) {
+        if (range.cutsOff(requireBegun())) {
+            upTo = range.after().compareTo(from) > 0 ? range.after() : from;
+            slots.tailMap(upTo, false).clear();
+            unstage();
+            flush();
+        }
     }
 
     private Position requireBegun() {
