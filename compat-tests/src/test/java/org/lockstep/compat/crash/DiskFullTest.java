@@ -90,7 +90,8 @@ class DiskFullTest {
     /** It goes on with what needs no room, and with everything once there is some. */
     @Test
     void aDiskThatIsNearlyFullRefusesWhatGrows() throws Exception {
-        ServerOptions options = new ServerOptions(scratch).set("dataDir", mount.resolve("data").toString());
+        ServerOptions options = new ServerOptions(scratch).set("dataDir", mount.resolve("data").toString())
+                .set("diskReserveBytes", Long.toString(RESERVE_BYTES));
         try (LockstepProcess server = new LockstepProcess(options)) {
             server.start();
             ZooKeeper client = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> { });
@@ -136,6 +137,7 @@ class DiskFullTest {
         run("mount", "-o", "remount,size=400m", mount.toString());
         try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.LOOPBACK, mount,
                 options -> options.heapMegabytes(128).set("checkpointBytes", "1m").set("failureTimeout", "10000")
+                        .set("diskReserveBytes", Long.toString(RESERVE_BYTES))
                         .set("slowTimeout", "30000").set("lagTimeout", "off")).start()) {
             ServerProcess first = ensemble.server(0);
             ensemble.server(2).kill();

@@ -27,6 +27,9 @@ import org.lockstep.compat.servers.ServerProcess;
 final class SmallDiskServers implements AutoCloseable {
     static final byte[] VALUE = new byte[100_000];
 
+    /** As {@code reserveMegabytes}, leaves the setting out. */
+    static final int DEFAULT_RESERVE = -1;
+
     private static final int TIMEOUT_MILLIS = 120_000;
     private static final int WINDOW = 32;
 
@@ -75,10 +78,10 @@ final class SmallDiskServers implements AutoCloseable {
     }
 
     private ServerOptions configure(ServerOptions options, int index, int reserveMegabytes) {
-        return disks.get(index)
-                .use(options)
-                .set("diskReserveBytes", reserveMegabytes + "m")
-                .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
+        if (reserveMegabytes != DEFAULT_RESERVE) {
+            options.set("diskReserveBytes", reserveMegabytes + "m");
+        }
+        return disks.get(index).use(options).set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
     }
 
     ZooKeeper connect(int index) throws IOException {

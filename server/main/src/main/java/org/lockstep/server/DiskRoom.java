@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FreeBytes;
+import org.lockstep.files.VolumeSizes;
 import org.lockstep.replica.disk.FlushWatch;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.store.StateStore;
@@ -40,12 +42,14 @@ final class DiskRoom implements AutoCloseable {
     private final DataDirectory data;
     private final List<Path> directories;
     private final LongSupplier reserveBytes;
+    private final BooleanSupplier isDefaultReserve;
     private final StateStore store;
     private final Thread thread = new Thread(this::watch, "lockstep-disk-room");
     private final IntSupplier ephemerals;
     private final IntSupplier servers;
     private final ReserveKeeper reserveKeeper;
     private volatile DiskSpace space = new DiskSpace(0, 0);
+    private volatile int usedPercent;
     private volatile DirectorySizes sizes;
     private volatile FlushWatch flushes;
     private volatile boolean written;
@@ -57,23 +61,27 @@ final class DiskRoom implements AutoCloseable {
      *
      * @param data dataDir and dataLogDir, which may be the same
      * @param reserveBytes {@code diskReserveBytes}, which may change
+     * @param isDefaultReserve whether that is only the default, which a small volume lowers
      * @param ephemerals how many there are
      * @param servers the size of the ensemble
      */
-    DiskRoom(DataDirectory data, StateStore store, LongSupplier reserveBytes, IntSupplier ephemerals, IntSupplier servers,
-            MetricRegistry metrics) {
+    DiskRoom(DataDirectory data, StateStore store, LongSupplier reserveBytes, BooleanSupplier isDefaultReserve,
+            IntSupplier ephemerals, IntSupplier servers, MetricRegistry metrics) {
         this.servers = servers;
         this.ephemerals = ephemerals;
         this.data = data;
         this.directories = Stream.of(data.path(), data.logPath()).distinct().toList();
         this.reserveBytes = reserveBytes;
+        this.isDefaultReserve = isDefaultReserve;
         this.store = store;
         measure();
         count();
         metrics.gauge("storage.set.aside", () -> () -> sizes.setAsideCount());
         metrics.gauge("disk.free.bytes", () -> () -> space.leastBytes());
+        metrics.gauge("disk.budget.used.percent", () -> () -> usedPercent);
         metrics.gauge("disk.low", () -> () -> isLow() ? 1 : 0);
-        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes, this::claimedBytesIn);
+        reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes,
+                directory -> claimedBytesIn(directory) + space.comfortableBytes());
         thread.setDaemon(true);
         thread.start();
     }
@@ -167,8 +175,14 @@ final class DiskRoom implements AutoCloseable {
     /** Measures the free space, and tells the store. Any thread. */
     synchronized void measure() {
         DiskSpace before = space;
-        space = store.updateDiskSpace(FreeBytes.at(data.path()), FreeBytes.at(data.logPath()), reserveBytes.getAsLong(),
+        VolumeSizes volumes = VolumeSizes.of(data);
+        long reserve = reserveBytes.getAsLong();
+        if (isDefaultReserve.getAsBoolean() && store.claimsSpaceForDeletes()) {
+            reserve = volumes.scaleReserve(reserve);
+        }
+        space = store.updateDiskSpace(FreeBytes.at(data.path()), FreeBytes.at(data.logPath()), reserve,
                 ephemerals.getAsInt(), Math.max(1, servers.getAsInt()));
+        usedPercent = volumes.usedPercent(space);
         logChange(before, space);
     }
 

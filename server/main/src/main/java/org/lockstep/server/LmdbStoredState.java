@@ -65,6 +65,7 @@ final class LmdbStoredState implements StoredState {
                 directory,
                 store,
                 () -> config.get().diskReserveBytes(),
+                () -> config.get().hasDefaultDiskReserve(),
                 machine::ephemeralCount,
                 () -> config.get().ensemble().size(),
                 metrics));

@@ -25,14 +25,14 @@ final class ReserveKeeper implements AutoCloseable {
 
     private final List<Path> directories;
     private final LongSupplier diskReserveBytes;
-    private final ToLongFunction<Path> claimedBytes;
+    private final ToLongFunction<Path> keptBytes;
     private final Map<Path, ReserveFile> files = new HashMap<>();
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = new Thread(this::run, "lockstep-disk-reserve");
 
-    /** @param claimedBytes the free space on a directory's disk that is kept for another purpose */
-    ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes, ToLongFunction<Path> claimedBytes) {
-        this.claimedBytes = claimedBytes;
+    /** @param keptBytes what must stay free on a directory's disk */
+    ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes, ToLongFunction<Path> keptBytes) {
+        this.keptBytes = keptBytes;
         this.directories = directories;
         this.diskReserveBytes = diskReserveBytes;
         thread.setDaemon(true);
@@ -48,14 +48,12 @@ final class ReserveKeeper implements AutoCloseable {
         long startNanos = System.nanoTime();
         try {
             while (true) {
-                boolean changed = false;
                 for (Path directory : directories) {
                     if (System.nanoTime() - startNanos > AMPLE_DELAY_NANOS || FreeBytes.at(directory) < AMPLE_BYTES) {
-                        changed |= files.computeIfAbsent(directory, ReserveFile::new)
-                                .adjust(diskReserveBytes.getAsLong(), claimedBytes.applyAsLong(directory));
+                        files.computeIfAbsent(directory, ReserveFile::new);
                     }
                 }
-                if (changed) {
+                if (ReserveFile.adjustAll(files.values(), diskReserveBytes.getAsLong(), keptBytes)) {
                     Thread.sleep(STEP_PAUSE_MILLIS);
                 } else if (wakeUps.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                     wakeUps.drainPermits();

@@ -45,6 +45,11 @@ record StoredCheckpoints(StateStore state, Runnable markLevel, Runnable measure)
     }
 
     @Override
+    public long lowPeerChangeBytesMax() {
+        return state.diskSpace().lowPeerChangeBytesMax();
+    }
+
+    @Override
     public long extraLogBytesMax() {
         return state.diskSpace().extraLogBytesMax();
     }

@@ -31,7 +31,8 @@ class DiskRoomTest {
         MetricRegistry metrics = new MetricRegistry();
         try (DataDirectory data = DataDirectory.open(directory, StorageOptions.DEFAULT);
                 StateStore store = StateStore.open(data, StorageOptions.DEFAULT, metrics);
-                DiskRoom room = new DiskRoom(data, store, reserveBytes::get, this::ephemerals, () -> 1, metrics)) {
+                DiskRoom room =
+                        new DiskRoom(data, store, reserveBytes::get, () -> false, this::ephemerals, () -> 1, metrics)) {
             BlockingQueue<DiskLevel> reported = new LinkedBlockingQueue<>();
             room.setLevelListener(() -> reported.add(room.level()));
             reserveBytes.set(MORE_THAN_ANY_DISK);

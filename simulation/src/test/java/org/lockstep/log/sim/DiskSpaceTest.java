@@ -54,12 +54,26 @@ class DiskSpaceTest {
                 PlantedStorageFault.edit("store/GuardedImport", "part.length + marginBytes > leftBytes", "false")),
         AN_OUTDATED_STATE_NEVER_MAKES_ROOM(
                 "an absent server cannot rejoin",
-                PlantedStorageFault.edit("store/GuardedImport", "neededBytes - ownBytes", "neededBytes"));
+                PlantedStorageFault.edit("store/GuardedImport", "neededBytes - ownBytes", "neededBytes")),
+        THE_DEFAULT_RESERVE_IGNORES_THE_VOLUME(
+                SmallVolumeRun.class,
+                "a small tree is refused",
+                PlantedStorageFault.edit("files/VolumeSizes", "mebibytes << 20", "defaultBytes")),
+        THE_GAUGE_IGNORES_CLAIMS(
+                SmallVolumeRun.class,
+                "no alert precedes the refusal",
+                PlantedStorageFault.edit("files/VolumeSizes", " - usage.claimedBytes()", ""));
 
+        private final Class<? extends LongUnaryOperator> run;
         private final String symptom;
         private final List<SourceEdit> edits;
 
         Fault(String symptom, SourceEdit... edits) {
+            this(SpaceRun.class, symptom, edits);
+        }
+
+        Fault(Class<? extends LongUnaryOperator> run, String symptom, SourceEdit... edits) {
+            this.run = run;
             this.symptom = symptom;
             this.edits = List.of(edits);
         }
@@ -75,10 +89,16 @@ class DiskSpaceTest {
         check(Long.getLong("space.firstSeed", 1), Long.getLong("space.seeds", 8));
     }
 
+    @Test
+    void theDefaultReserveSuitsASmallVolume() throws Exception {
+        long znodes = load(SmallVolumeRun.class, List.of()).applyAsLong(Long.getLong("space.firstSeed", 1));
+        assertTrue(znodes >= 50_000, "only " + znodes + " znodes fit");
+    }
+
     @ParameterizedTest
     @EnumSource
     void aPlantedFaultIsFound(Fault fault) throws Exception {
-        LongUnaryOperator faulty = load(fault.edits);
+        LongUnaryOperator faulty = load(fault.run, fault.edits);
         for (long seed = 1; seed <= MAX_SEEDS_PER_FAULT; seed++) {
             try {
                 faulty.applyAsLong(seed);
@@ -93,7 +113,7 @@ class DiskSpaceTest {
     }
 
     private static void check(long firstSeed, long seeds) throws Exception {
-        LongUnaryOperator run = load(List.of());
+        LongUnaryOperator run = load(SpaceRun.class, List.of());
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
             try {
                 long overwrites = run.applyAsLong(seed);
@@ -104,9 +124,10 @@ class DiskSpaceTest {
         }
     }
 
-    private static LongUnaryOperator load(List<SourceEdit> fault) throws Exception {
+    private static LongUnaryOperator load(Class<? extends LongUnaryOperator> run, List<SourceEdit> fault)
+            throws Exception {
         return (LongUnaryOperator) new InstrumentedStorage(fault)
-                .loadClass(SpaceRun.class.getName())
+                .loadClass(run.getName())
                 .getConstructor()
                 .newInstance();
     }

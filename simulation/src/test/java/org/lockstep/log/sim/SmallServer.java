@@ -36,6 +36,8 @@ final class SmallServer implements AutoCloseable {
     private final VolatileDisk disk;
     private final Scheduler scheduler;
     private final long reserveBytes;
+    private final TableLimits limits;
+    private final int servers;
     private final DataDirectory directory;
     private StateStore state;
     private long nanos;
@@ -43,6 +45,14 @@ final class SmallServer implements AutoCloseable {
     private long receivedChunks;
 
     SmallServer(Random random, Path home, long diskBytes, long reserveBytes) throws IOException {
+        this(random, home, diskBytes, reserveBytes, LIMITS, 1);
+    }
+
+    /** @param servers the size of its ensemble */
+    SmallServer(Random random, Path home, long diskBytes, long reserveBytes, TableLimits limits, int servers)
+            throws IOException {
+        this.limits = limits;
+        this.servers = servers;
         this.reserveBytes = reserveBytes;
         disk = VolatileDisk.withoutPowerLoss(random);
         scheduler = new Scheduler(random);
@@ -65,7 +75,7 @@ final class SmallServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        state = TinyState.open(directory, OPTIONS, LIMITS, () -> nanos += TimeUnit.SECONDS.toNanos(10));
+        state = TinyState.open(directory, OPTIONS, limits, () -> nanos += TimeUnit.SECONDS.toNanos(10));
     }
 
     void restart() {
@@ -77,7 +87,7 @@ final class SmallServer implements AutoCloseable {
     DiskSpace measure() {
         attach();
         Violation.require(!disk.ranFull(), "the disk has run full");
-        return state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), reserveBytes, EPHEMERALS, 1);
+        return state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), reserveBytes, EPHEMERALS, servers);
     }
 
     /** Returns whether merges have more to do. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param stateBytes the free bytes on the file system of the state
  * @param logBytes the same for the log, which may be on the same file system
- * @param reserveBytes {@code diskReserveBytes}
+ * @param reserveBytes {@code diskReserveBytes}, or its {@linkplain VolumeSizes#scaleReserve scaled} default
  * @param isLow whether writes that add data must be refused
  */
 @NullMarked
@@ -122,11 +122,16 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
 
     /** How much of the state's disk can be used without any risk of refusing a write. */
     public long spareBytes() {
-        return spareOf(unclaimedStateBytes(), reserveBytes);
+        return spareOf(unclaimedStateBytes());
     }
 
-    static long spareOf(long unclaimedBytes, long reserveBytes) {
-        return Math.max(0, unclaimedBytes - reserveBytes - reserveBytes / 2);
+    private long spareOf(long unclaimedBytes) {
+        return Math.max(0, unclaimedBytes - comfortableBytes());
+    }
+
+    /** With this much unclaimed space, a disk is safely above low. */
+    public long comfortableBytes() {
+        return reserveBytes + reserveBytes / 2;
     }
 
     /** Claimed space is not shared out. But if the claims no longer fit, deletes must still get something. */
@@ -137,6 +142,11 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
     /** How much the changes that no checkpoint has written yet may need. Checkpoints shrink as the disk fills. */
     public long changeBytesMax() {
         return Math.max(MIN_CHANGE_BYTES, Math.min(shareBytes(), logBytes / SHARES));
+    }
+
+    /** The same for another server whose disk is low. It reports no figures, so we assume our own reserve. */
+    public long lowPeerChangeBytesMax() {
+        return reserveBytes == 0 ? Long.MAX_VALUE : Math.max(MIN_CHANGE_BYTES, reserveBytes / SHARES);
     }
 
     /** How much a single request may need. It cannot be split between checkpoints, and each server may admit one. */
@@ -167,7 +177,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
     /** The same for the log that is kept for other servers. Its file never shrinks, so it may not make a disk low. */
     public long extraLogBytesMax() {
         long untilLow = unclaimedBytes() < reserveBytes ? Long.MAX_VALUE : unclaimedBytes() - reserveBytes;
-        return Math.max(Math.min(changeBytesMax() * 2, untilLow), spareOf(unclaimedBytes(), reserveBytes));
+        return Math.max(Math.min(changeBytesMax() * 2, untilLow), spareOf(unclaimedBytes()));
     }
 
     /** The free space that must be left beside another server's state while it is received. */

@@ -28,6 +28,12 @@ public final class FreeBytes {
         return UNKNOWN;
     }
 
+    /** The size of the file system of {@code directory}. One that cannot be measured never seems small. */
+    static long totalAt(Path directory) {
+        long bytes = directory.toFile().getTotalSpace();
+        return bytes > 0 ? bytes : UNKNOWN;
+    }
+
     /** The path itself, or else its closest ancestor that exists. */
     public static Path nearestExisting(Path path) {
         Path existing = path.toAbsolutePath();

@@ -6,9 +6,11 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +40,8 @@ public final class ReserveFile {
     private final Path directory;
     private final File file;
     private long grownNanos;
-    private long freeBytesAfterGrowth = Long.MAX_VALUE;
+    private long freeBytesAfterGrowth;
+    private long grownBytes;
 
     /** @param directory dataDir or dataLogDir */
     public ReserveFile(Path directory) {
@@ -85,25 +88,24 @@ public final class ReserveFile {
     }
 
     /**
-     * Takes one step towards the size that suits {@code diskReserveBytes}. It never takes so much that the disk counts
-     * as low.
+     * Takes one step towards the size that suits {@code diskReserveBytes}.
      *
-     * @param claimedBytes free space that is kept for another purpose
+     * @param diskReserveBytes as configured, not scaled to the disk
+     * @param keptBytes what must stay free, so that the disk does not count as low
      * @return false if there is nothing to do, or if the step failed
      */
-    public boolean adjust(long diskReserveBytes, long claimedBytes) {
+    public boolean adjust(long diskReserveBytes, long keptBytes) {
         long wanted = DiskSpace.reserveFileBytes(diskReserveBytes);
         // The disk's size limits only growth, because on ZFS it falls as the pool fills.
         long allowed = Math.min(wanted, directory.toFile().getTotalSpace() / DISK_SHARES);
         long length = file.length();
         boolean shrinks = length > wanted;
         long freeBytes = FreeBytes.at(directory);
-        if (System.nanoTime() - grownNanos < COMMIT_WAIT_NANOS) {
+        if (recentGrowthBytes() > 0) {
             // Until its next commit, btrfs reports the space of the last steps as free.
             freeBytes = Math.min(freeBytes, freeBytesAfterGrowth);
         }
-        boolean grows = length + STEP_BYTES <= allowed
-                && DiskSpace.spareOf(freeBytes - claimedBytes, diskReserveBytes) > STEP_BYTES;
+        boolean grows = length + STEP_BYTES <= allowed && freeBytes - keptBytes > STEP_BYTES;
         if (!shrinks && !grows) {
             return false;
         }
@@ -113,6 +115,7 @@ public final class ReserveFile {
             } else {
                 out.seek(length);
                 writeRandomStep(out);
+                grownBytes = recentGrowthBytes() + STEP_BYTES;
                 grownNanos = System.nanoTime();
                 freeBytesAfterGrowth = freeBytes - STEP_BYTES;
             }
@@ -121,6 +124,29 @@ public final class ReserveFile {
             LOG.debug("Cannot resize {}", file, e);
             return false;
         }
+    }
+
+    /**
+     * Takes one {@linkplain #adjust step} with each file, and returns whether any has changed. They may share a disk,
+     * even with different device numbers, so each allows for the others' growth that may not be reported yet.
+     *
+     * @param keptBytes by directory
+     */
+    public static boolean adjustAll(
+            Collection<ReserveFile> files, long diskReserveBytes, ToLongFunction<Path> keptBytes) {
+        boolean changed = false;
+        for (ReserveFile each : files) {
+            long unreportedBytes = files.stream()
+                    .filter(other -> other != each)
+                    .mapToLong(ReserveFile::recentGrowthBytes)
+                    .sum();
+            changed |= each.adjust(diskReserveBytes, keptBytes.applyAsLong(each.directory) + unreportedBytes);
+        }
+        return changed;
+    }
+
+    private long recentGrowthBytes() {
+        return System.nanoTime() - grownNanos < COMMIT_WAIT_NANOS ? grownBytes : 0;
     }
 
     /** Zeros take no space on a file system that compresses. Small buffers keep this from growing the heap. */

@@ -145,12 +145,17 @@ public final class StateStore implements Store {
      * @param servers how many admit writes. Each may admit a batch of deletes at the same moment
      */
     public DiskSpace updateDiskSpace(long stateBytes, long logBytes, long reserveBytes, int ephemerals, int servers) {
-        int unavoidableChanges = ephemerals + (current instanceof TableStore ? servers * ALWAYS_ALLOWED_CHANGES : 0);
+        int unavoidableChanges = ephemerals + (claimsSpaceForDeletes() ? servers * ALWAYS_ALLOWED_CHANGES : 0);
         long claimedBytes = copiedBytes(unavoidableChanges) + ofTables(TableStore::mergeRoomBytes);
         var usage = new DiskSpace.Usage(claimedBytes, ofTables(TableStore::obsoleteBytes), freeBytes(), servers);
         DiskSpace space = diskSpace.next(stateBytes, logBytes, reserveBytes, usage);
         setDiskSpace(space);
         return space;
+    }
+
+    /** In {@code state.mdb}, deletes live off the reserve instead. */
+    public boolean claimsSpaceForDeletes() {
+        return current instanceof TableStore;
     }
 
     /**

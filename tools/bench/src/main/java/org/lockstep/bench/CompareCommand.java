@@ -35,6 +35,7 @@ import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.sizes.Growth;
 import org.lockstep.bench.sizes.IoThreadCost;
 import org.lockstep.bench.sizes.SizeLoad;
+import org.lockstep.bench.sizes.SmallVolume;
 import org.lockstep.bench.support.UsageException;
 import org.lockstep.bench.throughput.BarrierCost;
 import org.lockstep.bench.throughput.Contest;
@@ -237,6 +238,7 @@ final class CompareCommand implements BenchCommand {
         }
         lines.addAll(List.of(
                 "--only " + Growth.NAME + " grows Lockstep's tree to 10 million znodes, and needs 5 GB of disk.",
+                "--only " + SmallVolume.NAME + " counts what fits on a volume of 100 MiB, and needs root.",
                 "--only " + IoThreadCost.NAME + " measures how much work ioThreads take off the main thread.",
                 "",
                 "These benchmarks run only when named; --only " + Greed.ALL + " runs them all. Each of ten clients:"));
@@ -404,6 +406,7 @@ final class CompareCommand implements BenchCommand {
         known.addAll(Trial.words());
         known.add(SizeLoad.ALL);
         known.addAll(sizeWords());
+        known.add(SmallVolume.NAME);
         known.add(Greed.ALL);
         known.addAll(Greed.words());
         Set<String> chosen = choose(option, value, known);

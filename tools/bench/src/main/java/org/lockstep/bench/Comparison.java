@@ -25,6 +25,7 @@ import org.lockstep.bench.sizes.AtRest;
 import org.lockstep.bench.sizes.Growth;
 import org.lockstep.bench.sizes.IoThreadCost;
 import org.lockstep.bench.sizes.Sizes;
+import org.lockstep.bench.sizes.SmallVolume;
 import org.lockstep.bench.throughput.BarrierCost;
 import org.lockstep.bench.throughput.Contest;
 import org.lockstep.bench.throughput.Storm;
@@ -86,6 +87,9 @@ final class Comparison {
             if (runner.isSelected(contest.word()) && options.policies().contains(contest.policy())) {
                 Throughput.runIsolated(runner, contest);
             }
+        }
+        if (runner.isSelected(SmallVolume.NAME)) {
+            runner.inTurn(SmallVolume::measure);
         }
         if (runner.isSelected(BarrierCost.NAME)) {
             BarrierCost.run(runner);

@@ -486,6 +486,11 @@ public final class ServerConfig {
         return (Long) values.get(Setting.DISK_RESERVE_BYTES);
     }
 
+    /** Only the default reserve is lowered on a small volume. */
+    public boolean hasDefaultDiskReserve() {
+        return !given.contains(Setting.DISK_RESERVE_BYTES);
+    }
+
     /** About how many bytes of applied changes call for a checkpoint before its time. */
     public long checkpointBytes() {
         return (Long) values.get(Setting.CHECKPOINT_BYTES);

@@ -46,8 +46,8 @@ public enum Setting {
         "Let a [takeover](migration.md) use ZooKeeper's logs without a snapshot, even if they begin in a later epoch"),
 
     DISK_RESERVE_BYTES(DATA, "diskReserveBytes", bytes(0, BYTES_MAX), "64m", AT_ONCE,
-        "With [less free space](operations.md#low-disk-space), requests that add data are rejected. 0: stop when the disk is"
-            + " full"),
+        "With [less free space](operations.md#low-disk-space), requests that add data are rejected. Unless this is set,"
+            + " a volume under 1 GiB reserves a sixteenth of its size, at least 4 MiB. 0: stop when the disk is full"),
 
     CLIENT_PORT(CLIENTS, "clientPort", number(0, 65_535).in(FILE), "required", RESTART,
         "Client port; 0 picks a free one. The `server.N` line can supply it"),

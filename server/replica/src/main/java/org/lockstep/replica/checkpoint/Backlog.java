@@ -15,7 +15,7 @@ public final class Backlog {
     private static final int GROWTH_FACTOR_MAX = 4;
     /** No backlog takes more than one in this many bytes of the heap. It is there twice: as slots, and in the state. */
     private static final int HEAP_PARTS = 8;
-    /** Servers report only that their disk is low. This is the budget of one that has the default reserve left. */
+    /** Servers report only that their disk is low. This is the budget of one that has a reserve of 64 MiB left. */
     private static final long LOW_DISK_BUDGET_BYTES = 8 << 20;
     /** The size of a multi's operation on a short path. */
     private static final int MIN_OPERATION_BYTES = 20;
@@ -126,8 +126,10 @@ public final class Backlog {
     /** Whether this server's requests may need a whole budget. Every member applies them, even if it is behind. */
     public boolean isOverDiskBudget(int outstandingCount, long outstandingBytes) {
         int operations = outstandingCount + (int) (Math.min(multiBytes, outstandingBytes) / MIN_OPERATION_BYTES);
-        long budgetBytes =
-                Math.min(diskBudgetBytes(), anyDiskIsLow.getAsBoolean() ? LOW_DISK_BUDGET_BYTES : Long.MAX_VALUE);
+        long budgetBytes = diskBudgetBytes();
+        if (anyDiskIsLow.getAsBoolean()) {
+            budgetBytes = Math.min(budgetBytes, Math.min(LOW_DISK_BUDGET_BYTES, store.lowPeerChangeBytesMax()));
+        }
         return outstandingBytes + store.copiedBytes(operations) >= budgetBytes;
     }
 }

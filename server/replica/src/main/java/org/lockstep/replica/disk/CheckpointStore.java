@@ -31,6 +31,11 @@ public interface CheckpointStore {
         return Long.MAX_VALUE;
     }
 
+    /** The same for a server with a disk like this one, once that is low. On the main event loop. */
+    default long lowPeerChangeBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
     /** How much log the disk has space for, beyond what this server needs itself. On the main event loop. */
     default long extraLogBytesMax() {
         return Long.MAX_VALUE;

@@ -70,8 +70,13 @@ public final class BenchClient implements Closeable {
     /** Makes the nodes {@code stem + 0 .. stem + (count - 1)} exist and hold {@code data}. */
     public void putAll(String stem, int count, byte[] data) throws IOException {
         if (pipeline(OpCode.CREATE, stem, count, data) > 0) {
-            pipeline(OpCode.SET_DATA, stem, count, data);
+            setAll(stem, count, data);
         }
+    }
+
+    /** Overwrites the nodes that {@link #putAll} has created. */
+    public void setAll(String stem, int count, byte[] data) throws IOException {
+        pipeline(OpCode.SET_DATA, stem, count, data);
     }
 
     /** Reads a node's data; null when there is no such node. */

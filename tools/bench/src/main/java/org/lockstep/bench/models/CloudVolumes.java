@@ -42,8 +42,12 @@ public final class CloudVolumes implements Closeable {
 
     private final Thread cleanup = new Thread(this::unmount, "volume-cleanup");
 
-    public CloudVolumes(Path directory, int servers, int gibibytes) throws IOException {
+    private CloudVolumes() {
         Runtime.getRuntime().addShutdownHook(cleanup);
+    }
+
+    public CloudVolumes(Path directory, int servers, int gibibytes) throws IOException {
+        this();
         try {
             Path model = NativeBuild.compile(
                     "cloud-volume", directory, "-DGIBIBYTES=" + gibibytes, "-O2", "-lfuse3", "-lpthread");
@@ -55,6 +59,23 @@ public final class CloudVolumes implements Closeable {
             throw new IOException(
                     "a cloud volume needs root, loop devices, gcc, fuse3 and libfuse3-dev: " + e.getMessage(), e);
         }
+    }
+
+    /** Volumes that limit only the space, and are as fast as the disk of {@code directory}. */
+    public static CloudVolumes unthrottled(Path directory, int servers, int mebibytes) throws IOException {
+        CloudVolumes made = new CloudVolumes();
+        try {
+            for (int server = 1; server <= servers; server++) {
+                Path mountPoint = directory.resolve("volume-" + server).toAbsolutePath();
+                Path image = Path.of(mountPoint + ".img");
+                Command.run("truncate", "-s", mebibytes + "M", image.toString());
+                made.formatAndMount(image, mountPoint);
+            }
+        } catch (IOException e) {
+            made.close();
+            throw new IOException("a small volume needs root and loop devices: " + e.getMessage(), e);
+        }
+        return made;
     }
 
     public static boolean isRoot() throws IOException {
@@ -98,8 +119,13 @@ public final class CloudVolumes implements Closeable {
         Path image = Files.createFile(Path.of(mountPoint + ".img"));
         Command.run(model.toString(), "-o", "max_threads=64", image.toString());
         mounts.push(image);
+        formatAndMount(image, mountPoint);
+    }
+
+    /** Without -m 0, root could use blocks that are not reported as usable. */
+    private synchronized void formatAndMount(Path image, Path mountPoint) throws IOException {
         String eager = "nodiscard,lazy_itable_init=0,lazy_journal_init=0";
-        Command.run("mkfs.ext4", "-q", "-F", "-b", "4096", "-N", "4096", "-E", eager, image.toString());
+        Command.run("mkfs.ext4", "-q", "-F", "-b", "4096", "-m", "0", "-N", "4096", "-E", eager, image.toString());
         mounts.push(Files.createDirectory(mountPoint));
         Command.run("sh", "-c", MOUNT, "sh", image.toString(), mountPoint.toString());
         FileStore store = Files.getFileStore(mountPoint);
