@@ -28,9 +28,7 @@ public record LogDirectory(Path path, String diskId, String bootId, IoBudget ioB
                 DiskLog.format(path.resolve(LOG_FILE), diskId, null, bootId, options);
                 Tail.format(path);
             }
-            LogDirectory opened = new LogDirectory(path, DirectoryFormat.read(path), bootId, new IoBudget());
-            Tail.requirePresent(opened);
-            return opened;
+            return new LogDirectory(path, DirectoryFormat.read(path), bootId, new IoBudget());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

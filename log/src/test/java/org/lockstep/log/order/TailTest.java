@@ -253,14 +253,6 @@ class TailTest {
         }
     }
 
-    @Test
-    void aMissingFileIsDamage() throws IOException {
-        Path dir = write("one", FsyncPolicy.DURABLE, slots(1, 0, 3, 100));
-        Files.delete(tail(dir, 0));
-        DataDirectoryException e = assertThrows(DataDirectoryException.class, () -> found(dir, FsyncPolicy.DURABLE));
-        assertTrue(e.getMessage().contains("tail.0 is damaged: it is missing"), e.getMessage());
-    }
-
     /** It has forgotten a view, and what it had promised since. */
     @Test
     void anOlderCopyOfTheMainLogIsDamage() throws IOException {

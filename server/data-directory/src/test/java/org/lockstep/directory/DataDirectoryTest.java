@@ -113,6 +113,17 @@ class DataDirectoryTest {
     }
 
     @Test
+    void aMissingWriteAheadFileIsDamage() throws IOException {
+        for (String name : List.of("tail.0", "tail.1")) {
+            Path dataDir = temp.resolve("without-" + name);
+            openDirectory(dataDir).close();
+            Files.delete(dataDir.resolve("lockstep-3").resolve(name));
+            String message = refused(dataDir, Kind.DAMAGED).getMessage();
+            assertTrue(message.contains(name + " is damaged: it is missing"), message);
+        }
+    }
+
+    @Test
     void refusesApachesData() throws IOException {
         Path version2 = Files.createDirectory(temp.resolve("version-2"));
         openDirectory(temp).close();
