@@ -40,17 +40,5 @@ public record LogDirectory(Path path, String diskId, String bootId, IoBudget ioB
     }
 
     @Override
-    public void stateOpened() {}
-
-    @Override
-    public void stateClosed() {}
-
-    @Override
-    public void requireStateClosed() {}
-
-    @Override
-    public void markFeatureLevel(int level) {}
-
-    @Override
     public void close() {}
 }

@@ -43,8 +43,6 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private final DirectoryLock lock;
-    /** The lock of dataLogDir; the same as {@link #lock} when the log lies with the state. */
-    private final DirectoryLock logLock;
     private final Path held;
     private final Path directory;
     private final Path logDirectory;
@@ -56,12 +54,11 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     /** Until the first {@link #markFeatureLevel}, a new directory may have no state. */
     private volatile boolean levelKnown;
 
-    private DataDirectory(DirectoryLock lock, DirectoryLock logLock, String bootId) {
+    private DataDirectory(DirectoryLock lock, String bootId) {
         this.lock = lock;
-        this.logLock = logLock;
-        this.held = lock.directory();
+        this.held = lock.dataDir();
         this.directory = held.resolve(DirectoryFormat.NAME);
-        this.logDirectory = logLock.directory().resolve(DirectoryFormat.NAME);
+        this.logDirectory = lock.dataLogDir().resolve(DirectoryFormat.NAME);
         this.bootId = bootId;
     }
 
@@ -99,21 +96,14 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
      * @throws DataDirectoryException when there is one already, or it cannot be made
      */
     public static void found(Path dataDir, Path dataLogDir, StorageOptions options, Founding founding) {
-        DirectoryLock lock = DirectoryLock.take("dataDir", dataDir);
-        DirectoryLock logLock = lock;
-        try {
-            if (exists(lock.directory())) {
+        try (DirectoryLock lock = new DirectoryLock(dataDir, dataLogDir)) {
+            if (exists(lock.dataDir())) {
                 throw new DataDirectoryException(Kind.FOREIGN_FORMAT, dataDir + " already holds Lockstep data: set dataDir to "
                         + "another directory, or move " + DirectoryFormat.NAME + " away");
             }
-            if (!isSame(lock.directory(), dataLogDir)) {
-                logLock = DirectoryLock.take("dataLogDir", dataLogDir);
-            }
-            new DirectoryMaker(lock.directory(), logLock.directory(), systemBootId(), options).make(founding);
+            new DirectoryMaker(lock.dataDir(), lock.dataLogDir(), systemBootId(), options).make(founding);
         } catch (IOException e) {
             throw DataDirectoryException.unusable("dataDir", dataDir, "cannot create a data directory in " + dataDir, e);
-        } finally {
-            release(lock, logLock);
         }
     }
 
@@ -124,35 +114,15 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
 
     private static DataDirectory open(Path dataDir, Path dataLogDir, StorageOptions options, String bootId, boolean member) {
         MissingVolume.refuse(dataDir, dataLogDir); // before the locks, which cannot be taken in a read-only mount point
-        DirectoryLock lock = DirectoryLock.take("dataDir", dataDir);
-        DirectoryLock logLock = lock;
+        DirectoryLock lock = new DirectoryLock(dataDir, dataLogDir);
         try {
-            if (!isSame(lock.directory(), dataLogDir)) {
-                logLock = DirectoryLock.take("dataLogDir", dataLogDir);
-            }
-            DataDirectory opened = new DataDirectory(lock, logLock, bootId);
+            DataDirectory opened = new DataDirectory(lock, bootId);
             opened.prepare(options, member);
             return opened;
         } catch (RuntimeException e) {
-            release(lock, logLock);
+            lock.close();
             throw e;
         }
-    }
-
-    /** Two names of one directory are one: its lock cannot be taken twice. */
-    private static boolean isSame(Path dataDir, Path dataLogDir) {
-        try {
-            return Files.isDirectory(dataLogDir) && dataLogDir.toRealPath().equals(dataDir);
-        } catch (IOException e) {
-            throw DataDirectoryException.unusable("dataLogDir", dataLogDir, "cannot read dataLogDir " + dataLogDir, e);
-        }
-    }
-
-    private static void release(DirectoryLock lock, DirectoryLock logLock) {
-        if (logLock != lock) {
-            logLock.close();
-        }
-        lock.close();
     }
 
     private void prepare(StorageOptions options, boolean member) {
@@ -218,7 +188,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         requireStateClosed();
         try {
             if (hasOwnLogDirectory()) { // first: who dies in between finds the log missing, and goes on here
-                LOG.info("The log of {} was moved to {}", directory, SetAside.move(logLock.directory(), logDirectory));
+                LOG.info("The log of {} was moved to {}", directory, SetAside.move(lock.dataLogDir(), logDirectory));
             }
             Path folder = SetAside.move(held, directory);
             format(options);
@@ -289,7 +259,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     }
 
     private boolean hasOwnLogDirectory() {
-        return logLock != lock;
+        return !logDirectory.equals(directory);
     }
 
     /** The log does not move because the configuration says so: that would lose it. */
@@ -297,7 +267,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         Path other = directory.resolve(LOG_FILE);
         if (hasOwnLogDirectory() && Files.exists(other)) {
             throw new DataDirectoryException(Kind.UNUSABLE, "the log is in " + directory + " and not in dataLogDir "
-                    + logLock.directory() + ": remove dataLogDir, or create " + logDirectory + " and move " + LOG_FILE
+                    + lock.dataLogDir() + ": remove dataLogDir, or create " + logDirectory + " and move " + LOG_FILE
                     + " and tail.* there");
         }
         if (!hasOwnLogDirectory() && !Files.exists(other) && Files.exists(directory.resolve(DirectoryMaker.SEPARATE_LOG_MARK))) {
@@ -309,7 +279,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private void format(StorageOptions options) throws IOException {
         featureLevel = SharedSettings.LEVEL_MIN;
         levelKnown = false;
-        new DirectoryMaker(held, logLock.directory(), bootId, options).make(Founding.blank());
+        new DirectoryMaker(held, lock.dataLogDir(), bootId, options).make(Founding.blank());
     }
 
     /** The kernel's boot id; tests that play a reboot set the system property instead. */
@@ -390,6 +360,6 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
 
     @Override
     public void close() {
-        release(lock, logLock);
+        lock.close();
     }
 }

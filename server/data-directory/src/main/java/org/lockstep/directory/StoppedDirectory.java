@@ -21,28 +21,14 @@ import org.lockstep.store.StateFiles;
  */
 @NullMarked
 public final class StoppedDirectory implements AutoCloseable {
-    private final DirectoryLock dataLock;
-    private final DirectoryLock logLock;
+    private final DirectoryLock lock;
 
     /** A log and a state in any two places. */
     private record Located(String diskId, String bootId, Path path, Path logPath, Path stateFile, int featureLevel)
-            implements DataFiles {
-        @Override
-        public void markFeatureLevel(int level) {}
+            implements DataFiles {}
 
-        @Override
-        public void stateOpened() {}
-
-        @Override
-        public void stateClosed() {}
-
-        @Override
-        public void requireStateClosed() {}
-    }
-
-    private StoppedDirectory(DirectoryLock dataLock, DirectoryLock logLock) {
-        this.dataLock = dataLock;
-        this.logLock = logLock;
+    private StoppedDirectory(DirectoryLock lock) {
+        this.lock = lock;
     }
 
     /**
@@ -51,19 +37,8 @@ public final class StoppedDirectory implements AutoCloseable {
      * @throws DataDirectoryException if a server is running there
      */
     public static StoppedDirectory lock(Path dataDir, Path dataLogDir) throws IOException {
-        DirectoryLock dataLock = take("dataDir", dataDir);
         try {
-            boolean same = Files.isDirectory(dataLogDir) && Files.isSameFile(dataDir, dataLogDir);
-            return new StoppedDirectory(dataLock, same ? dataLock : take("dataLogDir", dataLogDir));
-        } catch (IOException | RuntimeException e) {
-            dataLock.close();
-            throw e;
-        }
-    }
-
-    private static DirectoryLock take(String key, Path directory) {
-        try {
-            return DirectoryLock.take(key, directory);
+            return new StoppedDirectory(new DirectoryLock(dataDir, dataLogDir));
         } catch (DataDirectoryException e) {
             if (e.kind() != Kind.IN_USE) {
                 throw e;
@@ -75,12 +50,12 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     public Path dataDir() {
-        return dataLock.directory();
+        return lock.dataDir();
     }
 
     /** Equal to {@link #dataDir} unless the log has a directory of its own. */
     public Path dataLogDir() {
-        return logLock.directory();
+        return lock.dataLogDir();
     }
 
     /** The directory that holds the state. */
@@ -97,7 +72,7 @@ public final class StoppedDirectory implements AutoCloseable {
         if (Files.exists(statePath().resolve(DataFiles.LOG_FILE))) {
             return statePath();
         }
-        if (logLock == dataLock && Files.exists(statePath().resolve(DirectoryMaker.SEPARATE_LOG_MARK))) {
+        if (dataLogDir().equals(dataDir()) && Files.exists(statePath().resolve(DirectoryMaker.SEPARATE_LOG_MARK))) {
             throw new DataDirectoryException(
                     Kind.UNUSABLE,
                     "the log is not in " + statePath() + ", because it was created with dataLogDir: name that"
@@ -187,9 +162,6 @@ public final class StoppedDirectory implements AutoCloseable {
 
     @Override
     public void close() {
-        if (logLock != dataLock) {
-            logLock.close();
-        }
-        dataLock.close();
+        lock.close();
     }
 }

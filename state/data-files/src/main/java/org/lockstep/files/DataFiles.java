@@ -24,20 +24,20 @@ public interface DataFiles {
     /** The directory that holds the log. */
     Path logPath();
 
-    /** The state's environment is open from now on. */
-    void stateOpened();
+    /** The state's environment is open from now on. Only a running server's directory keeps track of that. */
+    default void stateOpened() {}
 
     /** It is open no more. */
-    void stateClosed();
+    default void stateClosed() {}
 
     /** Throws while the state is open: two environments of one name in a process would share a lock file. */
-    void requireStateClosed();
+    default void requireStateClosed() {}
 
     /**
      * Makes older releases refuse this directory if they cannot read data of this feature level. Comes before such data.
      * The first call also decides the format of a new directory's state.
      */
-    void markFeatureLevel(int level);
+    default void markFeatureLevel(int level) {}
 
     /** The highest feature level that this directory is marked with. Only formats up to that level may be written. */
     default int featureLevel() {

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.lockstep.files.DataDirectoryException.Kind;
 
 /** Which format a data directory has, by its name and by the file FORMAT in it, and whose data is not touched. */
@@ -53,15 +54,15 @@ public final class DirectoryFormat {
 
     /** Whether {@code held}, a data directory, has data of this server, of whatever version. */
     public static boolean isIn(Path held) {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(held, PREFIX + "[0-9]*")) {
-            for (Path each : found) {
-                if (each.getFileName().toString().matches(PREFIX + "[0-9]+") && !FeatureLevelMark.is(each)) {
-                    return true;
-                }
-            }
-            return false;
+        return !dataIn(held).isEmpty();
+    }
+
+    private static List<Path> dataIn(Path held) {
+        try (Stream<Path> entries = Files.list(held)) {
+            return entries.filter(each -> each.getFileName().toString().matches(PREFIX + "[0-9]+") && !FeatureLevelMark.is(each))
+                    .toList();
         } catch (NotDirectoryException | NoSuchFileException e) {
-            return false;
+            return List.of();
         } catch (IOException e) {
             throw DataDirectoryException.unusable("dataDir", held, "cannot read dataDir " + held, e);
         }
@@ -69,17 +70,12 @@ public final class DirectoryFormat {
 
     /** Throws when {@code held}, a data directory, has data of another version of this server. */
     public static void refuseOthers(Path held) {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(held, PREFIX + "[0-9]*")) {
-            for (Path each : found) {
-                String name = each.getFileName().toString();
-                if (!name.equals(NAME) && name.matches(PREFIX + "[0-9]+") && !FeatureLevelMark.is(each)) {
-                    throw new DataDirectoryException(Kind.FOREIGN_FORMAT, each + " was written by another version of Lockstep, and "
-                            + "this one supports only formats " + FORMAT + " to " + FeatureLevelMark.NEWEST_FORMAT
-                            + ": run the version that wrote it, or set dataDir to another directory");
-                }
+        for (Path each : dataIn(held)) {
+            if (!each.endsWith(NAME)) {
+                throw new DataDirectoryException(Kind.FOREIGN_FORMAT, each + " was written by another version of Lockstep, and "
+                        + "this one supports only formats " + FORMAT + " to " + FeatureLevelMark.NEWEST_FORMAT
+                        + ": run the version that wrote it, or set dataDir to another directory");
             }
-        } catch (IOException e) {
-            throw DataDirectoryException.unusable("dataDir", held, "cannot read dataDir " + held, e);
         }
     }
 

@@ -7,13 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a directory for one process, and for one user within it. Released by {@link #close}, or when the process ends. */
+/** Keeps dataDir and dataLogDir for one process, and for one user within it. Released by {@link #close}, or when the process ends. */
 public final class DirectoryLock implements AutoCloseable {
     public static final String FILE_NAME = "lockstep.lock";
 
@@ -21,24 +23,32 @@ public final class DirectoryLock implements AutoCloseable {
     /** Held by this process: opening the lock file again and closing it would drop the process's lock. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
-    private final Path directory;
-    private final FileChannel channel;
+    private final Map<Path, FileChannel> channels = new HashMap<>();
+    private final Path dataDir;
+    private final Path dataLogDir;
 
-    private DirectoryLock(Path directory, FileChannel channel) {
-        this.directory = directory;
-        this.channel = channel;
+    /** Makes the directories that are missing, and locks them. They may be the same one, also under two names. */
+    public DirectoryLock(Path dataDir, Path dataLogDir) {
+        try {
+            this.dataDir = take("dataDir", dataDir);
+            this.dataLogDir = take("dataLogDir", dataLogDir);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
     }
 
-    /**
-     * Makes {@code directory} if it is missing, and locks it.
-     *
-     * @param key the configuration key that names the directory, for messages
-     */
-    public static DirectoryLock take(String key, Path directory) {
+    /** @param key the configuration key that names the directory, for messages */
+    private Path take(String key, Path directory) {
         Path real;
         try {
-            Files.createDirectories(directory);
+            if (!Files.isDirectory(directory)) { // older JDKs refuse a symbolic link to one
+                Files.createDirectories(directory);
+            }
             real = directory.toRealPath();
+            if (dataDir != null && Files.isSameFile(dataDir, real)) {
+                return dataDir;
+            }
         } catch (IOException e) {
             throw DataDirectoryException.unusable(key, directory, "cannot create " + key + " " + directory, e);
         }
@@ -46,7 +56,8 @@ public final class DirectoryLock implements AutoCloseable {
             throw inUse(key, real, "this process (pid " + ProcessHandle.current().pid() + ")");
         }
         try {
-            return new DirectoryLock(real, lock(key, real));
+            channels.put(real, lock(key, real));
+            return real;
         } catch (RuntimeException e) {
             HELD.remove(real);
             throw e;
@@ -54,8 +65,13 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /** The directory, free of symbolic links. */
-    public Path directory() {
-        return directory;
+    public Path dataDir() {
+        return dataDir;
+    }
+
+    /** Equal to {@link #dataDir} unless the log has a directory of its own. */
+    public Path dataLogDir() {
+        return dataLogDir;
     }
 
     private static FileChannel lock(String key, Path directory) {
@@ -97,7 +113,7 @@ public final class DirectoryLock implements AutoCloseable {
 
     @Override
     public void close() {
-        release(channel, directory);
-        HELD.remove(directory);
+        channels.forEach((directory, channel) -> release(channel, directory));
+        HELD.removeAll(channels.keySet());
     }
 }
