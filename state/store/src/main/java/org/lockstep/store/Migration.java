@@ -116,7 +116,7 @@ final class Migration implements AutoCloseable {
 
     private void start() {
         long now = nanoTime.getAsLong();
-        if (now - retryAt < 0 || source.isDamaged()) {
+        if (now - retryAt < 0 || source.health().isDamaged()) {
             return;
         }
         // Merges hold up to half of the data twice.

@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.lockstep.metrics.Meters;
 import org.lockstep.state.tables.ContentCheck;
-import org.lockstep.store.common.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +23,7 @@ public final class StateScrub implements AutoCloseable {
     /** The pause after a scrub lasts at least this many times as long as the scrub, so a client cannot keep it running. */
     private static final int PAUSE_FACTOR = 4;
 
-    private final Store state;
+    private final StateStore state;
     private final long intervalMillis;
     private final LongSupplier growthBytesMax;
     private final Listener listener;
@@ -52,7 +51,7 @@ public final class StateScrub implements AutoCloseable {
      * @param growthBytesMax by how much the file may grow, since its pages are not used again meanwhile, before the check begins anew
      * @param standBack lowers the priority of the thread that runs it
      */
-    public StateScrub(Store state, long intervalMillis, LongSupplier growthBytesMax, Runnable standBack, Listener listener,
+    public StateScrub(StateStore state, long intervalMillis, LongSupplier growthBytesMax, Runnable standBack, Listener listener,
             MetricRegistry registry) {
         this.state = state;
         this.intervalMillis = intervalMillis;
@@ -110,7 +109,7 @@ public final class StateScrub implements AutoCloseable {
 
     /** Tries until one pass is complete; false when it was closed before. */
     private boolean scrub() {
-        boolean isFirstCheck = !state.isChecked();
+        boolean isFirstCheck = !state.health().isChecked();
         for (long pauseSeconds = RETRY_SECONDS;; pauseSeconds = Math.min(2 * pauseSeconds, RETRY_SECONDS_MAX)) {
             long startNanos = System.nanoTime();
             ContentCheck.Result content = state.check(growthBytesMax.getAsLong(), this::isOpen);

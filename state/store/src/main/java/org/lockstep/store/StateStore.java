@@ -25,6 +25,7 @@ import org.lockstep.state.IncomingState;
 import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.tables.ContentCheck;
+import org.lockstep.store.common.StateHealth;
 import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.store.common.Store;
 import org.lockstep.store.legacy.LmdbState;
@@ -87,7 +88,7 @@ public final class StateStore implements Store {
         checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
         Meters.gauge(registry, "state.used.bytes", this::usedBytes);
         Meters.gauge(registry, "state.deltas", this::unmergedEntries);
-        Meters.gauge(registry, "state.checked", () -> isChecked() ? 1L : 0L);
+        Meters.gauge(registry, "state.checked", () -> health().isChecked() ? 1L : 0L);
         Meters.gauge(registry, "state.files", () -> ofTables(TableStore::fileCount));
         Meters.gauge(registry, "state.fetches", () -> ofTables(TableStore::fetchCount));
         Meters.gauge(registry, "state.merges", () -> ofTables(TableStore::sweeps));
@@ -116,8 +117,8 @@ public final class StateStore implements Store {
 
     private void switchTo(Store next) {
         synchronized (switchLock) {
-            next.onDamage(damageListener);
-            next.onSuspicion(suspicionListener);
+            next.health().onDamage(damageListener);
+            next.health().onSuspicion(suspicionListener);
             current = next;
             migration = migrationFrom(next);
         }
@@ -340,34 +341,29 @@ public final class StateStore implements Store {
     }
 
     @Override
-    public void suspect(RuntimeException symptom) {
-        current.suspect(symptom);
+    public StateHealth health() {
+        return current.health();
     }
 
-    @Override
-    public boolean isChecked() {
-        return current.isChecked();
-    }
-
-    @Override
+    /** Includes a {@code state.mdb} that is still read after its migration. */
     public boolean isDamaged() {
         Store old = replaced;
-        return current.isDamaged() || old != null && old.isDamaged();
+        return health().isDamaged() || old != null && old.health().isDamaged();
     }
 
-    @Override
+    /** As {@link StateHealth#onDamage}, but also after a change of format. */
     public void onDamage(Consumer<DataDirectoryException> listener) {
         synchronized (switchLock) {
             damageListener = listener;
-            current.onDamage(listener);
+            health().onDamage(listener);
         }
     }
 
-    @Override
+    /** As {@link StateHealth#onSuspicion}, but also after a change of format. */
     public void onSuspicion(Consumer<Throwable> listener) {
         synchronized (switchLock) {
             suspicionListener = listener;
-            current.onSuspicion(listener);
+            health().onSuspicion(listener);
         }
     }
 

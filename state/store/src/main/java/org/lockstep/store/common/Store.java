@@ -1,10 +1,8 @@
 package org.lockstep.store.common;
 
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.OutgoingState;
@@ -86,17 +84,12 @@ public interface Store extends StateBase, AutoCloseable {
     /** Reports a wrong content digest as damage, and returns what the listener was told. */
     RuntimeException reportContentMismatch();
 
-    /** Whether everything has been checked since the state was opened. */
-    boolean isChecked();
+    StateHealth health();
 
-    /** Whether damage has been found since the state was opened. */
-    boolean isDamaged();
-
-    /** The listener hears of damage on the thread that finds it, before it is thrown. */
-    void onDamage(Consumer<DataDirectoryException> listener);
-
-    /** The listener hears of failed reads that damage may have caused. A check can tell. */
-    void onSuspicion(Consumer<Throwable> listener);
+    @Override
+    default void suspect(RuntimeException symptom) {
+        health().reportSuspicion(symptom);
+    }
 
     /** Merges and snapshots adapt to the free space that was last reported here. */
     void setDiskSpace(DiskSpace space);

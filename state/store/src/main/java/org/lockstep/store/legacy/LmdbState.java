@@ -32,9 +32,9 @@ import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Node;
 import org.lockstep.state.tables.ContentCheck;
 import org.lockstep.store.common.NodeKeys;
+import org.lockstep.store.common.StateHealth;
 import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.store.common.Store;
-import org.lockstep.store.common.UncheckedMark;
 import org.lockstep.store.table.Table;
 
 /**
@@ -71,11 +71,7 @@ public final class LmdbState implements Store {
     private volatile long deltaCount;
     private volatile long mergeBacklog;
     private boolean failed;
-    private final UncheckedMark unchecked;
-    private volatile boolean checked;
-    private volatile boolean damaged;
-    private volatile Consumer<DataDirectoryException> damageListener = damage -> { };
-    private volatile Consumer<Throwable> suspicionListener = symptom -> { };
+    private final StateHealth health;
     private final FreePages.Reader freeList;
     private volatile FreePages freePages = FreePages.UNKNOWN;
     /** Held by the writer over a commit: who has it reads header pages that belong to the newest snapshot. */
@@ -88,10 +84,9 @@ public final class LmdbState implements Store {
     private Txn<ByteBuffer> readTxn;
     private boolean readTxnActive;
 
-    private LmdbState(LmdbEnv env, DataFiles directory, boolean checked, DeltaLimits limits) {
+    private LmdbState(LmdbEnv env, DataFiles directory, StateHealth health, DeltaLimits limits) {
         this.env = env;
-        this.checked = checked;
-        this.unchecked = new UncheckedMark(directory);
+        this.health = health;
         this.directory = directory;
         this.nodes = env.table(NODES);
         this.system = new EntryTable(env, SYSTEM);
@@ -206,23 +201,24 @@ public final class LmdbState implements Store {
     static LmdbState open(DataFiles directory, StorageOptions options, DeltaLimits limits) {
         MetaPages.requirePresent(directory.stateFile());
         MetaPages meta = MetaPages.read(directory.stateFile());
-        UncheckedMark unchecked = new UncheckedMark(directory);
-        boolean checked = meta.usedBytes() <= CHECKED_BYTES_MAX || meta.isShort() || unchecked.isSuspect();
-        if (unchecked.isSuspect()) {
+        StateHealth health = new StateHealth(directory);
+        boolean checked = meta.usedBytes() <= CHECKED_BYTES_MAX || meta.isShort() || health.isSuspect();
+        if (health.isSuspect()) {
             if (ContentScan.run(directory.stateFile(), meta, () -> true).mismatch()) {
                 throw Damage.ofContent(directory.stateFile());
             }
-            unchecked.clear();
+            health.clearMark();
         } else if (checked) {
             TreeCheck.checkWithValues(directory.stateFile(), meta, () -> true, null);
-            unchecked.clear();
+            health.clearMark();
         } else {
-            unchecked.add();
+            health.markUnchecked();
         }
+        health.setChecked(checked);
         LmdbEnv env = LmdbEnv.open(directory.stateFile(), options.stateMapBytes());
         LmdbState state = null;
         try {
-            state = new LmdbState(env, directory, checked, limits);
+            state = new LmdbState(env, directory, health, limits);
             state.freePages = state.freeList.read();
             byte[] disk = state.systemEntry(DISK);
             if (disk == null || !directory.diskId().equals(new String(disk, StandardCharsets.UTF_8))) {
@@ -240,11 +236,6 @@ public final class LmdbState implements Store {
 
     private static DataDirectoryException unreadable(Path file, Throwable e) {
         return MetaPages.damaged(file, "reading it failed (" + e.getMessage() + ")");
-    }
-
-    /** Whether every page and node was found sound since the file was opened. Any thread. */
-    public boolean isChecked() {
-        return checked;
     }
 
     /** Treats a mismatch that a check has found as damage, and returns what the listener was told. Any thread. */
@@ -287,34 +278,14 @@ public final class LmdbState implements Store {
         } finally {
             held.close();
         }
-        checked = true;
-        if (!damaged) {
-            unchecked.clear();
-        }
+        health.setChecked(true);
+        health.clearMark();
         return content;
     }
 
-    /**
-     * {@code listener} hears, on the finder's thread, of damage that anybody comes upon, before it is thrown: who reads for one
-     * client, one copy or one backup takes what is thrown for the matter of that one.
-     */
-    public void onDamage(Consumer<DataDirectoryException> listener) {
-        damageListener = listener;
-    }
-
-    /** {@code listener} hears, on the finder's thread, of failed reads that damage may have caused. A check can tell. */
-    public void onSuspicion(Consumer<Throwable> listener) {
-        suspicionListener = listener;
-    }
-
     @Override
-    public void suspect(RuntimeException symptom) {
-        suspicionListener.accept(symptom);
-    }
-
-    /** Whether anybody has come upon damage since the file was opened. Any thread. */
-    public boolean isDamaged() {
-        return damaged;
+    public StateHealth health() {
+        return health;
     }
 
     /** For every read but {@link #find}, which is too frequent for a lambda. */
@@ -344,9 +315,7 @@ public final class LmdbState implements Store {
                 || failure instanceof InternalError; // the JVM's report of an access beyond the end of the mapped file
         RuntimeException e = ofFile ? unreadable(env.file(), failure) : (RuntimeException) failure;
         if (e instanceof DataDirectoryException damage && damage.isDamage()) {
-            damaged = true;
-            unchecked.suspect();
-            damageListener.accept(damage);
+            health.reportDamage(damage);
         } else if (e instanceof IndexOutOfBoundsException || e instanceof IllegalArgumentException
                 || e instanceof NegativeArraySizeException) {
             suspect(e); // a damaged length causes these
@@ -639,8 +608,6 @@ public final class LmdbState implements Store {
             env.close();
         }
         freeList.close();
-        if (!damaged) {
-            unchecked.clear();
-        }
+        health.clearMark();
     }
 }

@@ -27,10 +27,10 @@ import org.lockstep.state.tables.ContentCheck;
 import org.lockstep.store.common.NodeKeys;
 import org.lockstep.store.common.NodeRecords;
 import org.lockstep.store.common.StateChunks;
+import org.lockstep.store.common.StateHealth;
 import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.store.common.StateTransferException;
 import org.lockstep.store.common.Store;
-import org.lockstep.store.common.UncheckedMark;
 import org.lockstep.store.table.BlockSizes;
 import org.lockstep.store.table.Lookup;
 import org.lockstep.store.table.Pacing;
@@ -47,7 +47,7 @@ public final class TableStore implements Store {
 
     private final DataFiles directory;
     private final Versions versions;
-    private final UncheckedMark unchecked;
+    private final StateHealth health;
     private final ZnodeReader reader;
     private final TableFetches fetches;
     private final NodeKeys comparedKeys = new NodeKeys();
@@ -60,11 +60,7 @@ public final class TableStore implements Store {
     private final Pacing background;
 
     private volatile DiskSpace diskSpace = DiskSpace.UNLIMITED;
-    private volatile Consumer<DataDirectoryException> damageListener = damage -> {};
-    private volatile Consumer<Throwable> suspicionListener = symptom -> {};
     private volatile boolean mergeDue = true;
-    private volatile boolean checked;
-    private volatile boolean damaged;
     private boolean failed;
 
     private interface Modification {
@@ -74,7 +70,7 @@ public final class TableStore implements Store {
     private TableStore(DataFiles directory, Versions versions, LongSupplier nanoTime) {
         this.directory = directory;
         this.versions = versions;
-        unchecked = new UncheckedMark(directory);
+        health = new StateHealth(directory);
         writerRecords = newRecords();
         IoBudget budget = directory.ioBudget();
         background = new Pacing(budget, () -> false);
@@ -119,18 +115,18 @@ public final class TableStore implements Store {
     /** An empty state without files, for reading only. */
     public static Store blank(DataFiles directory, TableLimits limits, LongSupplier nanoTime) {
         TableStore blank = create(directory, limits, nanoTime);
-        blank.checked = true;
+        blank.health.setChecked(true);
         return blank;
     }
 
     private void checkAtStart() {
-        if (unchecked.isSuspect()) {
+        if (health.isSuspect()) {
             check();
         } else if (versions.usedBytes() <= CHECKED_BYTES_MAX) {
             VersionCheck check = newCheck(versions.current());
             do {
-                checked = !check.verifyNextPart();
-            } while (!checked);
+                health.setChecked(!check.verifyNextPart());
+            } while (!health.isChecked());
         }
     }
 
@@ -250,7 +246,7 @@ public final class TableStore implements Store {
     /** Makes a state from {@link #create}, which has been checked, the directory's own. */
     void publish() {
         modify("write a manifest to", () -> versions.publish(directory.manifestFile()));
-        checked = true;
+        health.setChecked(true);
     }
 
     @Override
@@ -337,9 +333,9 @@ public final class TableStore implements Store {
                 result = pinned.<ContentCheck.@Nullable Result>read(version -> check.step(stepBytes));
             }
             if (result != null) {
-                checked = true;
-                if (!damaged && !result.mismatch()) {
-                    unchecked.clear();
+                health.setChecked(true);
+                if (!result.mismatch()) {
+                    health.clearMark();
                 }
             }
             return result;
@@ -353,9 +349,7 @@ public final class TableStore implements Store {
                 ? known
                 : MetaPages.damaged(directory.manifestFile(), "a file that it lists is truncated or unreadable");
         if (failure instanceof DataDirectoryException damage && damage.isDamage() && versions.manifest() != null) {
-            damaged = true;
-            unchecked.suspect();
-            damageListener.accept(damage);
+            health.reportDamage(damage);
         }
         return failure;
     }
@@ -366,28 +360,8 @@ public final class TableStore implements Store {
     }
 
     @Override
-    public void suspect(RuntimeException symptom) {
-        suspicionListener.accept(symptom);
-    }
-
-    @Override
-    public boolean isChecked() {
-        return checked;
-    }
-
-    @Override
-    public boolean isDamaged() {
-        return damaged;
-    }
-
-    @Override
-    public void onDamage(Consumer<DataDirectoryException> listener) {
-        damageListener = listener;
-    }
-
-    @Override
-    public void onSuspicion(Consumer<Throwable> listener) {
-        suspicionListener = listener;
+    public StateHealth health() {
+        return health;
     }
 
     /** Also prompts a look at the merges, which depend on the free space and on what readers have noticed. */

@@ -109,7 +109,7 @@ class LargeStateTest {
                 int at = keys.get(kind).get(random.nextInt(keys.get(kind).size()))
                         + random.nextInt(NodeKeys.HASH_BYTES + 1 + NAMES.get(0).length());
                 int bit = random.nextInt(Byte.SIZE);
-                state.onDamage(damage -> told[kind]++);
+                state.health().onDamage(damage -> told[kind]++);
                 flip(at, bit);
                 isRightOrRefused(() -> NAMES.forEach(name -> assertNotNull(state.find("/p/" + name), name + ", byte " + at)));
                 isRightOrRefused(() -> assertEquals(NAMES, children(state), "byte " + at));
@@ -139,12 +139,12 @@ class LargeStateTest {
     @Test
     void aReadAfterTheCloseIsNoDamage() {
         LmdbState state = open();
-        state.onDamage(damage -> fail(damage));
+        state.health().onDamage(damage -> fail(damage));
         assertNull(state.find("/nobody"));
         state.write(new MapCheckpoint("m"));
         state.close();
         assertThrows(RuntimeException.class, () -> state.find("/nobody"));
-        assertFalse(state.isDamaged());
+        assertFalse(state.health().isDamaged());
         assertFalse(Files.exists(mark()));
     }
 
@@ -171,11 +171,11 @@ class LargeStateTest {
                 flip(at, 1);
                 DataDirectoryException e = assertThrows(DataDirectoryException.class, () -> check(state), "byte " + at);
                 assertTrue(e.getMessage().contains("state.mdb is damaged"), e.getMessage());
-                assertFalse(state.isChecked());
+                assertFalse(state.health().isChecked());
                 flip(at, 1);
             }
             assertTrue(check(state));
-            assertTrue(state.isChecked());
+            assertTrue(state.health().isChecked());
         }
     }
 
@@ -185,7 +185,7 @@ class LargeStateTest {
         try (LmdbState state = open()) {
             assertFalse(checkWhileWriting(state, 0), "the file may not grow");
             assertNull(state.check(Long.MAX_VALUE, () -> false));
-            assertFalse(state.isChecked());
+            assertFalse(state.health().isChecked());
             assertTrue(checkWhileWriting(state, Long.MAX_VALUE));
         }
     }
@@ -218,7 +218,7 @@ class LargeStateTest {
             Files.deleteIfExists(mark());
             try (LmdbState state = open()) {
                 List<DataDirectoryException> told = new ArrayList<>();
-                state.onDamage(told::add);
+                state.health().onDamage(told::add);
                 assertEquals(List.of(assertThrows(DataDirectoryException.class, () -> reader.accept(state))), told);
             }
             assertTrue(assertThrows(DataDirectoryException.class, this::open).isDamage());
@@ -237,7 +237,7 @@ class LargeStateTest {
         for (int deaths = 0; deaths < 2; deaths++) {
             byte[] left;
             try (LmdbState state = open()) {
-                assertFalse(state.isChecked());
+                assertFalse(state.health().isChecked());
                 left = Files.readAllBytes(mark);
             }
             assertFalse(Files.exists(mark), "a stop is no death");
@@ -246,7 +246,7 @@ class LargeStateTest {
         assertTrue(assertThrows(DataDirectoryException.class, this::open).isDamage());
         flip(keys(false).get(0), 1);
         try (LmdbState state = open()) {
-            assertTrue(state.isChecked());
+            assertTrue(state.health().isChecked());
             assertFalse(Files.exists(mark));
         }
     }

@@ -89,7 +89,7 @@ class LmdbStateTest {
             List<String> hidden = new ArrayList<>();
             DataDirectoryException damage = assertThrows(DataDirectoryException.class,
                     () -> paths.stream().filter(path -> state.find(path) == null).forEach(hidden::add));
-            assertTrue(damage.isDamage() && state.isDamaged(), damage.getMessage());
+            assertTrue(damage.isDamage() && state.health().isDamaged(), damage.getMessage());
             assertTrue(hidden.size() <= 1, hidden.toString());
         }
     }

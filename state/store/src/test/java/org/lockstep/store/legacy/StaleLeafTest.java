@@ -124,7 +124,7 @@ class StaleLeafTest {
                 assertTrue(e.isDamage(), e.getMessage());
             }
         }
-        assertTrue(state.isDamaged());
+        assertTrue(state.health().isDamaged());
     }
 
     private static void assertDamage(Executable action) {
