@@ -10,6 +10,11 @@
   <name>Lockstep</name>
   <description>A coordination service that existing ZooKeeper clients use unchanged.</description>
 
+  <!--
+    .mvn/maven.config builds two modules at a time, so a test may use only what the modules that it depends on have built. It also turns off
+    resumed downloads, because Maven 3.8's threads would share the partial file. .mvn/jvm.config makes the serial collector Maven's default
+    without naming it, which would collide with a collector in MAVEN_OPTS.
+  -->
   <modules>
     <module>metrics</module>
     <module>wire-compat</module>
@@ -71,8 +76,8 @@
     <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
     <!-- The quick tier: everything without @Tag("slow"). The profiles below choose other tests. -->
     <test.tags>!slow</test.tags>
-    <!-- Many tests wait, for servers to find each other say: three test classes at a time. -->
-    <test.forks>3</test.forks>
+    <!-- Test JVMs per module. Each costs a CPU second or more, so only modules with many or waiting tests raise this. -->
+    <test.forks>1</test.forks>
     <!-- Clients in tests block; newer JDKs let those of CompletableFuture wait for each other on two processors. -->
     <test.blockingClients>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.blockingClients>
     <!-- Most test JVMs end before the optimizing compiler pays off. Modules whose tests mostly compute override this. -->
@@ -86,11 +91,11 @@
     <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.leaks>
     <test.hugePages />
     <!-- 2 GiB is enough for the largest suite. -->
-    <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} ${test.hugePages} ${test.leaks}</test.jvmArgs>
+    <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} ${test.hugePages}</test.jvmArgs>
     <!-- Servers in tests live for seconds. They skip the optimizing compiler. Older releases need the flag for Netty's events. -->
     <servers.flags>-XX:TieredStopAtLevel=1,-Dio.netty.jfr.enabled=false,-Dio.netty.leakDetection.targetRecords=0</servers.flags>
-    <!-- For tests that start servers as processes. -->
-    <test.processArgs>${test.jvmArgs} -Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=${servers.flags}</test.processArgs>
+    <!-- For tests that start servers as processes. Only they read the reports of leaks. -->
+    <test.processArgs>${test.jvmArgs} ${test.leaks} -Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=${servers.flags}</test.processArgs>
   </properties>
 
   <dependencyManagement>
@@ -170,6 +175,7 @@
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration>
+            <proc>none</proc>
             <compilerArgs>
               <arg>-Xlint:all,-serial,-processing,-classfile,-options</arg>
               <arg>-Werror</arg>
@@ -260,7 +266,26 @@
     <profile>
       <!-- The slow tier alone. It needs root and system packages, which .ci/slow installs. -Dtest.tags=slow adds the release tier's tests. -->
       <id>slow</id>
-      <properties><test.tags>slow &amp; !release</test.tags><test.compiler /></properties>
+      <properties><test.tags>slow &amp; !release</test.tags><test.compiler /><test.forks>2</test.forks></properties>
+    </profile>
+    <profile>
+      <!-- Tests and packages the classes that are already in target/. CI compiles only once, in the quick tier. -->
+      <id>precompiled</id>
+      <activation><property><name>lockstep.precompiled</name></property></activation>
+      <properties><enforcer.skip>true</enforcer.skip></properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration><skipMain>true</skipMain></configuration>
+              <executions>
+                <execution><id>default-testCompile</id><configuration><skip>true</skip></configuration></execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <!-- Tests that -Dtest names run whatever their tier. -->

@@ -8,6 +8,7 @@
   <description>In-process Lockstep servers for tests: standalone, as an ensemble whose links can be cut, and as Curator's test classes.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <!-- The oldest that users may have: what is built against it runs on the later ones. -->
     <junit.version>5.13.4</junit.version>
     <!-- The version that lmdbjava brings. The build fails if this one is older. -->

@@ -7,6 +7,10 @@
   <name>Lockstep wire-compat</name>
   <description>ZooKeeper on the wire: records, opcodes, error codes, and the Netty front end.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>metrics</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId></dependency>

@@ -7,6 +7,10 @@
   <name>Lockstep front end</name>
   <description>The request pipeline between the client listener and the replica: sessions, authentication, admission, replies.</description>
 
+  <properties>
+    <test.forks>3</test.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>wire-compat</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>auth-provider</artifactId></dependency>

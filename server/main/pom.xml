@@ -7,6 +7,10 @@
   <name>Lockstep server</name>
   <description>Wires the modules into a server process.</description>
 
+  <properties>
+    <test.forks>3</test.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>wire-compat</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>auth-provider</artifactId></dependency>

@@ -7,6 +7,10 @@
   <name>Lockstep replica</name>
   <description>The way of an ordered request through one server. Knows neither sockets nor the disk.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.lockstep</groupId><artifactId>fsync-policy</artifactId></dependency>
     <dependency><groupId>org.lockstep</groupId><artifactId>metrics</artifactId></dependency>

@@ -8,6 +8,7 @@
   <description>The checkpointed znodes and sessions on disk.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <!-- The slow tests mostly compute, so they keep the optimizing compiler. -->
     <test.workload>${test.blockingClients} -XX:+UseSerialGC ${test.compiler}</test.workload>
   </properties>
