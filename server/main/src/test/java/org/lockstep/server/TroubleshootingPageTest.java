@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class TroubleshootingPageTest {
     private static final Path ROOT = Path.of("../..");
     private static final List<String> MODULES =
-            List.of("server", "state/store", "state/data-files", "log", "ensemble", "rdma", "wire-compat");
+            List.of("server", "state/store", "state/data-files", "log", "ensemble", "rdma", "wire-compat", "metrics");
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
