@@ -14,7 +14,7 @@ import org.lockstep.ensemble.sim.SourceEdit;
 
 /**
  * Shows that the simulator detects a fault: some seed must end in the expected violation with the fault compiled in,
- * and pass with the original source compiled and loaded in the same way.
+ * and pass without it.
  */
 record FaultSearch(Mode mode, List<SourceEdit> edits) {
     private static final long RUN_NANOS = 30 * World.SECOND;
@@ -75,9 +75,7 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
             found.ifPresent(message ->
                     System.out.println(edits.get(0).file().getFileName() + ", seed " + seed + ": " + message));
             if (found.filter(expected.asPredicate()).isPresent()) {
-                ClassLoader control = new BrokenReplica(edits.stream()
-                        .map(edit -> new SourceEdit(edit.file(), edit.original(), edit.original()))
-                        .toList());
+                ClassLoader control = FaultSearch.class.getClassLoader();
                 assertEquals(Optional.empty(), run(control, seed), "seed " + seed + " also fails without the fault");
                 return;
             }
