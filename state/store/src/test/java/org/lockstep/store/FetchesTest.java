@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,9 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.state.AclList;
-import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Fetches;
 import org.lockstep.state.Node;
+import org.lockstep.store.StoreFixtures.MapCheckpoint;
 import org.lockstep.store.common.StateSnapshot;
 
 /** Fetches against the real page cache. It needs GNU dd, and a temporary directory on a disk. */
@@ -38,7 +38,9 @@ class FetchesTest {
     @TempDir
     Path temp;
 
+    @AutoClose
     private TinyStore tiny;
+
     private Fetches fetches;
 
     @BeforeEach
@@ -59,32 +61,14 @@ class FetchesTest {
         fetches = tiny.store.fetches();
     }
 
-    @AfterEach
-    void close() {
-        tiny.close();
-    }
-
     private static Node node(int children, int dataBytes) {
         return new Node(1, 2, 3, 4, 5, 6, 7, 8, children, 0, AclList.OPEN, new byte[dataBytes]);
     }
 
     private void write(Map<String, Node> nodes) {
-        tiny.store.write(new Checkpoint() {
-            @Override
-            public byte[] mark() {
-                return new byte[1];
-            }
-
-            @Override
-            public int nodeCount() {
-                return nodes.size();
-            }
-
-            @Override
-            public void writeTo(Sink sink) {
-                nodes.forEach(sink::node);
-            }
-        });
+        MapCheckpoint checkpoint = new MapCheckpoint("m");
+        nodes.forEach(checkpoint::node);
+        tiny.store.write(checkpoint);
     }
 
     private void evict() throws Exception {

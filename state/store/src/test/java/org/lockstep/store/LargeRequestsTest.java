@@ -6,7 +6,7 @@ import static org.lockstep.store.StoreFixtures.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,9 @@ class LargeRequestsTest {
     @TempDir
     Path temp;
 
+    @AutoClose
     private TinyStore tiny;
+
     private RequestLimits limits;
 
     @BeforeEach
@@ -42,11 +44,6 @@ class LargeRequestsTest {
         }
         tiny.store.write(large);
         tiny.setFreeBytes(8 << 20);
-    }
-
-    @AfterEach
-    void close() {
-        tiny.close();
     }
 
     @Test

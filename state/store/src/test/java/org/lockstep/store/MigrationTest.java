@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,9 +24,11 @@ class MigrationTest {
     @TempDir
     Path temp;
 
+    @AutoClose
+    private TinyStore tiny;
+
     private final ModelState model = new ModelState();
     private final Random random = new Random(1);
-    private TinyStore tiny;
 
     @BeforeEach
     void fillAtLevel2() throws IOException {
@@ -36,11 +38,6 @@ class MigrationTest {
         }
         assertFalse(tiny.hasTables());
         tiny.directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
-    }
-
-    @AfterEach
-    void close() {
-        tiny.close();
     }
 
     private void writeAndStep() {

@@ -1,7 +1,6 @@
 package org.lockstep.store;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.lockstep.files.StorageOptions;
@@ -15,10 +14,6 @@ public final class StoreFixtures {
     public static final StorageOptions SMALL = new StorageOptions(64 << 20, 64 << 10, 256 << 20, 1 << 20);
 
     private StoreFixtures() {}
-
-    public static TestDirectory openDirectory(Path dataDir) {
-        return TestDirectory.open(dataDir, SMALL);
-    }
 
     public static Node node(int version, byte[] data) {
         return new Node(1, 2, 3, 4, 5, version, 7, 8, 9, 10, AclList.OPEN, data);

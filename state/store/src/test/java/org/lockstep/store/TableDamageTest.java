@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,9 +29,11 @@ class TableDamageTest {
     @TempDir
     Path temp;
 
+    @AutoClose
+    private TinyStore tiny;
+
     private final ModelState model = new ModelState();
     private final Random random = new Random(1);
-    private TinyStore tiny;
     private List<Path> files;
 
     @BeforeEach
@@ -42,11 +44,6 @@ class TableDamageTest {
         }
         tiny.store.writeWithoutMerging(new MapCheckpoint("large").node("/x/large", node(1, new byte[70_000])));
         files = StateFiles.list(tiny.directory);
-    }
-
-    @AfterEach
-    void close() {
-        tiny.close();
     }
 
     private static void flip(Path file, long offset, int bit) throws IOException {

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,20 +36,17 @@ class TablesTest {
     @TempDir
     Path temp;
 
+    @AutoClose
+    private TinyStore tiny;
+
     private final ModelState model = new ModelState();
     private final Random random = new Random(1);
-    private TinyStore tiny;
 
     @BeforeEach
     void open() throws IOException {
         tiny = new TinyStore(temp.resolve("state"), SharedSettings.LEVEL_TABLES);
         assertTrue(tiny.hasTables());
         assertFalse(Files.exists(tiny.directory.stateFile()));
-    }
-
-    @AfterEach
-    void close() {
-        tiny.close();
     }
 
     private void fill(int checkpoints) {

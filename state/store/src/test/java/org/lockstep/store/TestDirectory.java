@@ -6,10 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DirectoryFormat;
-import org.lockstep.files.StorageOptions;
 
 /** A data directory with a state but no log. */
-public final class TestDirectory implements DataFiles, AutoCloseable {
+public final class TestDirectory implements DataFiles {
     private final Path path;
     private volatile int featureLevel = 1;
     private volatile boolean stateOpen;
@@ -19,7 +18,7 @@ public final class TestDirectory implements DataFiles, AutoCloseable {
     }
 
     /** Creates a blank state, unless the directory has been opened before. */
-    public static TestDirectory open(Path dataDir, StorageOptions options) {
+    public static TestDirectory open(Path dataDir) {
         TestDirectory directory = new TestDirectory(dataDir.resolve(DirectoryFormat.NAME));
         if (Files.notExists(directory.path)) {
             try {
@@ -78,7 +77,4 @@ public final class TestDirectory implements DataFiles, AutoCloseable {
     public int featureLevel() {
         return featureLevel;
     }
-
-    @Override
-    public void close() {}
 }

@@ -29,7 +29,7 @@ final class TinyStore implements AutoCloseable {
     private MetricRegistry metrics;
 
     TinyStore(Path dataDir, int featureLevel) throws IOException {
-        directory = StoreFixtures.openDirectory(dataDir);
+        directory = TestDirectory.open(dataDir);
         directory.markFeatureLevel(featureLevel);
         open();
         settle();

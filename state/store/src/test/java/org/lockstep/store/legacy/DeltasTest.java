@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,15 +45,17 @@ class DeltasTest {
     @TempDir
     Path scratch;
 
+    @AutoClose
+    private LmdbState state;
+
     private final Random random = new Random(1);
     private StorageOptions options = StoreFixtures.SMALL;
     private TestDirectory directory;
-    private LmdbState state;
     private SampleState sample;
     private int version = 10;
 
     private void start(int featureLevel) {
-        directory = TestDirectory.open(scratch.resolve("source"), options);
+        directory = TestDirectory.open(scratch.resolve("source"));
         directory.markFeatureLevel(featureLevel);
         open();
         sample = new SampleState(state);
@@ -67,12 +69,6 @@ class DeltasTest {
         state.close();
         open();
         sample.reopen(state);
-    }
-
-    @AfterEach
-    void close() {
-        state.close();
-        directory.close();
     }
 
     @Test
@@ -192,9 +188,9 @@ class DeltasTest {
         }
 
         Map<String, String> expected = new TreeMap<>(sample.data);
+        TestDirectory target = TestDirectory.open(scratch.resolve("target"));
         try (LmdbState.Snapshot snapshot = state.snapshot(Long.MAX_VALUE);
-                StateExport export = state.export(4096, Long.MAX_VALUE);
-                TestDirectory target = StoreFixtures.openDirectory(scratch.resolve("target"))) {
+                StateExport export = state.export(4096, Long.MAX_VALUE)) {
             for (int round = 0; round < 15; round++) {
                 changeAtRandom(100);
             }

@@ -18,8 +18,8 @@ class FreeSpaceTest {
 
     @Test
     void freePagesStopCountingOnceTheyHaveProvedTooScattered() {
-        try (TestDirectory directory = StoreFixtures.openDirectory(scratch);
-                LmdbState state = LmdbState.open(directory, StoreFixtures.SMALL)) {
+        TestDirectory directory = TestDirectory.open(scratch);
+        try (LmdbState state = LmdbState.open(directory, StoreFixtures.SMALL)) {
             write(state, "/small", 2000, 1, ONE_PAGE);
             write(state, "/small", 2000, 2, null);
             write(state, "/next", 100, 1, ONE_PAGE); // grows the file, as the freed pages cannot be reused yet

@@ -13,7 +13,7 @@ final class HaltedImport {
 
     /** Arguments: the data directory, the directory with the chunks, how many chunks to take. */
     public static void main(String[] args) throws Exception {
-        TestDirectory directory = TestDirectory.open(Path.of(args[0]), StoreFixtures.SMALL);
+        TestDirectory directory = TestDirectory.open(Path.of(args[0]));
         Path chunks = Path.of(args[1]);
         StateImport target = StateImport.open(directory, StoreFixtures.SMALL, Files.readAllBytes(chunks.resolve("0")));
         for (long i = 1; i <= Long.parseLong(args[2]); i++) {

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.lockstep.store.StoreFixtures.SMALL;
 import static org.lockstep.store.StoreFixtures.node;
-import static org.lockstep.store.StoreFixtures.openDirectory;
 import static org.lockstep.store.StoreFixtures.utf8;
 
 import java.io.IOException;
@@ -23,7 +22,6 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +47,7 @@ class LargeStateTest {
 
     @BeforeEach
     void fill() throws IOException {
-        directory = openDirectory(dataDir);
+        directory = TestDirectory.open(dataDir);
         MapCheckpoint checkpoint = new MapCheckpoint("m");
         for (int i = 0; i < LARGE_NODES; i++) {
             checkpoint.node("/large/" + i, node(i, utf8("x".repeat(1 << 20) + "the end")));
@@ -59,11 +57,6 @@ class LargeStateTest {
             state.write(checkpoint);
         }
         content = new String(Files.readAllBytes(directory.stateFile()), StandardCharsets.ISO_8859_1);
-    }
-
-    @AfterEach
-    void close() {
-        directory.close();
     }
 
     private LmdbState open() {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,17 +51,13 @@ class LargeValuesTest {
     @TempDir
     Path scratch;
 
+    @AutoClose
+    private LmdbState state;
+
     private StorageOptions options = StoreFixtures.SMALL;
     private TestDirectory directory;
-    private LmdbState state;
     private SampleState sample;
     private int version;
-
-    @AfterEach
-    void close() {
-        state.close();
-        directory.close();
-    }
 
     @Test
     void randomChangesLeaveExactlyTheValuesThatZnodesHave() {
@@ -183,9 +179,9 @@ class LargeValuesTest {
         setMany();
         create(SampleState.childPath(0, 0) + "x".repeat(600), large());
         sample.checkpoint();
+        TestDirectory target = TestDirectory.open(scratch.resolve("target"));
         try (LmdbState.Snapshot snapshot = state.snapshot(Long.MAX_VALUE);
-                StateExport export = state.export(100_000, Long.MAX_VALUE);
-                TestDirectory target = StoreFixtures.openDirectory(scratch.resolve("target"))) {
+                StateExport export = state.export(100_000, Long.MAX_VALUE)) {
             var expected = new TreeMap<>(sample.data);
             setMany();
             sample.checkpoint();
@@ -267,7 +263,7 @@ class LargeValuesTest {
     }
 
     private void start(int featureLevel) {
-        directory = TestDirectory.open(scratch.resolve("source"), options);
+        directory = TestDirectory.open(scratch.resolve("source"));
         directory.markFeatureLevel(featureLevel);
         state = LmdbState.open(directory, options, LIMITS);
         sample = new SampleState(state);

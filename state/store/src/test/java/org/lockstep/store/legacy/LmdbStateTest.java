@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.store.StoreFixtures.SMALL;
 import static org.lockstep.store.StoreFixtures.node;
-import static org.lockstep.store.StoreFixtures.openDirectory;
 import static org.lockstep.store.StoreFixtures.utf8;
 
 import java.io.IOException;
@@ -28,6 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,14 @@ class LmdbStateTest {
     @TempDir
     Path dataDir;
 
-    private static LmdbState open(TestDirectory directory) {
+    private TestDirectory directory;
+
+    @BeforeEach
+    void createDirectory() {
+        directory = TestDirectory.open(dataDir);
+    }
+
+    private LmdbState open() {
         return LmdbState.open(directory, SMALL);
     }
 
@@ -63,7 +71,7 @@ class LmdbStateTest {
         Random random = new Random(1);
         Set<String> there = new TreeSet<>();
         Supplier<String> anyPath = () -> "/" + random.nextInt(3) + "/" + random.nextInt(12);
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             for (int round = 0; round < 40; round++) {
                 for (int i = 0; i < 300; i++) {
                     String path = anyPath.get();
@@ -81,7 +89,7 @@ class LmdbStateTest {
     @ValueSource(ints = {2, 20})
     void aBranchThatLeadsAstrayHidesNoOtherLeaves(int wrongChild) throws IOException {
         List<String> paths = IntStream.range(1000, 2000).mapToObj(i -> "/q/" + i).toList();
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             MapCheckpoint all = new MapCheckpoint("m");
             paths.forEach(path -> all.node(path, node(1, new byte[100])));
             state.write(all);
@@ -109,7 +117,7 @@ class LmdbStateTest {
     void holdsWhatACheckpointWroteAcrossReopening() {
         byte[] large = new byte[1 << 20];
         large[large.length - 1] = 9;
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             assertNull(state.mark());
             assertNull(state.find("/"));
             state.write(new MapCheckpoint("m1").node("/", node(1, null)).node("/a", node(2, utf8("x")))
@@ -123,7 +131,7 @@ class LmdbStateTest {
             assertNull(state.find("/ab"));
             assertEquals(5, state.find("/a").version);
         }
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             assertArrayEquals(utf8("m2"), state.mark());
             assertArrayEquals(large, state.find("/a/b").data);
             assertEquals(Set.of("a"), children(state, "/"));
@@ -143,7 +151,7 @@ class LmdbStateTest {
         String umlauts = "\u00fc".repeat(247);
         List<String> names = List.of(stem + "a", stem + "b", "n".repeat(494), "n".repeat(495), "n".repeat(100_000), umlauts,
                 umlauts + "\u00fc", umlauts + "\u00f6", "\u20ac".repeat(300), "a");
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             MapCheckpoint checkpoint = new MapCheckpoint("m").node("/p", node(0, null));
             for (int i = 0; i < names.size(); i++) {
                 checkpoint.node("/p/" + names.get(i), node(i, utf8("d" + i)));
@@ -164,7 +172,7 @@ class LmdbStateTest {
     void goesOnWithAListingWhereItStoppedAlsoWhenThatChildIsGone() {
         Set<String> names = Set.of("a", "ab", "z", "\u00fc", "\uff21", "n".repeat(494), "n".repeat(495), "n".repeat(500) + "a",
                 "n".repeat(500) + "b", "n".repeat(100_000), "\u20ac".repeat(300));
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             MapCheckpoint checkpoint = new MapCheckpoint("m").node("/", node(0, null));
             names.forEach(name -> checkpoint.node("/" + name, node(1, null)).node("/a/" + name, node(1, null)));
             state.write(checkpoint);
@@ -193,7 +201,7 @@ class LmdbStateTest {
     @Test
     void listsALargeFamily() {
         int count = 100_000;
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             MapCheckpoint checkpoint = new MapCheckpoint("m").node("/f/x", node(1, null)).node("/g", node(1, null));
             for (int i = 0; i < count; i++) {
                 checkpoint.node("/f/" + i, node(i, null));
@@ -208,8 +216,7 @@ class LmdbStateTest {
     @Test
     void growsItsMapUnderItsReaders() {
         StorageOptions tiny = new StorageOptions(256 << 10, 256 << 10, 256 << 10, 0);
-        try (TestDirectory directory = TestDirectory.open(dataDir, tiny);
-                LmdbState state = LmdbState.open(directory, tiny)) {
+        try (LmdbState state = LmdbState.open(directory, tiny)) {
             state.write(new MapCheckpoint("m0").node("/first", node(1, utf8("here"))));
             LmdbState.Snapshot snapshot = state.snapshot(Long.MAX_VALUE);
             assertNotNull(state.find("/first"));
@@ -229,7 +236,7 @@ class LmdbStateTest {
 
     @Test
     void snapshotsAndExportsPinItWhileTheyAreOpen() {
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             state.write(new MapCheckpoint("m1").node("/a", node(1, null)));
             assertFalse(state.isPinned());
             LmdbState.Snapshot snapshot = state.snapshot(Long.MAX_VALUE);
@@ -245,7 +252,7 @@ class LmdbStateTest {
 
     @Test
     void aSnapshotStaysWhileCheckpointsGoOn() {
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             state.write(new MapCheckpoint("m1").node("/a", node(1, null)));
             try (LmdbState.Snapshot snapshot = state.snapshot(Long.MAX_VALUE)) {
                 state.write(new MapCheckpoint("m2").node("/a", node(2, null)).node("/b", node(1, null)));
@@ -269,7 +276,7 @@ class LmdbStateTest {
             tree.node(name, node(i, new byte[i])).node(name + "/below", node(i, null));
             names.add(name);
         }
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             state.write(tree);
             try (LmdbState.Snapshot snapshot = state.snapshot(Long.MAX_VALUE)) {
                 Set<String> found = new TreeSet<>();
@@ -292,7 +299,7 @@ class LmdbStateTest {
     /** A slow reader must not fill the disk. */
     @Test
     void aSnapshotEndsWhenTheFileHasGrownTooMuch() {
-        try (TestDirectory directory = openDirectory(dataDir); LmdbState state = open(directory)) {
+        try (LmdbState state = open()) {
             state.write(new MapCheckpoint("m1").node("/a", node(1, null)));
             LmdbState.Snapshot patient = state.snapshot(Long.MAX_VALUE);
             LmdbState.Snapshot bounded = state.snapshot(50_000);
@@ -304,14 +311,15 @@ class LmdbStateTest {
     }
 
     /** The reader stays on its own thread while checkpoints come from another. */
+    @Tag("slow")
+    @Tag("release")
     @Test
     void readsWhileCheckpointsAreWritten() throws Exception {
         int rounds = 60;
         AtomicInteger written = new AtomicInteger(-1);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         StorageOptions tiny = new StorageOptions(256 << 10, 256 << 10, 256 << 10, 0);
-        try (TestDirectory directory = TestDirectory.open(dataDir, tiny);
-                LmdbState state = LmdbState.open(directory, tiny)) {
+        try (LmdbState state = LmdbState.open(directory, tiny)) {
             Thread writer = new Thread(() -> {
                 try {
                     for (int round = 0; round < rounds; round++) {

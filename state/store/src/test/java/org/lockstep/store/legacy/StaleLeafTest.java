@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -34,8 +34,10 @@ class StaleLeafTest {
     @TempDir
     Path dataDir;
 
-    private TestDirectory directory;
+    @AutoClose
     private LmdbState state;
+
+    private TestDirectory directory;
     private SampleState sample;
     private ByteBuffer file;
     private int pageBytes;
@@ -44,7 +46,7 @@ class StaleLeafTest {
 
     @BeforeEach
     void updateOneLeafTwice() throws IOException {
-        directory = StoreFixtures.openDirectory(dataDir);
+        directory = TestDirectory.open(dataDir);
         state = LmdbState.open(directory, StoreFixtures.SMALL);
         sample = new SampleState(state);
         for (int version = 8; version <= 9; version++) {
@@ -56,12 +58,6 @@ class StaleLeafTest {
         String text = new String(file.array(), ISO_8859_1);
         oldLeaf = text.indexOf(SampleState.text(PATH, 8)) / pageBytes;
         leaf = text.indexOf(SampleState.text(PATH, 9)) / pageBytes;
-    }
-
-    @AfterEach
-    void close() {
-        state.close();
-        directory.close();
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,22 +41,17 @@ class StateTransferTest {
     @TempDir
     Path scratch;
 
-    private TestDirectory source;
+    @AutoClose
     private LmdbState state;
+
+    private TestDirectory source;
     private TestDirectory target;
 
     @BeforeEach
     void open() {
-        source = TestDirectory.open(scratch.resolve("source"), SMALL);
+        source = TestDirectory.open(scratch.resolve("source"));
         state = LmdbState.open(source, SMALL);
-        target = TestDirectory.open(scratch.resolve("target"), SMALL);
-    }
-
-    @AfterEach
-    void close() {
-        state.close();
-        source.close();
-        target.close();
+        target = TestDirectory.open(scratch.resolve("target"));
     }
 
     private void fill(int nodes) {
@@ -121,11 +116,10 @@ class StateTransferTest {
         for (int i = 0; i < chunks.size(); i++) {
             Files.write(files.resolve(String.valueOf(i)), chunks.get(i));
         }
-        target.close();
         for (int taken : new int[] {0, chunks.size() * 2 / 3, 20, chunks.size() / 6}) {
             importAndDie(files, taken);
         }
-        target = TestDirectory.open(scratch.resolve("target"), SMALL);
+        target = TestDirectory.open(scratch.resolve("target"));
         assertNull(StateImport.whole(target, SMALL));
         try (StateImport rest = StateImport.open(target, SMALL, chunks.get(0));
                 StateExport export = state.export(CHUNK_BYTES, NO_BOUND)) {

@@ -147,7 +147,6 @@ class UnloadedZnodesTest {
             writing.exceptionally(failure -> null).join();
         }
         state.close();
-        directory.close();
     }
 
     @ParameterizedTest
@@ -155,7 +154,7 @@ class UnloadedZnodesTest {
     void repliesEventsDigestsAndCheckpointsAreTheSame(long seed) throws MalformedRecordException {
         random = new Random(seed);
         long cacheBytes = CACHE_BYTES[(int) (seed % CACHE_BYTES.length)];
-        directory = TestDirectory.open(scratch, OPTIONS);
+        directory = TestDirectory.open(scratch);
         expected = new Server(new EmptyBase(), 0);
         open(cacheBytes);
         createSession();
