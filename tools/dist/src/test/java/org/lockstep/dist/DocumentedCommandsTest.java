@@ -25,8 +25,8 @@ class DocumentedCommandsTest {
     private static final Map<String, String> CANNOT_RUN = Map.of(
             "systemctl enable --now lockstep", "PackagesTest#theDebianPackageServesAndLeavesNothing",
             "docker build -t lockstep -t lockstep:0.5.0 --build-arg COMMIT=$(.mvn/commit.sh) -f tools/dist/src/docker/Dockerfile tools/dist",
-                    "PackagesTest#theImageHonoursTheOfficialOnesVariables",
-            "docker run -d -p 2181:2181 lockstep", "PackagesTest#theImageHonoursTheOfficialOnesVariables",
+                    "ImageTest#theImageHonoursTheOfficialOnesVariables",
+            "docker run -d -p 2181:2181 lockstep", "ImageTest#theImageHonoursTheOfficialOnesVariables",
             "docker compose -f tools/dist/src/docker/compose.yaml up", "ManifestsTest#composeNamesThreeServers",
             "kubectl apply -f tools/dist/src/kubernetes/lockstep.yaml", "ManifestsTest#kubernetesKnowsEveryField");
 
@@ -43,7 +43,6 @@ class DocumentedCommandsTest {
     }
 
     /** The page unpacks the tarball in the home directory, which run-commands.sh gives a non-ASCII name. */
-    @Tag("release")
     @Test
     void theInstallPageWorks() throws Exception {
         String output = run("docs/install.md", CANNOT_RUN.keySet(), Build.ROOT);
@@ -81,9 +80,15 @@ class DocumentedCommandsTest {
         assertEquals(results, output.lines().filter(results::contains).toList(), output);
     }
 
-    /** Runs all commands of the page but the excluded ones. Each section begins in the root of the checkout. */
+    /**
+     * Runs all commands of the page but the excluded ones. Each section begins in the root of the checkout. In this
+     * build's own checkout, Maven only packages the classes again.
+     */
     private String run(String page, Collection<String> excluded, Path checkout, Path... files) throws Exception {
         List<String> script = new ArrayList<>();
+        if (checkout.equals(Build.ROOT)) {
+            script.add("export MAVEN_OPTS=\"$MAVEN_OPTS -Dlockstep.precompiled=true -Dlockstep.noArchives=true\"");
+        }
         String section = null;
         for (ManualPage.Line command : ManualPage.read(page).commands()) {
             if (excluded.contains(withoutSudo(command))) {

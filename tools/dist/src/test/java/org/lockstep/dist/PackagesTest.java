@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.ExitCode;
 
-/** The packages as an operator gets them, under systemd and Podman; needs root. */
+/** The packages as an operator gets them, also under systemd; needs root. */
 class PackagesTest {
     private static final long MAX_TARBALL_BYTES = 25_000_000;
 
@@ -32,42 +32,6 @@ class PackagesTest {
         String release = Commands.succeed(List.of(Build.ROOT.resolve(".ci/build-releases").toString(), "--last")).strip();
         try (Stream<Path> files = Files.list(Path.of(release.split(" ", 2)[1], "tools/dist/target"))) {
             return files.filter(file -> file.toString().endsWith(".deb")).findFirst().orElseThrow();
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void theImageHonoursTheOfficialOnesVariables() throws Exception {
-        String said = Commands.withImage("container.sh");
-        for (String line : List.of("Created /hello", "world", "dataDir=/data/lockstep-3", "tickTime=1500", "maxSessionTimeout=50000", "fsyncPolicy=no-sync",
-                "live: HTTP/1.1 200 OK", "ready: HTTP/1.1 200 OK",
-                "without its log: exit code 3", "write", "Mode: leader",
-                "server.2=127.0.0.1:2988:3988:participant;0.0.0.0:2181", "one voter cannot be left: 17")) {
-            assertTrue(said.lines().anyMatch(line::equals), line + " is not in:\n" + said);
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void theContainersScriptsWorkWithGnuAndBusyBoxTools() throws Exception {
-        String said = Commands.onScratchMachine("container-scripts.sh", List.of(), Build.DIST.resolve("src/docker"), Build.DIST.resolve("src/helm/lockstep/files"));
-        assertTrue(said.contains("passed with GNU\npassed with BusyBox\n"), said);
-    }
-
-    @Tag("release")
-    @Test
-    @Tag("slow")
-    void theServerRunsOnHardenedHostsOrNamesTheRemedy() throws Exception {
-        String said = Commands.withImage("hardened.sh");
-        String nowhere = "cannot load the native library of LMDB: /tmp is mounted noexec, and /data/new is mounted noexec; run .*";
-        for (String line : List.of("Created /hello", "Mode: standalone", "ok +user +running as uid 54321",
-                "ok +libraries +loaded LMDB, epoll, BoringSSL; they are installed in /lockstep/lib/native/.*",
-                "warn +directories +/tmp is not writable; .*", "warn +directories +/logs is not writable by uid 54321; .*",
-                "FAIL +disk +/data/new/lockstep-3/state.manifest is not writable by uid 54321; .*",
-                "Error: uid 54321 can write zoo.cfg neither to /conf nor to /data/new. .*",
-                "lockstep: " + nowhere, "exit code 3", "FAIL +libraries +" + nowhere,
-                "/tmp is mounted noexec, so the native libraries were unpacked in /data/new", " +Data +\\d+ znodes.*")) {
-            assertTrue(said.lines().anyMatch(each -> each.matches(line)), line + " is not in:\n" + said);
         }
     }
 
