@@ -6,25 +6,28 @@ readonly NEWER_JDK_VERSION=25
 # .ci/simulations runs the slow tests that match, and .ci/slow all the others.
 # shellcheck disable=SC2034
 readonly SIMULATOR_TESTS='**/sim/*Test.java'
-
-# Page faults and TLB misses are expensive in virtual machines.
-has_huge_pages() { grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; }
+readonly RELEASES_PAGE=docs/upgrading.md
 
 # Begins a stage, and prints the times of the previous one. CPU time counts once a process has been waited for.
 step() {
     end_step
-    step_name=$* step_began=$SECONDS step_began_cpu=$(cpu_seconds)
+    step_name=$* step_began=$SECONDS step_began_cpu=$(foreground_cpu)
     printf '\n== %s (%s s)\n' "$*" "$SECONDS"
 }
 
 end_step() {
-    [[ -z ${step_name:-} ]] ||
-        printf -- '-- %s s, and %s s of CPU: %s\n' $((SECONDS - step_began)) $(($(cpu_seconds) - step_began_cpu)) "$step_name"
+    [[ -z ${step_name:-} ]] || print_times "$step_name" $((SECONDS - step_began)) $(($(foreground_cpu) - step_began_cpu))
     step_name=''
 }
 
-# Of this script's children. The fields count from the end of its name, which may contain spaces.
-cpu_seconds() { sed 's/.*) //' "/proc/$$/stat" | awk -v tick="$(getconf CLK_TCK)" '{ print int(($14 + $15) / tick) }'; }
+# print_times STAGE WALL_SECONDS CPU_SECONDS. .ci/run prints the file CI_TIMES at its end.
+print_times() { printf -- '-- %4d s, and %4d s of CPU: %s\n' "$2" "$3" "$1" | tee -a "${CI_TIMES:-/dev/null}"; }
+
+# Prints the CPU seconds of the children of process $1. The fields count from the end of its name, which may contain spaces.
+children_cpu() { sed 's/.*) //' "/proc/$1/stat" | awk -v tick="$(getconf CLK_TCK)" '{ print int(($14 + $15) / tick) }'; }
+
+# The same for this script, without the background stages that have ended.
+foreground_cpu() { awk -v all="$(children_cpu $$)" '{ all -= $1 } END { print all }' /dev/null "${background_cpu_files[@]}"; }
 
 # .ci/release prints the file CI_FAILURES at its end.
 report_failure() {
@@ -40,7 +43,7 @@ fail() {
 # part_failed [WHAT]: like fail, but the release tier takes hours, so it goes on to its other parts.
 part_failed() {
     (($# == 0)) || report_failure "$@"
-    [[ -n ${RELEASE_TIER:-} ]] || exit 1
+    [[ -n ${RELEASE_TIER:-} ]] || { end_step; exit 1; }
     has_failed=1
 }
 
@@ -124,13 +127,12 @@ jdk_home() {
     return 1
 }
 
-# Installs JDK 17 and Maven if they are missing. Exports JAVA_HOME, and options that make every Maven run cheaper.
+# Installs JDK 17 and Maven if they are missing. Exports JAVA_HOME.
 require_jdk_and_maven() {
     jdk_home 17 >/dev/null || require_packages openjdk-17-jdk-headless
     command -v mvn >/dev/null || require_packages maven
     JAVA_HOME=$(jdk_home 17)
-    export JAVA_HOME MAVEN_OPTS="${MAVEN_OPTS:-} -XX:+UseSerialGC"
-    ! has_huge_pages || MAVEN_OPTS+=' -XX:+UseTransparentHugePages'
+    export JAVA_HOME
 }
 
 # Exports NEWER_JDK, the home of the JDK that runs the modules' own slow tests.
@@ -140,8 +142,10 @@ require_newer_jdk() {
     export NEWER_JDK
 }
 
-# Prints the commit of the last release, from the table that .ci/build-releases reads.
-last_release() { sed -nE 's/^\| ([0-9a-f]{7,40}) \|.*/\1/p' docs/upgrading.md | tail -n 1; }
+# Prints the commit of each release in the table of RELEASES_PAGE, the oldest first.
+release_commits() { sed -nE 's/^\| ([0-9a-f]{7,40}) \|.*/\1/p' "$RELEASES_PAGE"; }
+
+last_release() { release_commits | tail -n 1; }
 
 # Copies the working tree, without what git ignores, into the directory $1.
 copy_sources() {
@@ -149,12 +153,24 @@ copy_sources() {
 }
 
 declare -A background=()
+background_cpu_files=()
+
+# run_timed NAME COMMAND...: must run in a subshell.
+run_timed() {
+    local began=$SECONDS shell=$BASHPID code=0
+    CI_TIMES='' "${@:2}" || code=$?
+    children_cpu "$shell" >"target/ci-$1.cpu"
+    print_times "$1, in the background" $((SECONDS - began)) "$(<"target/ci-$1.cpu")"
+    return "$code"
+}
 
 # start_background NAME COMMAND...: the command gets a process group, so that it can be ended whole.
 start_background() {
     mkdir -p target
+    : >"target/ci-$1.cpu"
+    background_cpu_files+=("target/ci-$1.cpu")
     set -m
-    "${@:2}" </dev/null >"target/ci-$1.log" 2>&1 &
+    run_timed "$@" </dev/null >"target/ci-$1.log" 2>&1 &
     background[$1]=$!
     set +m
     trap 'kill -- "${background[@]/#/-}" 2>/dev/null' EXIT
@@ -164,18 +180,18 @@ start_background() {
 await_background() {
     local code=0
     [[ -n ${background[$1]:-} ]] || return 0
-    step "waiting for .ci/$1"
+    step "waiting for the background stage $1"
     wait "${background[$1]}" || code=$?
     unset "background[$1]"
     cat "target/ci-$1.log"
-    ((code == 0)) || part_failed ".ci/$1; its output is in target/ci-$1.log"
+    ((code == 0)) || part_failed "the background stage $1; its output is in target/ci-$1.log"
 }
 
-# Starts .ci/simulations on the processor time that everything else leaves.
+# start_simulations [BUILT_COPY]: starts .ci/simulations on the processor time that everything else leaves.
 start_simulations() {
     require_packages gcc libc6-dev spin
     require_newer_jdk
-    start_background simulations chrt --idle 0 .ci/simulations
+    start_background simulations chrt --idle 0 .ci/simulations "$@"
 }
 
 # Pods starve beside other load, so this comes last.
