@@ -71,6 +71,7 @@ class DeltasTest {
         sample.reopen(state);
     }
 
+    @Tag("release")
     @Test
     void everyReaderSeesTheNewestVersionAcrossMergesAndRestarts() {
         start(SharedSettings.LEVEL_REPLICATED);
@@ -89,6 +90,7 @@ class DeltasTest {
         assertTrue(deltaCount() < 3 * LIMITS.maxTableEntries(), deltaCount() + " deltas");
     }
 
+    @Tag("release")
     @Test
     void checkpointsMayComeBetweenTheStepsOfAMerge() {
         start(SharedSettings.LEVEL_REPLICATED);
@@ -144,6 +146,7 @@ class DeltasTest {
         assertEquals(sample.data, contents(state));
     }
 
+    @Tag("release")
     @Test
     void theSpaceOnTheDiskMayChangeAtAnyStepOfAMerge() {
         start(SharedSettings.LEVEL_REPLICATED);

@@ -59,6 +59,7 @@ class LargeValuesTest {
     private SampleState sample;
     private int version;
 
+    @Tag("release")
     @Test
     void randomChangesLeaveExactlyTheValuesThatZnodesHave() {
         start(SharedSettings.LEVEL_REPLICATED);
