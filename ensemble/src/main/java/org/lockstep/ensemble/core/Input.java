@@ -24,9 +24,11 @@ public sealed interface Input {
      *
      * @param exclusions how often this server was excluded recently
      * @param aloneNanos how long it has waited for a full-cluster restart
+     * @param demotions how often it was moved to standby recently
+     * @param probation why it must keep up for a while before it returns to the view; null if it need not
      */
-    record CarryOver(int exclusions, long aloneNanos) implements Input {
-        public static final CarryOver NONE = new CarryOver(0, 0);
+    record CarryOver(int exclusions, long aloneNanos, int demotions, @Nullable StandbyReason probation) implements Input {
+        public static final CarryOver NONE = new CarryOver(0, 0, 0, null);
     }
 
     /** The connection to a server was made or lost. */

@@ -46,10 +46,6 @@ class BrokenLinkTest {
         int members = seed % 3 == 0 ? 5 : 3;
         FsyncPolicy policy = FsyncPolicy.values()[seed % FsyncPolicy.values().length];
         Simulation simulation = new Simulation(SimConfig.sound(seed, members, seed % 2, policy), trace);
-        if (trouble == LinkTrouble.FLAPPING || trouble == LinkTrouble.SELDOM_CUT) {
-            // A standby that copies a state forgets its demotions, and would return too early.
-            simulation.keepLogs();
-        }
         simulation.begin();
         simulation.runUntil(3 * SimConfig.SECOND);
         if (!simulation.hasOneView()) {

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core.following;
 
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.time.DoublingDelay;
@@ -28,6 +29,21 @@ public final class Probation {
         period = context.options.doublingTimeout(PERIOD_TIMEOUTS_MAX);
     }
 
+    /** Copying a state starts a new incarnation, but does not make this server any healthier. */
+    public void inherit(CarryOver carried) {
+        period = period.after(carried.demotions());
+        reason = carried.probation();
+    }
+
+    public CarryOver carryOver(int exclusions, long aloneNanos) {
+        return new CarryOver(exclusions, aloneNanos, period.failures(), reason);
+    }
+
+    /** Every 64 failure timeouts as a member cancel one demotion. */
+    public void leftView() {
+        period = period.halved((context.now - memberSince) / (period.longestNanos() / 2));
+    }
+
     /** This process has joined the view. */
     public void admitted() {
         memberSince = context.now;
@@ -41,9 +57,8 @@ public final class Probation {
         if (wish != null) {
             return wish;
         }
-        // Every 64 failure timeouts as a member forgive one demotion.
-        period = period.halved((context.now - memberSince) / (period.longestNanos() / 2))
-                .doubled();
+        leftView();
+        period = period.doubled();
         keptUpSince = context.now;
         reason = complaint == null ? StandbyReason.STALLED : complaint;
         return reason;

@@ -109,10 +109,11 @@ final class Lifecycle {
     void inherit(CarryOver carried) {
         exclusions = carried.exclusions();
         earlierWaitNanos = carried.aloneNanos();
+        probation.inherit(carried);
     }
 
     CarryOver carryOver() {
-        return new CarryOver(exclusions, outside == null ? 0 : outside.aloneNanos());
+        return probation.carryOver(exclusions, outside == null ? 0 : outside.aloneNanos());
     }
 
     Role role() {
@@ -332,7 +333,10 @@ final class Lifecycle {
     }
 
     void exclude(String why) {
-        exclusions = active == null ? exclusions : Links.exclusions(exclusions, context.now - liveSince, context.options);
+        if (active != null) {
+            exclusions = Links.exclusions(exclusions, context.now - liveSince, context.options);
+            probation.leftView();
+        }
         role.become(new Role.Excluded(), why, decided);
         active = null;
         outside = null;
