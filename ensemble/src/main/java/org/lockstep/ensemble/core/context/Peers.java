@@ -19,6 +19,7 @@ import org.lockstep.ensemble.core.time.DoublingDelay;
  * they keep sending messages.
  */
 public final class Peers {
+    public static final long NEVER = Long.MIN_VALUE / 2;
     /** No server has this id. */
     public static final int NOBODY = -1;
     private static final int JOIN_DELAY_TIMEOUTS_MAX = 64;
@@ -103,12 +104,12 @@ public final class Peers {
         public MemberId member;
         public Message.Status status;
         public ServerSettings settings;
-        public long heardAt = Long.MIN_VALUE / 2;
-        public long statusAt = Long.MIN_VALUE / 2;
-        long joinAt = Long.MIN_VALUE / 2;
+        public long heardAt = NEVER;
+        public long statusAt = NEVER;
+        long joinAt = NEVER;
         long joinViewId;
         Position joinPosition;
-        long joinNotBefore = Long.MIN_VALUE / 2;
+        long joinNotBefore = NEVER;
         DoublingDelay joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
         boolean joinsIfNeeded;
         long messages;
@@ -117,8 +118,8 @@ public final class Peers {
         /** See {@link Message.CommitLimit}; 0 if it has sent none. */
         public long commitLimitNanos;
         boolean isDisconnected;
-        public long answeredAt = Long.MIN_VALUE / 2;
-        public long answeredMeAt = Long.MIN_VALUE / 2;
+        public long answeredAt = NEVER;
+        public long answeredMeAt = NEVER;
 
         Peer(int serverId) {
             this.serverId = serverId;
@@ -152,10 +153,10 @@ public final class Peers {
             peer.settings = null;
             peer.lag = null;
             peer.commitLimitNanos = 0;
-            peer.answeredMeAt = Long.MIN_VALUE / 2;
-            peer.joinAt = Long.MIN_VALUE / 2;
+            peer.answeredMeAt = NEVER;
+            peer.joinAt = NEVER;
             peer.joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
-            peer.joinNotBefore = Long.MIN_VALUE / 2;
+            peer.joinNotBefore = NEVER;
         }
         peer.heardAt = context.running.now();
         peer.isDisconnected = false;
@@ -167,7 +168,7 @@ public final class Peers {
         Peer peer = of(serverId);
         if (peer.status == null || peer.status.liveViewId() != viewId || peer.status.cutOff() != cutOff) {
             peer.status = new Message.Status(viewId, viewId, false, cutOff);
-            peer.joinAt = Long.MIN_VALUE / 2;
+            peer.joinAt = NEVER;
             peer.joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
         }
         peer.statusAt = context.running.now();
@@ -250,6 +251,18 @@ public final class Peers {
         return says ? peer.status.liveViewId() : 0;
     }
 
+    /** When a member of {@code decided} last reported that it is still in the view before; {@link #NEVER} if none does now. */
+    public long installReportedAt(ViewRecord decided) {
+        long at = NEVER;
+        for (Peer peer : peers) {
+            long viewId = liveViewOf(peer);
+            if (decided != null && viewId > 0 && viewId < decided.viewId() && decided.rankOf(peer.member) >= 0) {
+                at = Math.max(at, peer.statusAt);
+            }
+        }
+        return at;
+    }
+
     /** The voters' processes outside any view that were heard from recently, by server id. Clones are left out. */
     public List<MemberId> outsiders() {
         List<MemberId> found = outside(voters());
@@ -318,7 +331,7 @@ public final class Peers {
     public void disconnected(int serverId) {
         Peer peer = of(serverId);
         if (peer != null) {
-            peer.joinAt = Long.MIN_VALUE / 2;
+            peer.joinAt = NEVER;
             peer.isDisconnected = true;
         }
     }

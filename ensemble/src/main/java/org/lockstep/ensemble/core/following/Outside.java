@@ -46,6 +46,7 @@ public final class Outside {
     private long attemptAt;
     private boolean gathering;
     private long nearAt = Long.MIN_VALUE / 2;
+    private long installReportedAt = Long.MIN_VALUE / 2;
     private long bytesSinceJoinRequest;
 
     /**
@@ -315,13 +316,16 @@ public final class Outside {
 
     /**
      * Who only follows serves while it is as good as up to date; a feeder that is lost is missed only after a while. A standby has
-     * more time to catch up, because falling behind is why it left the view.
+     * more time to catch up, because falling behind is why it left the view. So has anyone while the members install a view,
+     * because they feed nobody and commit nothing meanwhile.
      */
     private boolean isCloseEnough(ViewRecord decided) {
         if (follower.isNear() && follower.knowsItsView(decided)) {
             nearAt = context.now;
         }
-        boolean catchesUp = serves() && probation.reason() != null && follower.isFed();
+        installReportedAt = Math.max(installReportedAt, context.peers.installReportedAt(decided));
+        boolean awaitsMembers = context.running.now() - installReportedAt < context.options.failureTimeoutNanos();
+        boolean catchesUp = serves() && (awaitsMembers || probation.reason() != null && follower.isFed());
         return context.now - nearAt < context.options.failureTimeoutNanos()
                 || catchesUp && context.now - nearAt < context.options.slowTimeoutNanos();
     }

@@ -83,8 +83,8 @@ public final class EnsembleMember {
     }
 
     /**
-     * Why no write has been able to commit for two and a half failure timeouts, or null. A process outside the view knows only of its
-     * own stalled install.
+     * Why no write has been able to commit for two and a half failure timeouts, or null. A process outside the view knows only of a
+     * stalled install.
      */
     public String stall() {
         return lifecycle.stall();

@@ -16,6 +16,7 @@ import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.DiskState;
 import org.lockstep.ensemble.core.election.Election;
 import org.lockstep.ensemble.core.election.Joining;
@@ -228,7 +229,7 @@ final class Lifecycle {
             throw new IllegalStateException("the role " + role.get() + " does not fit the active view "
                     + (active == null ? null : active.record()) + " and the decided view " + decidedViewId());
         }
-        stall.tick(isInstalling());
+        stall.tick(isInstalling() || active == null && context.peers.installReportedAt(decided) != Peers.NEVER);
     }
 
     /** A member serves only while it reaches a majority. */

@@ -28,6 +28,7 @@ final class StallWatch {
     private @Nullable ActiveView view;
     private StallTimer[] beats = {};
     private long delivered;
+    private boolean awaitsInstall;
     private boolean progressedSinceDecision = true;
 
     StallWatch(Context context) {
@@ -51,8 +52,10 @@ final class StallWatch {
         }
     }
 
+    /** @param installing whether this process installs a view, or waits outside for the members to do so */
     void tick(boolean installing) {
         ActiveView active = view;
+        awaitsInstall = installing;
         long sinceProgress = installing ? Long.MAX_VALUE : 0;
         if (active != null) {
             for (int rank = 0; rank < beats.length; rank++) {
@@ -88,7 +91,10 @@ final class StallWatch {
         if (installing) {
             return "server " + context.self.serverId() + " has not finished writing view " + decidedViewId + " to disk";
         }
-        return active == null ? null : explain(active);
+        if (active == null) {
+            return awaitsInstall ? "the members have not finished writing view " + decidedViewId + " to disk" : null;
+        }
+        return explain(active);
     }
 
     private String explain(ActiveView active) {

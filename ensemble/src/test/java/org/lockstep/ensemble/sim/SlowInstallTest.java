@@ -1,0 +1,47 @@
+package org.lockstep.ensemble.sim;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
+import static org.lockstep.ensemble.sim.SimConfig.MILLI;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.fsync.FsyncPolicy;
+
+/** Server 3 is demoted, and the members need longer than the failure timeout to install the view without it. */
+@Tag("slow")
+class SlowInstallTest {
+    private static final long SEEDS = 3;
+
+    @Test
+    void theStandbyKeepsItsClients() {
+        LongStream.rangeClosed(1, SEEDS).forEach(SlowInstallTest::run);
+    }
+
+    @Test
+    void theSimulatorFindsAStandbyThatDoesNotWait() {
+        PlantedCore planted = new PlantedCore(List.of(PlantedBug.edit("following/Outside", "(awaitsMembers ||", "(false ||")));
+        SimulationFailure failure = assertThrows(SimulationFailure.class, () -> planted.run(() -> run(1)));
+        assertTrue(failure.getMessage().contains("clients were dropped"), failure::getMessage);
+    }
+
+    private static void run(long seed) {
+        Outage outage = new Outage(seed, 3, FsyncPolicy.DURABLE, PlantedBug.NONE);
+        long drops = outage.simulation.clients().drops();
+        List<SimNode> members = List.of(outage.node(1), outage.node(2));
+        members.forEach(member -> member.setFsyncNanos(FAILURE_TIMEOUT_NANOS));
+        outage.node(3).freeze();
+        outage.runUntil(() -> !outage.members().contains(3));
+        outage.node(3).thaw();
+        outage.runFor(3 * FAILURE_TIMEOUT_NANOS);
+        members.forEach(member -> member.setFsyncNanos(MILLI));
+        outage.runUntil(outage.simulation::hasOneView);
+        if (outage.simulation.clients().drops() != drops) {
+            throw new SimulationFailure("clients were dropped with seed " + seed);
+        }
+    }
+}
