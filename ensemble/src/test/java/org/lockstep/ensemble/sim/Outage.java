@@ -7,6 +7,7 @@ import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.member.PlantedBug;
@@ -20,12 +21,17 @@ final class Outage {
     private final SimConfig config;
 
     Outage(long seed, int voters, FsyncPolicy policy, PlantedBug bug) {
-        this(SimConfig.sound(seed, voters, 0, policy).withStandby().withBug(bug).withLoad(LIGHT_LOAD));
+        this(config(seed, voters, policy, bug));
     }
 
     Outage(SimConfig config) {
+        this(config, settings -> {});
+    }
+
+    Outage(SimConfig config, Consumer<SimSettings> setUp) {
         this.config = config;
         simulation = new Simulation(config, Boolean.getBoolean("sim.trace") ? System.out : null);
+        setUp.accept(simulation.settings());
         simulation.begin();
         runFor(SECOND);
         simulation.clients().stay();
@@ -33,6 +39,10 @@ final class Outage {
                 .clients()
                 .spread(IntStream.rangeClosed(1, config.members()).boxed().toList());
         runFor(7 * SECOND); // the lag timeout starts long
+    }
+
+    static SimConfig config(long seed, int voters, FsyncPolicy policy, PlantedBug bug) {
+        return SimConfig.sound(seed, voters, 0, policy).withStandby().withBug(bug).withLoad(LIGHT_LOAD);
     }
 
     SimNode node(int serverId) {

@@ -26,6 +26,7 @@ final class SimSettings {
     private Rollout rollout;
     private FsyncPolicy target;
     private int pinnedId = -1;
+    private long failureTimeoutNanos = SimConfig.FAILURE_TIMEOUT_NANOS;
     private long restartGraceNanos = SimConfig.RESTART_GRACE_NANOS;
 
     SimSettings(Simulation simulation, SimConfig config) {
@@ -48,7 +49,7 @@ final class SimSettings {
     }
 
     EnsembleOptions options(int serverId) {
-        long timeoutNanos = patient[serverId] ? LONG_TIMEOUT_NANOS : SimConfig.FAILURE_TIMEOUT_NANOS;
+        long timeoutNanos = patient[serverId] ? LONG_TIMEOUT_NANOS : failureTimeoutNanos;
         EnsembleOptions options = config.options(serverId, policies[serverId], timeoutNanos, restartGraceNanos);
         return serverId == pinnedId
                 ? options.withLag(new LagOptions(options.lag().timeoutNanos(), true))
@@ -63,6 +64,11 @@ final class SimSettings {
     /** For the processes that start from now on. */
     void setRestartGrace(long nanos) {
         restartGraceNanos = nanos;
+    }
+
+    /** For the processes that start from now on. */
+    void setFailureTimeout(long nanos) {
+        failureTimeoutNanos = nanos;
     }
 
     void configure(int serverId, EnsembleMember core) {

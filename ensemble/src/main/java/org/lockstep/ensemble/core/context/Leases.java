@@ -4,6 +4,7 @@ import java.util.List;
 import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.time.RunningClock;
 
@@ -105,9 +106,13 @@ public final class Leases {
         }
     }
 
-    /** The longest that a member may rely on a lease whose duration is not known here. */
+    /**
+     * The longest that a member may rely on a lease whose duration is not known here. Only the release with protocol version 2 exceeds
+     * {@link LeaseLength#NANOS_MAX}, and it is in no view above feature level 1.
+     */
     private long unstatedNanos() {
-        return Math.max(LeaseLength.NANOS_MAX, context.options.failureTimeoutNanos() * 8 / 10);
+        boolean mayHaveOldRelease = decided == null || decided.featureLevel() < SharedSettings.LEVEL_REPLICATED;
+        return mayHaveOldRelease ? Math.max(LeaseLength.NANOS_MAX, context.options.failureTimeoutNanos() * 8 / 10) : LeaseLength.NANOS_MAX;
     }
 
     private static long withMargin(long nanos) {
@@ -136,7 +141,14 @@ public final class Leases {
         if (newest != null && (decided == null || newest.viewId() > decided.viewId() + 1 || !hasSameVoters(newest))) {
             votersSince = newest.viewId();
         }
+        boolean isFirstKnown = decided == null && newest != null;
         decided = newest;
+        if (isFirstKnown) {
+            // This process has granted nothing yet, and now knows which releases may hold its predecessor's grants.
+            for (Other other : others) {
+                other.boundUntil = Math.min(other.boundUntil, passed.now() + withMargin(unstatedNanos()));
+            }
+        }
         hasVote = mayVote && newest != null;
         hasPromised = promised;
         accepted = acceptedNext;
