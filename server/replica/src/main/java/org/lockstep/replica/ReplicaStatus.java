@@ -92,6 +92,11 @@ public final class ReplicaStatus {
         return applier.applied();
     }
 
+    /** Whether the members have fsynced the log this far, which shows that their disks work. */
+    public boolean isFsyncedByMembers(Position position) {
+        return current.core().isFlushedByMembers(position);
+    }
+
     /** What this server knows of the others. */
     public Standing standing() {
         return current.core().standing();

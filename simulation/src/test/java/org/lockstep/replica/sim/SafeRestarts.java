@@ -92,6 +92,25 @@ final class SafeRestarts {
         return 0;
     }
 
+    /** The disk of server 3 of three hangs while nobody writes, and then server 1 asks to be restarted. */
+    static void runBesideHungDisk(long number) {
+        FsyncPolicy policy = FsyncPolicy.values()[(int) (number % FsyncPolicy.values().length)];
+        SafeRestarts run = new SafeRestarts(SimConfig.scripted(4 * number, 3, policy, 0, SECOND), false);
+        run.simulation.runScript(run::scriptWithHungDisk);
+    }
+
+    private int scriptWithHungDisk() {
+        world.runUntil(world.now() + 2 * SECOND);
+        simulation.machine(3).disk().stick(true);
+        Operator operator = new Operator(simulation.machine(1));
+        operators.add(operator);
+        operator.poll();
+        require(!world.runTo(() -> operator.restarting, 15 * SECOND), "server 1 restarts while a disk hangs");
+        simulation.machine(3).disk().stick(false);
+        require(world.runTo(this::isDone, 600 * SECOND), "a restart is never granted, or never ends%n%s", simulation);
+        return 0;
+    }
+
     /** Server 3 of three dies while server 1 has the grant and its new process warms up. */
     static void runWithDeathDuringWarmUp(long number) {
         SafeRestarts run = new SafeRestarts(configOfRun(4 * number + 1), false);

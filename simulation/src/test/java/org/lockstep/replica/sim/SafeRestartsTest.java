@@ -3,6 +3,7 @@ package org.lockstep.replica.sim;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.sim.SourceEdit;
@@ -27,6 +28,11 @@ class SafeRestartsTest {
             long number = seed;
             assertDoesNotThrow(() -> SafeRestarts.runBesideFrozenVoter(number, false), "seed " + seed);
         }
+    }
+
+    @Test
+    void anIdleMemberWhoseDiskHangsIsNotCountedOn() {
+        LongStream.rangeClosed(1, SEEDS).forEach(seed -> assertDoesNotThrow(() -> SafeRestarts.runBesideHungDisk(seed), "seed " + seed));
     }
 
     @Test

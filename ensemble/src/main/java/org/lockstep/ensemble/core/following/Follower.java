@@ -76,6 +76,11 @@ final class Follower {
         return !skipped;
     }
 
+    /** How far the feeder has reported the log as durable at the members. */
+    Position flushed() {
+        return flushed;
+    }
+
     /** Who is followed, or {@link Peers#NOBODY}. */
     int feederId() {
         return feederId;

@@ -378,6 +378,11 @@ public final class Outside {
         return follower.isNear();
     }
 
+    /** A view's members have fsynced all earlier views. */
+    public boolean isFlushedByMembers(Position position) {
+        return follower.applied().viewId() > position.viewId() || follower.flushed().compareTo(position) >= 0;
+    }
+
     public boolean isVoterFarBehind() {
         return follower.feederId() != Peers.NOBODY && !follower.isNear() && !onlyFollows();
     }

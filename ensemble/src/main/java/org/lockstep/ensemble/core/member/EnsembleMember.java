@@ -138,6 +138,11 @@ public final class EnsembleMember {
         return lifecycle.active() == null ? Position.START : lifecycle.active().flushedByAll();
     }
 
+    /** Whether every member has fsynced this slot. Under {@code durable}, a follower knows that only of a majority of the voters. */
+    public boolean isFlushedByMembers(Position position) {
+        return lifecycle.isFlushedByMembers(position);
+    }
+
     /** Followers may still ask for the slots after this position; null if there are no followers. */
     public Position neededByFollowers() {
         return lifecycle.handler().neededByFollowers();

@@ -149,6 +149,10 @@ final class Lifecycle {
         return outside == null ? Position.START : outside.applied();
     }
 
+    boolean isFlushedByMembers(Position position) {
+        return active != null ? active.flushedByAll().compareTo(position) >= 0 : outside != null && outside.isFlushedByMembers(position);
+    }
+
     /** The newest view known to be decided, or null. */
     ViewRecord decided() {
         return decided;

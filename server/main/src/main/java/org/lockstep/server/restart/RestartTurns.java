@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.StandbyReason;
@@ -64,6 +65,9 @@ public final class RestartTurns {
     private long heldSinceNanos;
     private long nextSubmitNanos;
     private @Nullable Approval approval;
+    /** A log position that includes the grant; null unless this server holds it. */
+    private @Nullable Position heldAt;
+
     private boolean idle;
 
     /** @param writtenNanos when the last successful write of the grant was submitted */
@@ -98,6 +102,7 @@ public final class RestartTurns {
             return hold(grant, ensemble, now);
         }
         approval = null;
+        heldAt = null;
         heldSinceNanos = now;
         if (isOwn) {
             if (now - servingSinceNanos >= SETTLE_NANOS) {
@@ -155,6 +160,7 @@ public final class RestartTurns {
     }
 
     private RestartAnswer hold(RestartGrant grant, EnsembleConfig ensemble, long now) {
+        heldAt = heldAt == null ? replica.status().applied() : heldAt;
         Approval approved = approval;
         if (approved == null || approved.requestId() != grant.requestId()) {
             if (advice(ensemble).answer() == RestartAdvice.Answer.NO) {
@@ -162,7 +168,9 @@ public final class RestartTurns {
             } else {
                 renew(grant, ensemble, now);
             }
-            return ASKING;
+            return mayCountHungDisk() && now - heldSinceNanos > SETTLE_NANOS
+                    ? RestartAnswer.waiting("A member has not fsynced the latest write. If this lasts, check the members' disks.")
+                    : ASKING;
         }
         long ageNanos = now - approved.writtenNanos();
         if (ageNanos >= RENEW_NANOS) {
@@ -184,7 +192,7 @@ public final class RestartTurns {
         Approval approved = approval;
         if (approved != null && approved.requestId() == requestId) {
             approval = new Approval(requestId, approved.reason(), submittedNanos);
-        } else if (replica.status().report().ready() && !mayCountDeadStandby(ensemble, submittedNanos)) {
+        } else if (replica.status().report().ready() && !mayCountHungDisk() && !mayCountDeadStandby(ensemble, submittedNanos)) {
             RestartAdvice advice = advice(ensemble);
             if (advice.answer() != RestartAdvice.Answer.NO) {
                 LOG.info("It is this server's turn to restart");
@@ -198,6 +206,11 @@ public final class RestartTurns {
     private boolean mayCountDeadStandby(EnsembleConfig ensemble, long now) {
         return !replica.status().standing().standbys().isEmpty()
                 && now - heldSinceNanos < TimeUnit.MILLISECONDS.toNanos(ensemble.failureTimeoutMillis());
+    }
+
+    /** Writes do not wait for every member's disk, and an idle member uses none. So all must have fsynced the grant. */
+    private boolean mayCountHungDisk() {
+        return heldAt == null || !replica.status().isFsyncedByMembers(heldAt);
     }
 
     private void release() {
