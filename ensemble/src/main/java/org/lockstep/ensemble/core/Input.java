@@ -27,7 +27,11 @@ public sealed interface Input {
      * @param demotions how often it was moved to standby recently
      * @param probation why it must keep up for a while before it returns to the view; null if it need not
      */
-    record CarryOver(int exclusions, long aloneNanos, int demotions, @Nullable StandbyReason probation) implements Input {
+    record CarryOver(
+            int exclusions,
+            long aloneNanos,
+            int demotions,
+            @Nullable StandbyReason probation) implements Input {
         public static final CarryOver NONE = new CarryOver(0, 0, 0, null);
     }
 

@@ -42,7 +42,10 @@ final class Outage {
     }
 
     static SimConfig config(long seed, int voters, FsyncPolicy policy, PlantedBug bug) {
-        return SimConfig.sound(seed, voters, 0, policy).withStandby().withBug(bug).withLoad(LIGHT_LOAD);
+        return SimConfig.sound(seed, voters, 0, policy)
+                .withStandby()
+                .withBug(bug)
+                .withLoad(LIGHT_LOAD);
     }
 
     SimNode node(int serverId) {

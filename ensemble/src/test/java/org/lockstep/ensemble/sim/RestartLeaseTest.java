@@ -46,15 +46,20 @@ class RestartLeaseTest {
 
     @Test
     void theSimulatorFindsAVoterThatDoesNotWait() {
-        PlantedCore planted = new PlantedCore(List.of(PlantedBug.edit("context/Leases", ": LeaseLength.NANOS_MAX;", ": 0;")));
-        SimulationFailure failure = assertThrows(SimulationFailure.class, () -> planted.run(() -> new RestartLeaseTest().theyWaitForTheLongestLease()));
+        PlantedCore planted =
+                new PlantedCore(List.of(PlantedBug.edit("context/Leases", ": LeaseLength.NANOS_MAX;", ": 0;")));
+        SimulationFailure failure = assertThrows(
+                SimulationFailure.class, () -> planted.run(() -> new RestartLeaseTest().theyWaitForTheLongestLease()));
         assertTrue(failure.getMessage().contains("may hold a lease"), failure::getMessage);
     }
 
     @Test
     void theSimulatorFindsAVoterThatOverlooksTheOldestRelease() {
-        PlantedCore planted = new PlantedCore(List.of(PlantedBug.edit("context/Leases", "return mayHaveOldRelease", "return false")));
-        SimulationFailure failure = assertThrows(SimulationFailure.class, () -> planted.run(() -> new RestartLeaseTest().atLevel1TheyWaitForTheLeaseOfTheOldestRelease()));
+        PlantedCore planted =
+                new PlantedCore(List.of(PlantedBug.edit("context/Leases", "return mayHaveOldRelease", "return false")));
+        SimulationFailure failure = assertThrows(
+                SimulationFailure.class,
+                () -> planted.run(() -> new RestartLeaseTest().atLevel1TheyWaitForTheLeaseOfTheOldestRelease()));
         assertTrue(failure.getMessage().contains("may hold a lease"), failure::getMessage);
     }
 

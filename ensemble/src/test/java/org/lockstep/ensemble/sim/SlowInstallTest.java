@@ -24,7 +24,8 @@ class SlowInstallTest {
 
     @Test
     void theSimulatorFindsAStandbyThatDoesNotWait() {
-        PlantedCore planted = new PlantedCore(List.of(PlantedBug.edit("following/Outside", "(awaitsMembers ||", "(false ||")));
+        PlantedCore planted =
+                new PlantedCore(List.of(PlantedBug.edit("following/Outside", "(awaitsMembers ||", "(false ||")));
         SimulationFailure failure = assertThrows(SimulationFailure.class, () -> planted.run(() -> run(1)));
         assertTrue(failure.getMessage().contains("clients were dropped"), failure::getMessage);
     }

@@ -32,7 +32,8 @@ class SafeRestartsTest {
 
     @Test
     void anIdleMemberWhoseDiskHangsIsNotCountedOn() {
-        LongStream.rangeClosed(1, SEEDS).forEach(seed -> assertDoesNotThrow(() -> SafeRestarts.runBesideHungDisk(seed), "seed " + seed));
+        LongStream.rangeClosed(1, SEEDS)
+                .forEach(seed -> assertDoesNotThrow(() -> SafeRestarts.runBesideHungDisk(seed), "seed " + seed));
     }
 
     @Test

@@ -169,7 +169,8 @@ public final class RestartTurns {
                 renew(grant, ensemble, now);
             }
             return mayCountHungDisk() && now - heldSinceNanos > SETTLE_NANOS
-                    ? RestartAnswer.waiting("A member has not fsynced the latest write. If this lasts, check the members' disks.")
+                    ? RestartAnswer.waiting(
+                            "A member has not fsynced the latest write. If this lasts, check the members' disks.")
                     : ASKING;
         }
         long ageNanos = now - approved.writtenNanos();
@@ -192,7 +193,9 @@ public final class RestartTurns {
         Approval approved = approval;
         if (approved != null && approved.requestId() == requestId) {
             approval = new Approval(requestId, approved.reason(), submittedNanos);
-        } else if (replica.status().report().ready() && !mayCountHungDisk() && !mayCountDeadStandby(ensemble, submittedNanos)) {
+        } else if (replica.status().report().ready()
+                && !mayCountHungDisk()
+                && !mayCountDeadStandby(ensemble, submittedNanos)) {
             RestartAdvice advice = advice(ensemble);
             if (advice.answer() != RestartAdvice.Answer.NO) {
                 LOG.info("It is this server's turn to restart");
