@@ -3,8 +3,6 @@ package org.lockstep.ensemble.sim;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
@@ -58,9 +56,7 @@ class BrokenLinkSpareTest {
     }
 
     private static void assertFound(PlantedBug bug, PlantedCore.SeededScenario scenario) {
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class, () -> PlantedCore.with(bug).search(SEEDS, scenario));
-        assertTrue(failure.getMessage().contains("counts on a standby"), failure::getMessage);
+        PlantedCore.with(bug).assertFinds("counts on a standby", SEEDS, scenario);
     }
 
     private static void flap(long seed, PlantedBug bug) {

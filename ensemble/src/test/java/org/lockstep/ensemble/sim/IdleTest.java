@@ -1,8 +1,6 @@
 package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
@@ -117,23 +115,18 @@ class IdleTest {
         LongStream.rangeClosed(1, PHASES).forEach(IdleTest::cutOffWhileReading);
     }
 
-    private static void assertFinds(PlantedBug bug, String violation) {
-        PlantedCore planted = PlantedCore.with(bug);
-        SimulationFailure failure =
-                assertThrows(SimulationFailure.class, () -> planted.search(PHASES, IdleTest::cutOffWhileReading));
-        assertTrue(failure.getMessage().contains(violation), failure::getMessage);
-    }
-
     @Tag("slow")
     @Test
     void itFindsAMemberThatSleepsWhileASlotWaits() {
-        assertFinds(PlantedBug.SLEEPS_WHILE_SLOT_WAITS, "the write still waits");
+        PlantedCore.with(PlantedBug.SLEEPS_WHILE_SLOT_WAITS)
+                .assertFinds("the write still waits", PHASES, IdleTest::cutOffWhileReading);
     }
 
     @Tag("slow")
     @Test
     void itFindsAGrantThatIsCountedFromTheLastTick() {
-        assertFinds(PlantedBug.GRANT_COUNTED_FROM_TICK, "before the read began");
+        PlantedCore.with(PlantedBug.GRANT_COUNTED_FROM_TICK)
+                .assertFinds("before the read began", PHASES, IdleTest::cutOffWhileReading);
     }
 
     @Tag("slow")

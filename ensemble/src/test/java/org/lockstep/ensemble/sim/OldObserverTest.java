@@ -2,8 +2,6 @@ package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
@@ -37,10 +35,7 @@ class OldObserverTest {
         Path source = Path.of("src/main/java/org/lockstep/ensemble/codec/MessageTranslator.java");
         PlantedCore planted = new PlantedCore(List.of(new SourceEdit(source, "droppedFeed &&", "false &&")));
 
-        SimulationFailure failure =
-                assertThrows(SimulationFailure.class, () -> planted.search(SEARCH_SEEDS, OldObserverTest::run));
-
-        assertTrue(failure.getMessage().contains("is applied after"), failure::getMessage);
+        planted.assertFinds("is applied after", SEARCH_SEEDS, OldObserverTest::run);
     }
 
     private static void run(long seed) {

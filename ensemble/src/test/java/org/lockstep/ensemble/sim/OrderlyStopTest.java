@@ -1,8 +1,6 @@
 package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
@@ -10,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -51,12 +48,11 @@ class OrderlyStopTest {
         "RESTART_BEHIND_STANDBY, DISK_RESTORED_BESIDE_STANDBY"
     })
     void theSimulatorFinds(PlantedBug bug, Scenario scenario) {
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class,
-                () -> PlantedCore.with(bug).search(SEARCH_SEEDS, seed -> run(scenario, seed, bug)));
-        Pattern violation =
-                Pattern.compile(PlantedBugTest.DELIVERED_SLOTS_LOST + "|reports .* had secured|is chosen twice");
-        assertTrue(violation.matcher(failure.getMessage()).find(), failure::getMessage);
+        PlantedCore.with(bug)
+                .assertFinds(
+                        PlantedBugTest.DELIVERED_SLOTS_LOST + "|reports .* had secured|is chosen twice",
+                        SEARCH_SEEDS,
+                        seed -> run(scenario, seed, bug));
     }
 
     private static void run(Scenario scenario, long seed, PlantedBug bug) {

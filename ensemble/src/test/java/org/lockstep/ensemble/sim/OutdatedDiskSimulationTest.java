@@ -1,13 +1,10 @@
 package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
 import java.util.SplittableRandom;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,11 +33,7 @@ class OutdatedDiskSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
     void theSimulatorFinds(PlantedBug bug) {
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class, () -> PlantedCore.with(bug).search(SEARCH_SEEDS, seed -> run(seed, bug)));
-
-        Pattern violation = Pattern.compile(PlantedBugTest.DELIVERED_SLOTS_LOST);
-        assertTrue(violation.matcher(failure.getMessage()).find(), failure::getMessage);
+        PlantedCore.with(bug).assertFinds(PlantedBugTest.DELIVERED_SLOTS_LOST, SEARCH_SEEDS, seed -> run(seed, bug));
     }
 
     private static void run(long seed, PlantedBug bug) {

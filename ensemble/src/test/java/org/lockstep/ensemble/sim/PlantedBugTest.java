@@ -36,19 +36,6 @@ class PlantedBugTest {
 
     private static Expected expected(PlantedBug bug) {
         return switch (bug) {
-            case NONE -> throw new IllegalArgumentException("no bug is planted");
-            case CUT_IGNORES_STANDBY, SOURCE_PASSES_CUT, CUT_IGNORES_RETURN -> throw new IllegalArgumentException("StandbyRecoveryTest finds " + bug);
-            case DEMOTIONS_ALWAYS_GAIN -> throw new IllegalArgumentException("StandbyTest finds " + bug);
-            case VIEW_CHANGES_ARE_FREE, FIXED_DEADLINES, SLOW_SPARE_REFUSED -> throw new IllegalArgumentException("LivenessTest finds " + bug);
-            case SLEEPS_WHILE_SLOT_WAITS, GRANT_COUNTED_FROM_TICK -> throw new IllegalArgumentException("IdleTest finds " + bug);
-            case GRANTS_AFTER_ACCEPTANCE, GRANTS_TO_OUTDATED_MEMBER -> throw new IllegalArgumentException("LateGrantTest finds " + bug);
-            case FIRST_ROUND_NOT_REFUSED -> throw new IllegalArgumentException("FirstRoundTest finds " + bug);
-            case LAGGING_SPARE_COUNTED -> throw new IllegalArgumentException("SpareSimulationTest finds " + bug);
-            case FLAPPING_LINK_TRUSTED, UNTRIED_LINK_TRUSTED -> throw new IllegalArgumentException("BrokenLinkSpareTest finds " + bug);
-            case OUTDATED_DISK_BELIEVED, OWN_PROGRESS_NOT_AWAITED ->
-                throw new IllegalArgumentException("OutdatedDiskSimulationTest finds " + bug);
-            case MARK_OF_SHORTER_LOG_BELIEVED, MARK_COVERS_LATER_INCARNATION, LATER_PROCESS_MARKS_LOG, RESTART_BEHIND_STANDBY ->
-                throw new IllegalArgumentException("OrderlyStopTest finds " + bug);
             case TRIM_AT_FIRST_HOLE -> new Expected(DELIVERED_SLOTS_LOST, 1);
             case TRANSFERS_DELIVERED_PART -> new Expected(DELIVERED_SLOTS_LOST, 818);
             case FIRST_DISK_BELIEVED -> new Expected(DELIVERED_SLOTS_LOST, 7);
@@ -92,9 +79,11 @@ class PlantedBugTest {
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected("forgets a tail .* not all disks were heard", 3);
             case FOLDS_BY_ARRIVAL -> new Expected("does not begin with a prefix of what was delivered", 1);
             case STAGING_REPLACES -> new Expected(BASE_MISSING, 30);
+            default -> throw new IllegalArgumentException("name the violation that " + bug + " causes, or exclude it below");
         };
     }
 
+    /** The excluded bugs need scripted scenarios, which other tests have. */
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "CUT_IGNORES_STANDBY", "SOURCE_PASSES_CUT", "CUT_IGNORES_RETURN",

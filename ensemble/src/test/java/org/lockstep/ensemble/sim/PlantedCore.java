@@ -1,5 +1,8 @@
 package org.lockstep.ensemble.sim;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.member.PlantedBug;
 
@@ -56,6 +60,16 @@ final class PlantedCore extends ClassLoader {
     /** Runs seeds 1 to {@code seeds} with the bug, until one throws. */
     void search(long seeds, SeededScenario scenario) {
         run(() -> LongStream.rangeClosed(1, seeds).forEach(scenario));
+    }
+
+    /** Asserts that the simulator reports a violation that contains this regular expression. */
+    void assertFinds(String violation, Scenario scenario) {
+        SimulationFailure failure = assertThrows(SimulationFailure.class, () -> run(scenario));
+        assertTrue(Pattern.compile(violation).matcher(failure.getMessage()).find(), failure::getMessage);
+    }
+
+    void assertFinds(String violation, long seeds, SeededScenario scenario) {
+        assertFinds(violation, () -> LongStream.rangeClosed(1, seeds).forEach(scenario));
     }
 
     private Runnable copy(Scenario scenario) throws IOException, ClassNotFoundException {

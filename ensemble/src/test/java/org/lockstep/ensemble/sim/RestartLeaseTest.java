@@ -1,7 +1,5 @@
 package org.lockstep.ensemble.sim;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
@@ -48,19 +46,15 @@ class RestartLeaseTest {
     void theSimulatorFindsAVoterThatDoesNotWait() {
         PlantedCore planted =
                 new PlantedCore(List.of(PlantedBug.edit("context/Leases", ": LeaseLength.NANOS_MAX;", ": 0;")));
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class, () -> planted.run(() -> new RestartLeaseTest().theyWaitForTheLongestLease()));
-        assertTrue(failure.getMessage().contains("may hold a lease"), failure::getMessage);
+        planted.assertFinds("may hold a lease", () -> new RestartLeaseTest().theyWaitForTheLongestLease());
     }
 
     @Test
     void theSimulatorFindsAVoterThatOverlooksTheOldestRelease() {
         PlantedCore planted =
                 new PlantedCore(List.of(PlantedBug.edit("context/Leases", "return mayHaveOldRelease", "return false")));
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class,
-                () -> planted.run(() -> new RestartLeaseTest().atLevel1TheyWaitForTheLeaseOfTheOldestRelease()));
-        assertTrue(failure.getMessage().contains("may hold a lease"), failure::getMessage);
+        planted.assertFinds(
+                "may hold a lease", () -> new RestartLeaseTest().atLevel1TheyWaitForTheLeaseOfTheOldestRelease());
     }
 
     private static Outage start(FsyncPolicy policy, LevelPlan levels) {

@@ -664,7 +664,7 @@ final class SimNode {
             disk.replaceState(applied);
         } else {
             disk.checkpoint(applied);
-            if (!simulation.keepsLogs() && simulation.random().nextInt(3) == 0) {
+            if (simulation.random().nextInt(3) == 0) {
                 disk.forgetLogBelow(notNeededBelow());
             }
         }

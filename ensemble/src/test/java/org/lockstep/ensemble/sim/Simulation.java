@@ -30,7 +30,6 @@ final class Simulation {
     private final Freshness freshness = new Freshness();
     private final Nemesis nemesis;
     private final SimSettings settings;
-    private boolean keepsLogs;
     private final PrintStream trace;
     private long now;
     private long sequence;
@@ -62,15 +61,6 @@ final class Simulation {
         for (int i = 1; i < nodes.length; i++) {
             nodes[i] = new SimNode(this, config, i);
         }
-    }
-
-    /** From now on no log is truncated, so a server that was away needs no state copy. */
-    void keepLogs() {
-        keepsLogs = true;
-    }
-
-    boolean keepsLogs() {
-        return keepsLogs;
     }
 
     long now() {

@@ -1,7 +1,5 @@
 package org.lockstep.ensemble.sim;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 
@@ -26,8 +24,7 @@ class SlowInstallTest {
     void theSimulatorFindsAStandbyThatDoesNotWait() {
         PlantedCore planted =
                 new PlantedCore(List.of(PlantedBug.edit("following/Outside", "(awaitsMembers ||", "(false ||")));
-        SimulationFailure failure = assertThrows(SimulationFailure.class, () -> planted.run(() -> run(1)));
-        assertTrue(failure.getMessage().contains("clients were dropped"), failure::getMessage);
+        planted.assertFinds("clients were dropped", () -> run(1));
     }
 
     private static void run(long seed) {

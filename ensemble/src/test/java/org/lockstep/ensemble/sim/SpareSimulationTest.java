@@ -1,8 +1,6 @@
 package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
@@ -36,12 +34,11 @@ class SpareSimulationTest {
 
     @Test
     void theSimulatorFindsASpareThatIsFarBehind() {
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class,
-                () -> PlantedCore.with(PlantedBug.LAGGING_SPARE_COUNTED)
-                        .search(SEARCH_SEEDS, seed -> run(seed, PlantedBug.LAGGING_SPARE_COUNTED)));
-
-        assertTrue(failure.getMessage().contains("counts on a spare that lacks"), failure::getMessage);
+        PlantedCore.with(PlantedBug.LAGGING_SPARE_COUNTED)
+                .assertFinds(
+                        "counts on a spare that lacks",
+                        SEARCH_SEEDS,
+                        seed -> run(seed, PlantedBug.LAGGING_SPARE_COUNTED));
     }
 
     private static void run(long seed, PlantedBug bug) {

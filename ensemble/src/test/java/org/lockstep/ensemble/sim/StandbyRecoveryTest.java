@@ -1,7 +1,6 @@
 package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
@@ -30,12 +29,8 @@ class StandbyRecoveryTest {
 
     @Test
     void theSimulatorFindsACutThatIgnoresTheStandby() {
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class,
-                () -> PlantedCore.with(PlantedBug.CUT_IGNORES_STANDBY)
-                        .search(SEEDS, seed -> run(seed, PlantedBug.CUT_IGNORES_STANDBY)));
-
-        assertTrue(failure.getMessage().contains("the standby had applied"), failure::getMessage);
+        PlantedCore.with(PlantedBug.CUT_IGNORES_STANDBY)
+                .assertFinds("the standby had applied", SEEDS, seed -> run(seed, PlantedBug.CUT_IGNORES_STANDBY));
     }
 
     @ParameterizedTest
@@ -46,12 +41,9 @@ class StandbyRecoveryTest {
 
     @Test
     void theSimulatorFindsACutThatIgnoresTheReturnedMember() {
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class,
-                () -> PlantedCore.with(PlantedBug.CUT_IGNORES_RETURN)
-                        .run(() -> returnWhileStaging(PlantedBug.CUT_IGNORES_RETURN, true)));
-
-        assertTrue(failure.getMessage().contains("the absent member had applied"), failure::getMessage);
+        PlantedCore.with(PlantedBug.CUT_IGNORES_RETURN)
+                .assertFinds(
+                        "the absent member had applied", () -> returnWhileStaging(PlantedBug.CUT_IGNORES_RETURN, true));
     }
 
     private static void returnWhileStaging(PlantedBug bug, boolean restarts) {
@@ -80,12 +72,8 @@ class StandbyRecoveryTest {
 
     @Test
     void theSimulatorFindsASourceThatPassesItsCut() {
-        SimulationFailure failure = assertThrows(
-                SimulationFailure.class,
-                () -> PlantedCore.with(PlantedBug.SOURCE_PASSES_CUT)
-                        .run(() -> returnWhileAccepting(PlantedBug.SOURCE_PASSES_CUT)));
-
-        assertTrue(failure.getMessage().contains("has passed its cut"), failure::getMessage);
+        PlantedCore.with(PlantedBug.SOURCE_PASSES_CUT)
+                .assertFinds("has passed its cut", () -> returnWhileAccepting(PlantedBug.SOURCE_PASSES_CUT));
     }
 
     /** The member can feed the others long before it can promise. */

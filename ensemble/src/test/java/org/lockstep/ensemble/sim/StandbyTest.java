@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
@@ -25,6 +24,7 @@ import org.lockstep.fsync.FsyncPolicy;
 class StandbyTest {
     private static final long SEEDS = Long.getLong("sim.standbySeeds", 100);
 
+    private Outage outage;
     private Simulation simulation;
     private Sickness sickness;
     private long drops;
@@ -34,18 +34,10 @@ class StandbyTest {
     }
 
     private void start(SimConfig config) {
-        simulation = new Simulation(config, null);
+        outage = new Outage(config);
+        simulation = outage.simulation;
         sickness = new Sickness(simulation, config);
-        simulation.begin();
-        runFor(SECOND);
-        simulation.clients().stay();
-        simulation.clients().spread(simulation.working());
-        runFor(7 * SECOND); // the lag timeout starts long
         drops = simulation.clients().drops();
-    }
-
-    private void runFor(long nanos) {
-        simulation.runUntil(simulation.now() + nanos);
     }
 
     /** Runs on for {@code nanos}, and checks the longest time in which this server answered no write. */
@@ -54,18 +46,11 @@ class StandbyTest {
         long answeredAt = simulation.now();
         for (long end = simulation.now() + nanos; simulation.now() < end; ) {
             long before = simulation.clients().acknowledgedBy()[serverId];
-            runFor(MILLI);
+            outage.runFor(MILLI);
             answeredAt = simulation.clients().acknowledgedBy()[serverId] > before ? simulation.now() : answeredAt;
             longest = Math.max(longest, simulation.now() - answeredAt);
         }
         assertTrue(longest <= millis * MILLI, "server " + serverId + " answered nobody for " + longest / MILLI + " ms");
-    }
-
-    private List<Integer> members() {
-        return simulation.checker().lastDecided().members().stream()
-                .map(MemberId::serverId)
-                .sorted()
-                .toList();
     }
 
     private void assertEverybodyReports(Map<Integer, StandbyReason> standbys, int... serverIds) {
@@ -75,7 +60,7 @@ class StandbyTest {
     }
 
     private void assertReturnsWithItsClients() {
-        runFor(5 * SECOND);
+        outage.runFor(5 * SECOND);
         assertTrue(simulation.hasOneView(), simulation.states());
         assertEverybodyReports(Map.of(), 1, 2, 3);
         assertEquals(drops, simulation.clients().drops());
@@ -105,7 +90,7 @@ class StandbyTest {
         long views = simulation.checker().views();
 
         sickness.moveAway(far, 20 * MILLI, simulation.now() + 8 * SECOND);
-        runFor(2 * SECOND);
+        outage.runFor(2 * SECOND);
 
         assertAnswersWithin(200, far, 6 * SECOND);
         assertEquals(views + 1, simulation.checker().views());
@@ -121,7 +106,7 @@ class StandbyTest {
             sickness.moveAway(serverId, 30 * MILLI, Long.MAX_VALUE);
         }
 
-        runFor(5 * SECOND);
+        outage.runFor(5 * SECOND);
 
         assertEquals(views, simulation.checker().views());
     }
@@ -132,13 +117,13 @@ class StandbyTest {
         for (int serverId = 1; serverId <= 3; serverId++) {
             sickness.stutter(serverId, 70 * MILLI, (200 + 37 * serverId) * MILLI, Long.MAX_VALUE);
         }
-        runFor(6 * SECOND); // until the delays count as usual, also at a server that has just returned
+        outage.runFor(6 * SECOND); // until the delays count as usual, also at a server that has just returned
         long views = simulation.checker().views();
 
-        runFor(20 * SECOND);
+        outage.runFor(20 * SECOND);
 
         assertEquals(views, simulation.checker().views());
-        assertEquals(List.of(1, 2, 3), members());
+        assertEquals(List.of(1, 2, 3), outage.members());
         assertEquals(drops, simulation.clients().drops());
     }
 
@@ -148,7 +133,7 @@ class StandbyTest {
         SplittableRandom random = new SplittableRandom(1);
         for (long end = simulation.now() + seconds * SECOND; simulation.now() < end; ) {
             simulation.node(1 + random.nextInt(3)).pause(random.nextLong(40 * MILLI, 130 * MILLI));
-            runFor(random.nextLong(200 * MILLI, 3 * SECOND));
+            outage.runFor(random.nextLong(200 * MILLI, 3 * SECOND));
         }
         return simulation.checker().views() - views;
     }
@@ -162,13 +147,13 @@ class StandbyTest {
     void serversWithEqualHiccupsStayInTheViewButASickOneLeaves() {
         startWithHiccups(PlantedBug.NONE);
         assertTrue(runWithHiccups(60) <= 2, "more than one demotion in a minute");
-        runFor(10 * SECOND);
-        assertEquals(List.of(1, 2, 3), members());
+        outage.runFor(10 * SECOND);
+        assertEquals(List.of(1, 2, 3), outage.members());
 
         sickness.stutter(3, 300 * MILLI, 700 * MILLI, Long.MAX_VALUE);
-        runFor(5 * SECOND);
+        outage.runFor(5 * SECOND);
 
-        assertEquals(List.of(1, 2), members());
+        assertEquals(List.of(1, 2), outage.members());
     }
 
     @Test
@@ -188,27 +173,27 @@ class StandbyTest {
         for (int serverId = 1; serverId <= 3; serverId++) {
             sickness.stutter(serverId, 70 * MILLI, (200 + 37 * serverId) * MILLI, Long.MAX_VALUE);
         }
-        runFor(6 * SECOND); // until the delays count as usual, also at a server that has just returned
+        outage.runFor(6 * SECOND); // until the delays count as usual, also at a server that has just returned
         long views = simulation.checker().views();
 
         sickness.moveAway(3, 10 * MILLI, Long.MAX_VALUE); // a queue that never empties
-        runFor(10 * SECOND);
+        outage.runFor(10 * SECOND);
 
         assertEquals(views, simulation.checker().views());
-        assertEquals(List.of(1, 2, 3), members());
+        assertEquals(List.of(1, 2, 3), outage.members());
     }
 
     @Test
     void aStandbyReplacesAMemberThatFreezes() {
         start(1, 3);
         sickness.moveAway(3, 20 * MILLI, Long.MAX_VALUE);
-        runFor(2 * SECOND);
+        outage.runFor(2 * SECOND);
         long views = simulation.checker().views();
 
         simulation.node(1).pause(60 * SECOND);
-        runFor(SECOND);
+        outage.runFor(SECOND);
 
-        assertEquals(List.of(2, 3), members());
+        assertEquals(List.of(2, 3), outage.members());
         assertEquals(views + 1, simulation.checker().views());
         assertEquals(drops, simulation.clients().drops());
     }
@@ -219,9 +204,9 @@ class StandbyTest {
         sickness.moveAway(1, 20 * MILLI, Long.MAX_VALUE);
         sickness.moveAway(4, 20 * MILLI, Long.MAX_VALUE);
 
-        runFor(3 * SECOND);
+        outage.runFor(3 * SECOND);
 
-        assertEquals(List.of(2, 3, 5), members());
+        assertEquals(List.of(2, 3, 5), outage.members());
     }
 
     @Test
@@ -229,12 +214,12 @@ class StandbyTest {
         start(1, 3);
 
         simulation.node(1).input(simulation.node(1).process(), core -> assertTrue(core.leave()));
-        runFor(20 * MILLI);
-        assertEquals(List.of(2, 3), members());
+        outage.runFor(20 * MILLI);
+        assertEquals(List.of(2, 3), outage.members());
 
         simulation.node(2).input(simulation.node(2).process(), core -> assertFalse(core.leave()));
         assertAnswersWithin(100, 1, 3 * SECOND);
-        assertEquals(List.of(2, 3), members());
+        assertEquals(List.of(2, 3), outage.members());
         assertEverybodyReports(Map.of(1, StandbyReason.STOPPING), 1, 2, 3);
     }
 
@@ -242,16 +227,16 @@ class StandbyTest {
     void theViewGoesOnWithoutAJoinerThatFreezes() {
         start(1, 3);
         simulation.node(3).pause(200 * MILLI);
-        runFor(300 * MILLI);
-        assertEquals(List.of(1, 2), members());
+        outage.runFor(300 * MILLI);
+        assertEquals(List.of(1, 2), outage.members());
         while (!simulation.node(1).disk().hasPromised()) {
-            runFor(MILLI / 10);
+            outage.runFor(MILLI / 10);
         }
 
         simulation.node(3).pause(60 * SECOND);
 
         assertAnswersWithin(150, 1, 2 * SECOND);
-        assertEquals(List.of(1, 2), members());
+        assertEquals(List.of(1, 2), outage.members());
     }
 
     @Test
