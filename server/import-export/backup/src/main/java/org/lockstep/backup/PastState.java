@@ -19,19 +19,16 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.StorageOptions;
-import org.lockstep.replica.apply.StateViews;
-import org.lockstep.replica.disk.Positions;
+import org.lockstep.replica.apply.DeadlyRequests;
+import org.lockstep.replica.apply.OfflineReplay;
+import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
-import org.lockstep.state.Checkpoint;
-import org.lockstep.state.Command;
 import org.lockstep.state.machine.StateMachine;
-import org.lockstep.state.requests.Reply;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateTransferException;
 import org.lockstep.wire.MalformedRecordException;
-import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.StoredTree;
 import org.lockstep.zkfiles.ZooKeeperData;
@@ -44,7 +41,6 @@ import org.lockstep.zkfiles.io.Progress;
  * it starts, and now and then the outcome is compared with what the server had.
  */
 final class PastState {
-    private static final long CHANGED_BYTES_MAX = 32 << 20;
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final Path state;
@@ -52,14 +48,13 @@ final class PastState {
     private final Until until;
     private final Progress progress;
     private final BatchReader batch = new BatchReader();
-    private final Command command = new Command();
-    private final Reply reply = new Reply();
     private final List<String> remarks = new ArrayList<>();
     /** The servers whose digests have matched the replay, and those whose digests are known to be of another history. */
     private final BitSet comparable = new BitSet();
     private final BitSet incomparable = new BitSet();
     private StateStore stored;
     private StateMachine machine;
+    private OfflineReplay replay;
     private Position at;
     private boolean isReached;
     /** The last moment that is restorable, and the last at which the digest was right. */
@@ -150,6 +145,7 @@ final class PastState {
             try (StateStore opened = StateStore.open(directory, StorageOptions.DEFAULT, new MetricRegistry())) {
                 stored = opened;
                 machine = new StateMachine(opened, head.options());
+                replay = new OfflineReplay(machine, new LostWrites(), DeadlyRequests.inMemory(), opened::write);
                 at = head.position();
                 if (machine.lastZxid() > until.zxid()) {
                     throw new ZooKeeperDataException(state + " was saved at zxid " + ZooKeeperData.hex(machine.lastZxid())
@@ -159,7 +155,7 @@ final class PastState {
                 last = first;
                 verified = first;
                 String problem = applyOrder();
-                write();
+                OfflineReplay.checkpoint(machine, at, opened::write);
                 return outcome.of(new BackupReport(state, new BackupReport.Range(first, last), problem, remarks, next));
             }
         }
@@ -284,7 +280,7 @@ final class PastState {
     private void begin(ViewRecord view) {
         isReached |= machine.baseOf(view.viewId()) > until.zxid();
         if (!isReached) {
-            StateViews.begin(machine, view);
+            replay.beginView(view);
         }
     }
 
@@ -293,37 +289,11 @@ final class PastState {
             batch.wrap(slot.payload(), 0, slot.payload().length);
             batchMillis = batch.timeMillis();
             isReached |= batchMillis > until.timeMillis();
-            while (!isReached && batch.next(command)) {
-                isReached = machine.lastZxid() >= until.zxid();
-                if (!isReached && command.opcode != OpCode.COMPARE_DIGEST) {
-                    apply();
-                }
-            }
+            isReached = isReached || !replay.applyUpTo(slot, until.zxid());
         } catch (MalformedRecordException e) {
             throw new ZooKeeperDataException("slot " + slot.position() + " was written by another release: " + e.getMessage());
         }
-        at = slot.position();
         progress.add(slot.payload().length);
-        if (machine.changedBytes() > CHANGED_BYTES_MAX) { // a small slot can remove a large subtree
-            write();
-        }
-    }
-
-    private void apply() throws MalformedRecordException {
-        if (command.leftOut) {
-            machine.leaveOut(command, reply);
-        } else {
-            machine.apply(batch.timeMillis(), command, reply);
-        }
-    }
-
-    /** Takes what has changed from the heap to the disk. */
-    private void write() {
-        Checkpoint changes = machine.freeze(Positions.toMark(at));
-        if (changes != null) {
-            stored.write(changes);
-            machine.checkpointDone(changes);
-        }
     }
 
     private Path write(Path work) throws IOException {

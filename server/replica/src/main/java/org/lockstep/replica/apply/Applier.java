@@ -89,6 +89,19 @@ public final class Applier implements AppliedRequest {
         goOn(Turn.ENDLESS);
     }
 
+    /** As {@link #slot}, but stops before a request that follows {@code zxid}. Returns whether it finished the slot. */
+    boolean slotUpTo(Slot slot, long zxid) throws MalformedRecordException {
+        begin(slot, null, true);
+        while (nextCommand()) {
+            if (state.lastZxid() >= zxid) {
+                return false;
+            }
+            applyCommand(Turn.ENDLESS);
+            commandApplied();
+        }
+        return goOn(Turn.ENDLESS);
+    }
+
     /**
      * {@code slot} is the next; {@link #goOn} applies it.
      *

@@ -9,6 +9,7 @@ import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.machine.StateMachine;
+import org.lockstep.wire.MalformedRecordException;
 
 /** Applies log entries to a state without a running server, with the code that a server uses. */
 @NullMarked
@@ -41,6 +42,18 @@ public final class OfflineReplay {
 
     public void apply(Slot slot) {
         applier.slot(slot, null);
+        limitHeap();
+    }
+
+    /** Applies the slot's requests up to {@code zxid}. Returns false if some are left, which ends the replay. */
+    public boolean applyUpTo(Slot slot, long zxid) throws MalformedRecordException {
+        boolean isWhole = applier.slotUpTo(slot, zxid);
+        limitHeap();
+        return isWhole;
+    }
+
+    /** A small slot can remove a large subtree. */
+    private void limitHeap() {
         if (state.changedBytes() > UNWRITTEN_BYTES_MAX) {
             checkpoint(state, applier.applied(), store);
         }
