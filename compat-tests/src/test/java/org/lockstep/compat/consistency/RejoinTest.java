@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
+import org.lockstep.bench.client.Clients;
 import org.lockstep.bench.client.FailoverWriter;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
@@ -138,8 +139,7 @@ class RejoinTest {
 
     /** The percentile of the writes since the last call, in milliseconds. */
     private static double take(List<FailoverWriter> writers) {
-        Histogram all = FailoverWriter.histogram();
-        writers.forEach(writer -> writer.takeLatencies(all));
+        Histogram all = new Clients(writers).takeLatencies();
         return all.getValueAtPercentile(PERCENT) / NANOS_PER_MILLI;
     }
 }

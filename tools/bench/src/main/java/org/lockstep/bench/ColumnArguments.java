@@ -6,7 +6,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +13,7 @@ import org.lockstep.bench.report.ColumnTopic;
 import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ColumnOptions;
 import org.lockstep.bench.servers.Phase;
+import org.lockstep.bench.support.Choice;
 import org.lockstep.bench.support.UsageException;
 import picocli.CommandLine.Option;
 
@@ -69,7 +69,7 @@ final class ColumnArguments {
     static List<String> help() {
         List<String> lines = new ArrayList<>(List.of(
                 "These topics run when named, and some with --report. Their sides run one after the other, and --sides",
-                "takes any of " + columnWords() + "."));
+                "takes any of " + String.join(", ", Choice.words(Column.values())) + "."));
         for (ColumnTopic topic : ColumnTopic.values()) {
             lines.add(String.format(Locale.ROOT, "  %-19s %s", topic.word(), topic.description()));
         }
@@ -88,10 +88,7 @@ final class ColumnArguments {
     static List<Column> columns(String sides) throws UsageException {
         List<Column> columns = new ArrayList<>();
         for (String word : sides.split(",", -1)) {
-            columns.add(Stream.of(Column.values())
-                    .filter(column -> column.word().equals(word))
-                    .findFirst()
-                    .orElseThrow(() -> new UsageException("--sides " + word + ": must be one of " + columnWords())));
+            columns.add(Choice.parse("--sides", Column.values(), word));
         }
         return columns;
     }
@@ -119,9 +116,8 @@ final class ColumnArguments {
                     .filter(phase -> parts[0].equals("all") || parts[0].equals(phase.word()))
                     .toList();
             if (named.isEmpty() || parts.length != 2 || !parts[1].matches("\\d{1,4}(\\.\\d+)?")) {
-                List<String> words = Stream.of(Phase.values()).map(Phase::word).toList();
                 throw new UsageException("--phases " + setting + ": must be NAME=SECONDS, where NAME is all or one of "
-                        + String.join(", ", words));
+                        + String.join(", ", Choice.words(Phase.values())));
             }
             named.forEach(phase -> seconds.put(phase, Double.valueOf(parts[1])));
         }
@@ -130,9 +126,5 @@ final class ColumnArguments {
 
     private static int scaled(int count, double scale) {
         return (int) Math.max(MIN_ZNODES, Math.round(count * scale));
-    }
-
-    private static String columnWords() {
-        return Stream.of(Column.values()).map(Column::word).collect(Collectors.joining(", "));
     }
 }

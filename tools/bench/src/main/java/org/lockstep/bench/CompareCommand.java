@@ -26,7 +26,6 @@ import org.lockstep.bench.report.ColumnTopic;
 import org.lockstep.bench.report.Report;
 import org.lockstep.bench.report.ReportFiles;
 import org.lockstep.bench.report.ReportTopic;
-import org.lockstep.bench.scenarios.Scenario;
 import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Jvm;
@@ -36,6 +35,7 @@ import org.lockstep.bench.sizes.Growth;
 import org.lockstep.bench.sizes.IoThreadCost;
 import org.lockstep.bench.sizes.SizeLoad;
 import org.lockstep.bench.sizes.SmallVolume;
+import org.lockstep.bench.support.Choice;
 import org.lockstep.bench.support.UsageException;
 import org.lockstep.bench.throughput.BarrierCost;
 import org.lockstep.bench.throughput.Contest;
@@ -57,8 +57,8 @@ final class CompareCommand implements BenchCommand {
     private static final List<String> TURNS = List.of("1", "2", "3");
     /** Names from earlier releases, with the benchmarks and topics that replace them. */
     private static final Map<String, String> ALIASES = Map.of(
-            "failover-kill", Scenario.KILL.word(),
-            "failover-freeze", Scenario.FREEZE.word(),
+            "failover-kill", Trial.SICK_KILL.word(),
+            "failover-freeze", Trial.SICK_FREEZE.word(),
             "failover", ReportTopic.SICK_SERVER.word());
 
     private static final int MAX_SERVERS = 9;
@@ -214,9 +214,9 @@ final class CompareCommand implements BenchCommand {
                 "--only " + BarrierCost.NAME + " compares no-sync with and without barrierPaths.",
                 "--only " + KeeperComparison.NAME + " measures keeperExtensions, and needs .ci/slow --install.",
                 "",
-                "These scenarios need --servers 3, the last three 3 or more; --only " + Scenario.ALL
+                "These scenarios need --servers 3, the last three 3 or more; --only " + Trial.ALL_SCENARIOS
                         + " runs them all:"));
-        for (Scenario scenario : Scenario.values()) {
+        for (Trial scenario : Trial.SCENARIOS) {
             lines.add(String.format(Locale.ROOT, "  %-19s %s", scenario.word(), scenario.description()));
         }
         lines.addAll(List.of(
@@ -224,7 +224,7 @@ final class CompareCommand implements BenchCommand {
                         + " compares an ensemble's throughput with that of the build in --before.",
                 "",
                 "These trials need --servers 3 and gcc; --only " + Trial.ALL + " runs all but the last two:"));
-        for (Trial trial : Trial.values()) {
+        for (Trial trial : Trial.OTHERS) {
             lines.add(String.format(Locale.ROOT, "  %-19s %s", trial.word(), trial.description()));
         }
         lines.addAll(List.of(
@@ -363,14 +363,8 @@ final class CompareCommand implements BenchCommand {
         if (skip != null) {
             selected.removeAll(named("--skip", skip, standard));
         }
-        for (Scenario scenario : Scenario.values()) {
-            boolean fits = scenario.isOutage() ? size >= Scenario.SERVERS : size == Scenario.SERVERS;
-            if (selected.contains(scenario.word()) && !fits) {
-                throw new UsageException("--only " + only + ": needs --servers " + Scenario.SERVERS);
-            }
-        }
-        if (size != Scenario.SERVERS && selected.stream().anyMatch(Trial.words()::contains)) {
-            throw new UsageException("--only " + only + ": needs --servers " + Scenario.SERVERS);
+        if (Arrays.stream(Trial.values()).anyMatch(trial -> selected.contains(trial.word()) && !trial.runsOn(size))) {
+            throw new UsageException("--only " + only + ": needs --servers " + Trial.SERVERS);
         }
         boolean needsStandalone =
                 selected.contains(ReportTopic.ONE_SERVER.word()) || !Collections.disjoint(selected, sizeWords());
@@ -400,10 +394,8 @@ final class CompareCommand implements BenchCommand {
         known.add(BarrierCost.NAME);
         known.add(KeeperComparison.NAME);
         known.add(Contest.SATURATED);
-        known.add(Scenario.ALL);
-        known.addAll(Scenario.words());
         known.addAll(Trial.GROUPS.keySet());
-        known.addAll(Trial.words());
+        known.addAll(Choice.words(Trial.values()));
         known.add(SizeLoad.ALL);
         known.addAll(sizeWords());
         known.add(SmallVolume.NAME);
@@ -415,9 +407,6 @@ final class CompareCommand implements BenchCommand {
         }
         if (chosen.remove(SizeLoad.ALL)) {
             chosen.addAll(SizeLoad.words());
-        }
-        if (chosen.remove(Scenario.ALL)) {
-            chosen.addAll(Scenario.words());
         }
         Trial.GROUPS.forEach((group, trials) -> {
             if (chosen.remove(group)) {
@@ -434,7 +423,7 @@ final class CompareCommand implements BenchCommand {
         names.add(Contest.STORM);
         names.addAll(
                 size > 1
-                        ? List.of(Scenario.KILL.word(), Scenario.FREEZE.word(), Contest.REJOIN)
+                        ? List.of(Trial.SICK_KILL.word(), Trial.SICK_FREEZE.word(), Contest.REJOIN)
                         : List.of(Contest.HEAP, Contest.RESTART));
         return names;
     }
@@ -487,8 +476,8 @@ final class CompareCommand implements BenchCommand {
                         Arrays.stream(Side.values()).filter(side -> side.name().equalsIgnoreCase(word)))
                 .toList();
         boolean isAlone = words.length == 1
-                && (Scenario.words().containsAll(selection)
-                        || Trial.words().containsAll(selection)
+                && (Choice.words(Trial.SCENARIOS).containsAll(selection)
+                        || Choice.words(Trial.OTHERS).containsAll(selection)
                         || sizeWords().containsAll(selection));
         if (pair.size() != words.length || (words.length != 2 && !isAlone)) {
             throw new UsageException("--sides " + value + ": must be two of apache, lockstep, local and before");

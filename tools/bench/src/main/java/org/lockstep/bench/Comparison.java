@@ -18,7 +18,6 @@ import org.lockstep.bench.results.Tables;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.scenarios.Rejoin;
-import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.sizes.AtRest;
@@ -96,7 +95,6 @@ final class Comparison {
         }
         boolean durable = options.policies().contains("durable");
         if (durable) {
-            Scenarios.run(runner);
             Availability.run(runner);
             runSizes(runner);
         }

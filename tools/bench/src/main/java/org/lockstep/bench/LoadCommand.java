@@ -13,6 +13,7 @@ import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.machine.JvmHeap;
+import org.lockstep.bench.support.Choice;
 import org.lockstep.bench.support.UsageException;
 import org.lockstep.wire.Paths;
 import picocli.CommandLine.Command;
@@ -162,7 +163,7 @@ final class LoadCommand implements BenchCommand {
 
     /** The parsed options, validated. */
     BenchOptions options() throws UsageException {
-        Op operation = Op.parse(op);
+        Op operation = Choice.parse("--op", Op.values(), op);
         if (!Paths.isValid(prefix) || prefix.length() == 1) {
             throw new UsageException("--prefix " + prefix + ": not a valid znode path below the root");
         }

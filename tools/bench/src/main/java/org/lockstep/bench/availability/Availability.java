@@ -4,6 +4,7 @@ import static org.lockstep.bench.results.TableStyle.PAGE;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -20,14 +21,13 @@ import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
-import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.SnapshotPurge;
+import org.lockstep.bench.support.Choice;
 import org.lockstep.compat.servers.ServerOptions;
 
 /** Runs the selected {@link Trial}s on both sides, and scores them. */
 @NullMarked
 public final class Availability {
-    private static final int SERVERS = 3;
     private static final int MAX_RETURN_SECONDS = 30;
     private static final double MIN_RATE_PERCENT = 100.0 / 3;
     private static final int MAX_VIEW_CHANGES = 2;
@@ -49,6 +49,7 @@ public final class Availability {
         List<String> failed = new ArrayList<>();
         List<Trial> left = Stream.of(Trial.values())
                 .filter(trial -> runner.isSelected(trial.word()))
+                .sorted(Comparator.comparing(trial -> trial.setup() != Setup.DIRECT))
                 .collect(Collectors.toList());
         while (!left.isEmpty()) {
             Trial first = left.get(0);
@@ -67,6 +68,7 @@ public final class Availability {
                 contender.log("%s: ended after %.0f s", words, (System.nanoTime() - startNanos) / 1e9);
             });
         }
+        runner.board().removeUnmeasured();
         if (!failed.isEmpty()) {
             throw new IOException("failed trials: " + String.join(", ", failed));
         }
@@ -81,8 +83,8 @@ public final class Availability {
         List<Score> others = new ArrayList<>();
         for (Score row : rows) {
             String[] parts = row.label().split(": ", 2);
-            if (parts[1].equals(Scenarios.GAP) || parts[1].equals(GapTrial.READ_GAP)) {
-                String requests = parts[1].equals(Scenarios.GAP) ? "writes" : "reads";
+            if (parts[1].equals(GapTrial.GAP) || parts[1].equals(GapTrial.READ_GAP)) {
+                String requests = parts[1].equals(GapTrial.GAP) ? "writes" : "reads";
                 gaps.put(gapTitle(parts[0]), "ZooKeeper, " + requests, PAGE.cell(row, true));
                 gaps.put(gapTitle(parts[0]), "Lockstep, " + requests, PAGE.cell(row, false));
             } else {
@@ -94,13 +96,17 @@ public final class Availability {
 
     private static String gapTitle(String name) {
         String word = name.replace(GapTrial.RETURN, "");
-        Trial trial = Trial.values()[Trial.words().indexOf(word)];
+        Trial trial = Choice.find(Trial.values(), word).orElseThrow();
         return "`" + word + "`: " + (name.equals(word) ? trial.description() : "the server returns") + " (ms)";
     }
 
     /** @param trials this trial, and those that share its ensemble */
     private void measure(List<Trial> trials) throws IOException {
-        if (!trial.saturates()) {
+        if (Trial.SCENARIOS.contains(trial)) {
+            try (Testbed testbed = new Testbed(contender, trial)) {
+                new TurnTrial(contender, testbed).run(trials);
+            }
+        } else if (!trial.saturates()) {
             try (Testbed testbed = new Testbed(contender, trial);
                     GapTrial gaps = new GapTrial(contender, testbed)) {
                 for (Trial next : trials) {
@@ -112,11 +118,11 @@ public final class Availability {
         } else if (!CloudVolumes.isRoot()) {
             contender.log("skipped %s: its volumes or cgroups need root", trial.word());
         } else if (trial == Trial.CLOUD_VOLUMES) {
-            try (CloudVolumes volumes = new CloudVolumes(contender.directory(), SERVERS, VOLUME_GIBIBYTES)) {
+            try (CloudVolumes volumes = new CloudVolumes(contender.directory(), Trial.SERVERS, VOLUME_GIBIBYTES)) {
                 churn(volumes::attach);
             }
         } else {
-            try (Cgroups limits = Cgroups.withCpuLimit(SERVERS, LIMIT_CORES)) {
+            try (Cgroups limits = Cgroups.withCpuLimit(Trial.SERVERS, LIMIT_CORES)) {
                 churn(server -> server.commandPrefix(limits.commandPrefix(server.serverId() - 1)));
             }
         }

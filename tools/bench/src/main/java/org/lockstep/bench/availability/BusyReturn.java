@@ -3,11 +3,13 @@ package org.lockstep.bench.availability;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.client.Clients;
+import org.lockstep.bench.client.PacedClient;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.support.Sleep;
+import org.lockstep.compat.servers.ServerProcess;
 
 /**
  * How a server came back while the other two were saturated with large writes. It stays down until they have written
@@ -27,12 +29,12 @@ record BusyReturn(double seconds, boolean isBack, double rateBefore, double rate
     private static final int WARMUP_MILLIS = 3000;
     private static final int BEFORE_MILLIS = 3000;
     private static final int SAMPLE_MILLIS = 400;
+    private static final int POLL_MILLIS = 10;
     private static final Duration LIMIT = Duration.ofSeconds(35);
 
     static BusyReturn measure(Testbed testbed) throws IOException {
         Service service = testbed.service();
-        try (Clients writers = Clients.saturating(
-                List.of(service.address(testbed.voter(0)), service.address(testbed.voter(1))), VALUE_BYTES)) {
+        try (Clients writers = testbed.saturate(VALUE_BYTES)) {
             writers.awaitFirstReply();
             Sleep.millis(WARMUP_MILLIS);
             testbed.requireComplete();
@@ -41,7 +43,8 @@ record BusyReturn(double seconds, boolean isBack, double rateBefore, double rate
             double rateBefore = before.rate();
 
             testbed.inflict(Fault.STOP, testbed.last());
-            if (!writers.awaitReplies(MISSED_WRITES)) {
+            Span missed = new Span(writers);
+            if (!Sleep.until(ServerProcess.PATIENCE, POLL_MILLIS, () -> missed.count() >= MISSED_WRITES)) {
                 throw new IOException("the other servers did not go on without the stopped one");
             }
             AtomicLong largest = new AtomicLong();
@@ -69,15 +72,19 @@ record BusyReturn(double seconds, boolean isBack, double rateBefore, double rate
     /** The time from its creation until now. */
     private record Span(Clients writers, long startNanos, long startCount) {
         Span(Clients writers) {
-            this(writers, System.nanoTime(), writers.acknowledged());
+            this(writers, System.nanoTime(), writers.sum(PacedClient::acknowledged));
         }
 
         double seconds() {
             return (System.nanoTime() - startNanos) / 1e9;
         }
 
+        long count() {
+            return writers.sum(PacedClient::acknowledged) - startCount;
+        }
+
         double rate() {
-            return (writers.acknowledged() - startCount) / seconds();
+            return count() / seconds();
         }
     }
 }

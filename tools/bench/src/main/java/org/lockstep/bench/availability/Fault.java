@@ -14,6 +14,8 @@ enum Fault {
     PAUSE,
     /** A pause of 200 ms each second. */
     PAUSES,
+    /** 20 ms from the others, each way. */
+    DISTANT,
     HUNG_DISK,
     /** For the trials that measure no gap. */
     NONE;

@@ -6,19 +6,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.client.Clients;
 import org.lockstep.bench.client.PacedClient;
-import org.lockstep.bench.load.Bench;
-import org.lockstep.bench.load.BenchOptions;
-import org.lockstep.bench.load.Op;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.scenarios.HotZnode;
-import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.Side;
-import org.lockstep.bench.support.Periodic;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -28,6 +24,7 @@ import org.lockstep.compat.servers.ServerProcess;
  */
 @NullMarked
 final class GapTrial implements Closeable {
+    static final String GAP = "longest gap between writes";
     static final String READ_GAP = "longest gap between reads";
     static final String RETURN = ", return";
 
@@ -42,20 +39,18 @@ final class GapTrial implements Closeable {
     private static final int SETTLE_DELAYS = 3;
     private static final int FALL_BEHIND_MILLIS = 15_000;
     private static final int LARGE_VALUE_BYTES = 100_000;
-    private static final int BETWEEN_PAUSES_MILLIS = 800;
     /** A round has to span several pauses. */
     private static final int PAUSES_SECONDS_FACTOR = 3;
     /** The first reply after a fault may belong to a write that had committed before it. */
-    private static final int REPLIES_AFTER_FAULT = 2;
+    static final int REPLIES_AFTER_FAULT = 2;
     /** A server with a slow disk may stay out of the view. */
     private static final Duration RETURN_LIMIT = Duration.ofSeconds(10);
 
     private final Contender contender;
     private final Testbed testbed;
     private final Service service;
-    private final List<Clients> writers = new ArrayList<>();
-    private final List<Clients> readers = new ArrayList<>();
-    private final List<Clients> all = new ArrayList<>();
+    private final Clients writers;
+    private final Clients readers;
     /** The server that the last round has left down or frozen, or -1. */
     private int victim = -1;
 
@@ -67,12 +62,8 @@ final class GapTrial implements Closeable {
         this.contender = contender;
         this.testbed = testbed;
         service = testbed.service();
-        service.addresses().forEach(server -> {
-            writers.add(Clients.writer(server));
-            readers.add(Clients.reader(server));
-        });
-        all.addAll(writers);
-        all.addAll(readers);
+        writers = Clients.writers(service.addresses());
+        readers = Clients.readers(service.addresses());
     }
 
     void run(Trial trial) throws IOException {
@@ -87,9 +78,8 @@ final class GapTrial implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (Clients clients : all) {
-            clients.close();
-        }
+        writers.close();
+        readers.close();
     }
 
     /** Undoes the last fault, and brings the ensemble into the trial's setup. */
@@ -111,9 +101,8 @@ final class GapTrial implements Closeable {
         if (!testbed.awaitComplete(RETURN_LIMIT)) {
             contender.log("%s: a server is out of the view before the fault", trial.word());
         }
-        for (Clients clients : all) {
-            clients.awaitFirstReply();
-        }
+        writers.awaitFirstReply();
+        readers.awaitFirstReply();
     }
 
     /** Saturates the servers for the JIT compiler, and returns how many seconds of calm must follow. */
@@ -123,10 +112,7 @@ final class GapTrial implements Closeable {
             return Math.min(seconds, SHORT_WARMUP_SECONDS);
         }
         if (seconds > 0) {
-            Bench.run(BenchOptions.of(service.addresses(), Op.MIX)
-                    .withShape(15, 4)
-                    .withReadPercent(50)
-                    .withTimes(seconds * Runner.ENSEMBLE_WARMUP_FACTOR, 0));
+            testbed.warmUp(seconds * Runner.ENSEMBLE_WARMUP_FACTOR);
             testbed.requireComplete();
         }
         return Math.min(seconds, CALM_SECONDS);
@@ -138,8 +124,7 @@ final class GapTrial implements Closeable {
             inflict(trial);
             return;
         }
-        Clients load = Clients.saturating(
-                List.of(service.address(testbed.voter(0)), service.address(testbed.voter(1))), LARGE_VALUE_BYTES);
+        Clients load = testbed.saturate(LARGE_VALUE_BYTES);
         try (load) {
             Sleep.millis(FALL_BEHIND_MILLIS);
             inflict(trial);
@@ -171,10 +156,7 @@ final class GapTrial implements Closeable {
     /** Waits for {@code --seconds} and until writes resume, and records the gaps since they were last taken. */
     private void observe(Trial trial, String name, List<Integer> healthy) throws IOException {
         Sleep.millis((int) (contender.options().seconds() * 1000));
-        boolean hasResumed = true;
-        for (int server : healthy) {
-            hasResumed &= writers.get(server).awaitReplies(REPLIES_AFTER_FAULT);
-        }
+        boolean hasResumed = writers.at(healthy).awaitReplies(REPLIES_AFTER_FAULT, Clients.MAX_GAP);
         record(trial, name, takeGaps(healthy));
         if (!hasResumed) {
             Availability.countRun(contender, trial, "writes did not resume", true);
@@ -182,7 +164,7 @@ final class GapTrial implements Closeable {
     }
 
     private void record(Trial trial, String name, Gaps gaps) {
-        Score writes = contender.board().millis(name + ": " + Scenarios.GAP);
+        Score writes = contender.board().millis(name + ": " + GAP);
         contender.add(writes, gaps.writeMillis());
         double zooKeeper = contender.options().baseline() == Side.APACHE ? writes.baselineMedian() : Double.NaN;
         double limit = trial.gapLimitMillis(zooKeeper);
@@ -199,17 +181,12 @@ final class GapTrial implements Closeable {
         double seconds = contender.options().seconds();
         hotZnode(healthy.get(0), healthy.get(1), seconds); // warms up the generator
         takeGaps(healthy);
-        Periodic pauses = new Periodic("pauses", BETWEEN_PAUSES_MILLIS, () -> testbed.inflict(Fault.PAUSES, paused));
+        Closeable pauses = testbed.sustain(trial.fault(), paused);
         try (pauses) {
             contender.runner().rounds(round -> {
                 HotZnode result = hotZnode(healthy.get(0), healthy.get(1), PAUSES_SECONDS_FACTOR * seconds);
-                addMicros(
-                        trial,
-                        "p99 of writes",
-                        PAUSES_P99_TARGET,
-                        result.writes().percentileMicros(99));
-                addMicros(
-                        trial, "p99 of reads", PAUSES_P99_TARGET, result.reads().percentileMicros(99));
+                addMillis(trial, "p99 of writes", PAUSES_P99_TARGET, result.writeMillis(99));
+                addMillis(trial, "p99 of reads", PAUSES_P99_TARGET, result.readMillis(99));
             });
         }
         record(trial, trial.word(), takeGaps(healthy));
@@ -221,50 +198,35 @@ final class GapTrial implements Closeable {
         HotZnode.prepare(service.address(0));
         int regions = trial.setup().voters();
         List<HotZnode> results = new ArrayList<>();
-        List<Double> unwrittenMicros = new ArrayList<>();
+        List<Double> unwrittenMillis = new ArrayList<>();
         for (int region = 0; region < regions; region++) {
             try (PacedClient reader = PacedClient.reader(service.address(testbed.voter(region)), Clients.UNWRITTEN)) {
                 results.add(hotZnode(
                         testbed.voter(region),
                         testbed.voter(region + 1),
                         contender.options().seconds()));
-                unwrittenMicros.add(reader.take().getValueAtPercentile(50) / 1e3);
+                unwrittenMillis.add(reader.take().getValueAtPercentile(50) / 1e6);
             }
         }
         for (int region = 0; region < regions; region++) {
             String name = "region " + (region + 1) + ", p50 of ";
             HotZnode previous = results.get((region + regions - 1) % regions);
-            addMicros(
-                    trial,
-                    name + "writes",
-                    Target.none(),
-                    results.get(region).writes().percentileMicros(50));
-            addMicros(trial, name + "reads", Target.none(), unwrittenMicros.get(region));
-            addMicros(
-                    trial,
-                    name + "reads of a changing znode",
-                    Target.none(),
-                    previous.reads().percentileMicros(50));
+            addMillis(trial, name + "writes", Target.none(), results.get(region).writeMillis(50));
+            addMillis(trial, name + "reads", Target.none(), unwrittenMillis.get(region));
+            addMillis(trial, name + "reads of a changing znode", Target.none(), previous.readMillis(50));
         }
     }
 
     private HotZnode hotZnode(int writeAt, int readAt, double seconds) throws IOException {
-        return HotZnode.measure(
-                service.address(writeAt), service.address(readAt), HotZnode.WRITE_RATE, seconds, SETTLE_MILLIS / 1e3);
+        return testbed.hotZnode(writeAt, readAt, seconds, SETTLE_MILLIS / 1e3);
     }
 
-    private void addMicros(Trial trial, String label, Target target, double micros) {
-        contender.add(contender.board().row(trial.word() + ": " + label, "ms", target), micros / 1000);
+    private void addMillis(Trial trial, String label, Target target, double millis) {
+        contender.add(contender.board().row(trial.word() + ": " + label, "ms", target), millis);
     }
 
     private Gaps takeGaps(List<Integer> servers) {
-        return new Gaps(takeLongest(writers, servers), takeLongest(readers, servers));
-    }
-
-    private static double takeLongest(List<Clients> clients, List<Integer> servers) {
-        return servers.stream()
-                .mapToDouble(server -> clients.get(server).takeLongestGapMillis())
-                .max()
-                .orElseThrow();
+        return new Gaps(
+                writers.at(servers).takeLongestGapMillis(), readers.at(servers).takeLongestGapMillis());
     }
 }

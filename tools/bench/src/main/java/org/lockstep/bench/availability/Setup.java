@@ -1,10 +1,15 @@
 package org.lockstep.bench.availability;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.support.Choice;
 
 /** The ensemble of a {@link Trial} before its fault. "The last server" is a voter, and at ZooKeeper a follower. */
 @NullMarked
-enum Setup {
+enum Setup implements Choice {
+    /** As many healthy voters as {@code --servers} says. Their disks cannot be slowed, so no C compiler is needed. */
+    DIRECT,
+    /** The same behind proxies, which would distort the trials that need no delay. */
+    DELAYED,
     HEALTHY,
     /** Three voters and an observer. */
     OBSERVER,
@@ -35,7 +40,7 @@ enum Setup {
     }
 
     boolean hasProxies() {
-        return this == REGIONS || this == STANDBY_DISTANT;
+        return this == DELAYED || this == REGIONS || this == STANDBY_DISTANT;
     }
 
     boolean isLastTheVictim() {

@@ -6,14 +6,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.bench.client.Clients;
+import org.lockstep.bench.load.Bench;
+import org.lockstep.bench.load.BenchOptions;
+import org.lockstep.bench.load.Op;
 import org.lockstep.bench.models.DelayedNetwork;
 import org.lockstep.bench.models.SlowFsync;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Service;
+import org.lockstep.bench.scenarios.HotZnode;
 import org.lockstep.bench.servers.Side;
+import org.lockstep.bench.support.Periodic;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
@@ -29,6 +36,8 @@ final class Testbed implements Closeable {
 
     private static final int PAUSE_MILLIS = 300;
     private static final int REPEATED_PAUSE_MILLIS = 200;
+    private static final int BETWEEN_PAUSES_MILLIS = 800;
+    private static final Duration DISTANCE = Duration.ofMillis(20);
     private static final int[][] REGION_ROUND_TRIP_MILLIS = {{}, {30}, {50, 70}};
 
     private final Trial trial;
@@ -47,15 +56,16 @@ final class Testbed implements Closeable {
         this.trial = trial;
         setup = trial.setup();
         isLockstep = contender.side() != Side.APACHE;
-        for (int server = 0; server < setup.servers(); server++) {
+        boolean isScenario = Trial.SCENARIOS.contains(trial);
+        for (int server = 0; !isScenario && server < setup.servers(); server++) {
             disks.add(new SlowFsync(contender.directory()));
         }
         network = setup.hasProxies() ? new DelayedNetwork(setup.servers(), contender.directory()) : null;
         try {
             service = contender
-                    .withServers(setup.servers())
+                    .withServers(isScenario ? contender.options().servers() : setup.servers())
                     .start(this::configure)
-                    .withLogName(trial.word());
+                    .withLogName(isScenario ? setup.word() : trial.word());
         } catch (IOException e) {
             closeNetwork();
             throw e;
@@ -67,7 +77,9 @@ final class Testbed implements Closeable {
     }
 
     private void configure(ServerOptions server) {
-        server.environment(disks.get(server.serverId() - 1).variables());
+        if (!disks.isEmpty()) {
+            server.environment(disks.get(server.serverId() - 1).variables());
+        }
         if (network != null) {
             network.attach(server);
         }
@@ -100,6 +112,39 @@ final class Testbed implements Closeable {
         return voter(voters.size() - 1);
     }
 
+    /** Lockstep has no leader; its member of rank 0 reports that mode. */
+    int leader() throws IOException {
+        int leader = service.ensemble().leader(ServerProcess.PATIENCE);
+        if (leader < 0) {
+            throw new IOException(
+                    "no server reports the mode leader:\n" + service.ensemble().logTails());
+        }
+        return leader;
+    }
+
+    DelayedNetwork network() {
+        return Objects.requireNonNull(network, "this setup has no proxies");
+    }
+
+    /** Saturates the servers for the JIT compiler. */
+    void warmUp(double seconds) throws IOException {
+        Bench.run(BenchOptions.of(service.addresses(), Op.MIX)
+                .withShape(15, 4)
+                .withReadPercent(50)
+                .withTimes(seconds, 0));
+    }
+
+    /** Starts saturating writers at the first two voters. */
+    Clients saturate(int valueBytes) {
+        return Clients.saturating(List.of(service.address(voter(0)), service.address(voter(1))), valueBytes);
+    }
+
+    /** Writes a znode at one server, and reads it at the same rate at another. */
+    HotZnode hotZnode(int writeAt, int readAt, double seconds, double warmupSeconds) throws IOException {
+        return HotZnode.measure(
+                service.address(writeAt), service.address(readAt), HotZnode.WRITE_RATE, seconds, warmupSeconds);
+    }
+
     /** Applies the setup's delays. They need a write load, because this method waits for a slow fsync. */
     void slowDown() throws IOException {
         if (network != null && setup == Setup.REGIONS) {
@@ -127,10 +172,7 @@ final class Testbed implements Closeable {
     /** Unless the trial or its setup names one, the voters take turns, without ZooKeeper's leader. */
     int nextVictim(Trial next) throws IOException {
         if (setup == Setup.HEALTHY) {
-            int leader = service.ensemble().leader(PATIENCE);
-            if (leader < 0) {
-                throw new IOException("no server reports the mode leader");
-            }
+            int leader = leader();
             if (next.hitsLeader()) {
                 return leader;
             }
@@ -175,6 +217,15 @@ final class Testbed implements Closeable {
             case HUNG_DISK -> delayFsyncs(victim, Integer.MAX_VALUE);
             default -> throw new IllegalArgumentException(fault.name());
         }
+    }
+
+    /** Keeps a server distant, or keeps pausing it, until the result is closed. */
+    Closeable sustain(Fault fault, int victim) {
+        if (fault == Fault.DISTANT) {
+            network().setDelay(victim, DISTANCE);
+            return () -> network().setDelay(victim, Duration.ZERO);
+        }
+        return new Periodic("pauses", BETWEEN_PAUSES_MILLIS, () -> inflict(fault, victim));
     }
 
     /** Restarts or resumes a server, without waiting for it. */

@@ -1,5 +1,7 @@
 package org.lockstep.bench.availability;
 
+import static org.lockstep.bench.support.Choice.words;
+
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -8,9 +10,25 @@ import java.util.function.DoubleUnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.support.Choice;
 
-/** The availability benchmarks, in the order in which they run. Neighbours with the same setup share an ensemble. */
+/** The availability benchmarks, in the order in which they run. Those with the same setup share an ensemble. */
 @NullMarked
 public enum Trial implements Choice {
+    SINGLE_WRITER(
+            Setup.DIRECT,
+            Fault.NONE,
+            "one synchronous writer, quiet and beside two busy loops, on new and warm servers"),
+    SICK_PAUSE(Setup.DIRECT, Fault.PAUSES, "one server stops for 200 ms each second"),
+    SICK_DISTANT(Setup.DELAYED, Fault.DISTANT, "one server is 20 ms from the others, each way"),
+    HOT_READ(
+            Setup.DELAYED,
+            Fault.NONE,
+            "all servers are 5 ms apart, and one connection reads a changing znode 5,000 times a second"),
+    OVERLOAD(Setup.DIRECT, Fault.NONE, "all servers are saturated and compete with busy loops"),
+    // The outages come last, because a restarted server has to warm up again.
+    SICK_FREEZE(Setup.DIRECT, 0, Fault.FREEZE, zk -> 150, "one server gets SIGSTOP"),
+    SICK_KILL(Setup.DIRECT, 0, Fault.KILL, zk -> 150, "one server gets SIGKILL"),
+    PLANNED_STOP(Setup.DIRECT, 0, Fault.STOP, zk -> 50, "one server gets SIGTERM"),
+
     // A restart takes CPU time from the other servers, which lengthens Lockstep's lag timeout. So freezes come first.
     MEMBER_FREEZE(Setup.HEALTHY, 0, Fault.FREEZE, zk -> 60, "SIGSTOP of a follower"),
     MEMBER_PAUSES(Setup.HEALTHY, 0, Fault.PAUSES, zk -> Double.NaN, "a follower pauses for 200 ms each second"),
@@ -40,18 +58,26 @@ public enum Trial implements Choice {
             Setup.STANDBY_OVERLOADED, 100, Fault.KILL, "kill -9 under 100 kB writes; the standby's fsyncs take 100 ms"),
     HUNG_DISK(Setup.STANDBY_DISK_SLOW, 0, Fault.HUNG_DISK, "a disk hangs, beside a healthy standby"),
 
-    BUSY_RETURN("a server restarts under saturating 500 kB writes"),
-    CLOUD_VOLUMES("view changes under saturation, on three modelled cloud volumes"),
-    CPU_LIMITED("view changes under saturation, with a quarter core for each server");
+    BUSY_RETURN(Setup.HEALTHY, Fault.NONE, "a server restarts under saturating 500 kB writes"),
+    CLOUD_VOLUMES(Setup.HEALTHY, Fault.NONE, "view changes under saturation, on three modelled cloud volumes"),
+    CPU_LIMITED(Setup.HEALTHY, Fault.NONE, "view changes under saturation, with a quarter core for each server");
 
-    /** Selects every trial but the last two, which need root and ten minutes per side. */
+    public static final int SERVERS = 3;
+    /** The trials that {@link TurnTrial} measures. */
+    public static final Set<Trial> SCENARIOS = EnumSet.range(SINGLE_WRITER, PLANNED_STOP);
+
+    public static final Set<Trial> OTHERS = EnumSet.range(MEMBER_FREEZE, CPU_LIMITED);
+    public static final String ALL_SCENARIOS = "scenarios";
+    /** Selects the other trials but the last two, which need root and ten minutes per side. */
     public static final String ALL = "availability";
 
     /** The faults that the performance page shows. They share one ensemble. */
     public static final List<String> ON_HEALTHY_SERVERS = words(EnumSet.range(MEMBER_FREEZE, LEADER_KILL));
 
-    /** The names that select several trials. All but {@link #ALL} are also topics of the report. */
+    /** The names that select several trials. The last three are also topics of the report. */
     public static final Map<String, List<String>> GROUPS = Map.of(
+            ALL_SCENARIOS,
+            words(SCENARIOS),
             ALL,
             words(EnumSet.range(MEMBER_FREEZE, BUSY_RETURN)),
             "faults",
@@ -80,16 +106,13 @@ public enum Trial implements Choice {
         this(setup, delayMillis, fault, zk -> Math.floor(zk) + 300 + 4 * delayMillis, description);
     }
 
-    Trial(String description) {
-        this(Setup.HEALTHY, 0, Fault.NONE, description);
+    Trial(Setup setup, Fault fault, String description) {
+        this(setup, 0, fault, zk -> Double.NaN, description);
     }
 
-    public static List<String> words() {
-        return words(EnumSet.allOf(Trial.class));
-    }
-
-    private static List<String> words(Set<Trial> trials) {
-        return trials.stream().map(Trial::word).toList();
+    /** The outages among the scenarios also run on larger ensembles. */
+    public boolean runsOn(int servers) {
+        return EnumSet.range(SICK_FREEZE, PLANNED_STOP).contains(this) ? servers >= SERVERS : servers == SERVERS;
     }
 
     public String description() {

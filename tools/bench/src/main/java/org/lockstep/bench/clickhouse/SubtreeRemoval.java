@@ -2,9 +2,7 @@ package org.lockstep.bench.clickhouse;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.HdrHistogram.Histogram;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
@@ -12,12 +10,9 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.client.BulkWriter;
+import org.lockstep.bench.client.PacedClient;
 import org.lockstep.bench.load.BenchOptions;
-import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
-import org.lockstep.compat.wire.FrameSocket;
-import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.OpCode;
 
 /** Times the removal of a subtree, while another client of the same server reads an unrelated znode. */
 @NullMarked
@@ -29,7 +24,6 @@ final class SubtreeRemoval {
     private static final int BATCH_SIZE = 1000;
 
     private static final int TIMEOUT_MILLIS = 40_000;
-    private static final int ERROR_OFFSET = Integer.BYTES + Long.BYTES;
     private static final long READ_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Long enough for Lockstep to checkpoint the new znodes, so that it has to read them from its store. */
@@ -53,7 +47,7 @@ final class SubtreeRemoval {
         try (BenchClient client = new BenchClient(server, TIMEOUT_MILLIS)) {
             fill(client, znodes);
             Sleep.millis(SETTLE_MILLIS);
-            Result result = oneRequest ? removeRecursive(server, client) : deleteAll(server, client);
+            Result result = oneRequest ? whileReading(server, () -> client.removeRecursive(TOP)) : deleteAll(server);
             if (client.getData(TOP) != null) {
                 throw new IOException(TOP + " was not removed");
             }
@@ -78,57 +72,26 @@ final class SubtreeRemoval {
         }
     }
 
-    private static Result removeRecursive(InetSocketAddress server, BenchClient reader)
-            throws IOException, KeeperException, InterruptedException {
-        try (FrameSocket socket = new FrameSocket(server, TIMEOUT_MILLIS, TIMEOUT_MILLIS)) {
-            socket.send(FrameSocket.handshake(0, TIMEOUT_MILLIS, 0, new byte[16]));
-            socket.readFrame();
-            return whileReading(reader, () -> {
-                socket.send(FrameSocket.newFrame()
-                        .writeInt(1)
-                        .writeInt(OpCode.REMOVE_RECURSIVE)
-                        .writeString(TOP)
-                        .writeInt(Integer.MAX_VALUE));
-                int error = ByteBuffer.wrap(socket.readFrame()).getInt(ERROR_OFFSET);
-                if (error != ErrorCode.OK) {
-                    throw new IOException("removeRecursive failed with error " + error);
-                }
-            });
-        }
-    }
-
-    private static Result deleteAll(InetSocketAddress server, BenchClient reader)
+    private static Result deleteAll(InetSocketAddress server)
             throws IOException, KeeperException, InterruptedException {
         ZooKeeper zk = new ZooKeeper(server.getHostString() + ":" + server.getPort(), TIMEOUT_MILLIS, event -> {});
         try {
             zk.exists(TOP, false); // waits for the session
-            return whileReading(reader, () -> ZKUtil.deleteRecursive(zk, TOP, BATCH_SIZE));
+            return whileReading(server, () -> ZKUtil.deleteRecursive(zk, TOP, BATCH_SIZE));
         } finally {
             zk.close();
         }
     }
 
-    private static Result whileReading(BenchClient reader, Removal removal)
+    private static Result whileReading(InetSocketAddress server, Removal removal)
             throws IOException, KeeperException, InterruptedException {
-        AtomicBoolean done = new AtomicBoolean();
-        Background<Histogram> reads = new Background<>("reader", () -> readUntil(done, reader));
-        long startNanos = System.nanoTime();
-        try {
-            removal.run();
-        } finally {
-            done.set(true);
-        }
-        return new Result((System.nanoTime() - startNanos) / 1e6, reads.join());
-    }
-
-    private static Histogram readUntil(AtomicBoolean done, BenchClient reader) throws IOException {
-        Histogram nanos = new Histogram(3);
-        do {
+        try (PacedClient reader = PacedClient.reader(server, UNRELATED)) {
             long startNanos = System.nanoTime();
-            reader.getData(UNRELATED);
-            nanos.recordValue(System.nanoTime() - startNanos);
-            Sleep.millis(1);
-        } while (!done.get());
-        return nanos;
+            removal.run();
+            if (reader.isLost()) {
+                throw new IOException("the reader of " + UNRELATED + " lost its connection");
+            }
+            return new Result((System.nanoTime() - startNanos) / 1e6, reader.take());
+        }
     }
 }

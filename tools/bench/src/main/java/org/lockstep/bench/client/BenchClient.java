@@ -22,11 +22,28 @@ public final class BenchClient implements Closeable {
     private static final int READ_TIMEOUT_MILLIS = 30_000;
     private static final int WINDOW = 256;
     private static final int HEADER_BYTES = 16;
+    private static final int SESSION_AT = 8;
+    private static final int PASSWORD_AT = 20;
     private static final int PING_XID = -2;
 
     private final FrameSocket socket;
     private final JuteWriter writer = new JuteWriter();
+    private final Session session;
     private int lastXid;
+
+    /** What a client needs to resume its session on a new connection. */
+    static final class Session {
+        private final int timeoutMillis;
+        private final int readTimeoutMillis;
+        private final byte[] password = new byte[Handshake.PASSWORD_BYTES];
+        private long id;
+        private long lastZxid;
+
+        Session(int timeoutMillis, int readTimeoutMillis) {
+            this.timeoutMillis = timeoutMillis;
+            this.readTimeoutMillis = readTimeoutMillis;
+        }
+    }
 
     /** Opens a session, or fails within {@code timeoutMillis} for the connection and as much for the answer. */
     public BenchClient(InetSocketAddress server, int timeoutMillis) throws IOException {
@@ -35,15 +52,24 @@ public final class BenchClient implements Closeable {
 
     /** As the other, over TLS if {@code tls}. */
     public BenchClient(InetSocketAddress server, boolean tls, int timeoutMillis) throws IOException {
+        this(server, tls, timeoutMillis, new Session(Handshake.TIMEOUT_MILLIS, READ_TIMEOUT_MILLIS));
+    }
+
+    /** Opens or resumes the session. If it has expired, this attempt fails and the next opens a new one. */
+    BenchClient(InetSocketAddress server, boolean tls, int timeoutMillis, Session session) throws IOException {
+        this.session = session;
         FrameSocket opened = null;
         try {
             opened = new FrameSocket(tls ? TlsChannel.blockingSocket() : new Socket(), server, timeoutMillis, timeoutMillis);
-            byte[] request = Handshake.request();
-            opened.write(request, 0, request.length);
-            if (!Handshake.granted(ByteBuffer.wrap(opened.readFrame()), 0)) {
+            opened.send(FrameSocket.handshake(session.lastZxid, session.timeoutMillis, session.id, session.password));
+            ByteBuffer reply = ByteBuffer.wrap(opened.readFrame());
+            if (!Handshake.granted(reply, 0)) {
+                session.id = 0;
                 throw new IOException("refused by the server");
             }
-            opened.socket().setSoTimeout(READ_TIMEOUT_MILLIS);
+            session.id = reply.getLong(SESSION_AT);
+            reply.get(PASSWORD_AT, session.password);
+            opened.socket().setSoTimeout(session.readTimeoutMillis);
         } catch (IOException e) {
             if (opened != null) {
                 opened.close();
@@ -57,9 +83,9 @@ public final class BenchClient implements Closeable {
     public void createPath(String path) throws IOException {
         for (int slash = path.indexOf('/', 1); ; slash = path.indexOf('/', slash + 1)) {
             String ancestor = slash < 0 ? path : path.substring(0, slash);
-            int error = call(OpCode.CREATE, ancestor, new byte[0]).getInt(HEADER_BYTES - Integer.BYTES);
-            if (error != ErrorCode.OK && error != ErrorCode.NODE_EXISTS) {
-                throw new IOException("create " + ancestor + " failed with error " + error);
+            ByteBuffer reply = call(OpCode.CREATE, ancestor, new byte[0]);
+            if (error(reply) != ErrorCode.NODE_EXISTS) {
+                body(reply, "create", ancestor);
             }
             if (slash < 0) {
                 return;
@@ -82,30 +108,19 @@ public final class BenchClient implements Closeable {
     /** Reads a node's data; null when there is no such node. */
     public byte[] getData(String path) throws IOException {
         ByteBuffer reply = call(OpCode.GET_DATA, path, null);
-        int error = reply.getInt(HEADER_BYTES - Integer.BYTES);
-        if (error == ErrorCode.NO_NODE) {
-            return null;
-        }
-        if (error != ErrorCode.OK) {
-            throw new IOException("getData " + path + " failed with error " + error);
-        }
-        byte[] data = new byte[Math.max(0, reply.getInt(HEADER_BYTES))];
-        reply.get(HEADER_BYTES + Integer.BYTES, data);
-        return data;
+        return error(reply) == ErrorCode.NO_NODE ? null : readBuffer(body(reply, "getData", path));
+    }
+
+    void create(String path) throws IOException {
+        body(call(OpCode.CREATE, path, new byte[0]), "create", path);
     }
 
     public void setData(String path, byte[] data) throws IOException {
-        int error = call(OpCode.SET_DATA, path, data).getInt(HEADER_BYTES - Integer.BYTES);
-        if (error != ErrorCode.OK) {
-            throw new IOException("setData " + path + " failed with error " + error);
-        }
+        body(call(OpCode.SET_DATA, path, data), "setData", path);
     }
 
     public void sync() throws IOException {
-        int error = call(OpCode.SYNC, "/", null).getInt(HEADER_BYTES - Integer.BYTES);
-        if (error != ErrorCode.OK) {
-            throw new IOException("sync failed with error " + error);
-        }
+        body(call(OpCode.SYNC, "/", null), "sync", "/");
     }
 
     public void ping() throws IOException {
@@ -121,29 +136,25 @@ public final class BenchClient implements Closeable {
     /** The number of children of {@code path}; -1 when there is no such node. */
     public int countChildren(String path) throws IOException {
         ByteBuffer reply = call(OpCode.GET_CHILDREN, path, null);
-        return reply.getInt(HEADER_BYTES - Integer.BYTES) == ErrorCode.OK ? reply.getInt(HEADER_BYTES) : -1;
+        return error(reply) == ErrorCode.OK ? reply.getInt(HEADER_BYTES) : -1;
     }
 
     public List<String> children(String path) throws IOException {
-        ByteBuffer reply = call(OpCode.GET_CHILDREN, path, null);
-        int error = reply.getInt(HEADER_BYTES - Integer.BYTES);
-        if (error != ErrorCode.OK) {
-            throw new IOException("getChildren " + path + " failed with error " + error);
-        }
+        ByteBuffer reply = body(call(OpCode.GET_CHILDREN, path, null), "getChildren", path);
         List<String> names = new ArrayList<>();
-        for (int left = reply.position(HEADER_BYTES).getInt(); left > 0; left--) {
-            byte[] name = new byte[reply.getInt()];
-            reply.get(name);
-            names.add(new String(name, StandardCharsets.UTF_8));
+        for (int left = reply.getInt(); left > 0; left--) {
+            names.add(new String(readBuffer(reply), StandardCharsets.UTF_8));
         }
         return names;
     }
 
     public void delete(String path) throws IOException {
-        int error = call(OpCode.DELETE, path, null).getInt(HEADER_BYTES - Integer.BYTES);
-        if (error != ErrorCode.OK) {
-            throw new IOException("delete " + path + " failed with error " + error);
-        }
+        body(call(OpCode.DELETE, path, null), "delete", path);
+    }
+
+    /** Needs a server with {@code keeperExtensions}. */
+    public void removeRecursive(String path) throws IOException {
+        body(call(OpCode.REMOVE_RECURSIVE, path, null), "removeRecursive", path);
     }
 
     /** For many creates or deletes. Close the result before the next call to this client. */
@@ -173,7 +184,7 @@ public final class BenchClient implements Closeable {
                 }
                 socket.write(burst.array(), 0, burst.length());
             }
-            int error = readReply().getInt(HEADER_BYTES - Integer.BYTES);
+            int error = error(readReply());
             if (error == ErrorCode.NODE_EXISTS) {
                 existing++;
             } else if (error != ErrorCode.OK) {
@@ -201,6 +212,7 @@ public final class BenchClient implements Closeable {
             case OpCode.SET_DATA -> writer.writeString(path).writeBuffer(data).writeInt(-1);
             case OpCode.GET_DATA, OpCode.GET_CHILDREN -> writer.writeString(path).writeBoolean(false);
             case OpCode.DELETE -> writer.writeString(path).writeInt(-1);
+            case OpCode.REMOVE_RECURSIVE -> writer.writeString(path).writeInt(Integer.MAX_VALUE);
             case OpCode.SYNC -> writer.writeString(path);
             case OpCode.CLOSE_SESSION -> { }
             default -> throw new IllegalArgumentException("opcode " + opcode);
@@ -213,6 +225,25 @@ public final class BenchClient implements Closeable {
         if (reply.limit() < HEADER_BYTES) {
             throw new IOException("reply of " + reply.limit() + " bytes is too short");
         }
+        session.lastZxid = Math.max(session.lastZxid, reply.getLong(Integer.BYTES));
         return reply;
+    }
+
+    private static int error(ByteBuffer reply) {
+        return reply.getInt(HEADER_BYTES - Integer.BYTES);
+    }
+
+    /** Skips the reply's header, or fails if it reports an error. */
+    private static ByteBuffer body(ByteBuffer reply, String request, String path) throws IOException {
+        if (error(reply) != ErrorCode.OK) {
+            throw new IOException(request + " " + path + " failed with error " + error(reply));
+        }
+        return reply.position(HEADER_BYTES);
+    }
+
+    private static byte[] readBuffer(ByteBuffer reply) {
+        byte[] bytes = new byte[Math.max(0, reply.getInt())];
+        reply.get(bytes);
+        return bytes;
     }
 }

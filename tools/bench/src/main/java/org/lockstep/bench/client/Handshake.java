@@ -8,7 +8,7 @@ import org.lockstep.compat.wire.FrameSocket;
 /** The connect request for a new session, and what the answer to it says. */
 public final class Handshake {
     static final int TIMEOUT_MILLIS = 30_000;
-    private static final int PASSWORD_BYTES = 16;
+    static final int PASSWORD_BYTES = 16;
 
     private Handshake() {}
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.support.Background;
+import org.lockstep.bench.support.Periodic;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -71,11 +72,8 @@ public final class MissedEvents {
     /** Returns the number of znodes that were created meanwhile. */
     private int disturb(Service service, int pauseMillis) throws IOException {
         Background<Integer> writes = new Background<>("event-writer", this::write);
-        Background<Boolean> cuts = new Background<>("event-cutter", () -> {
-            cut();
-            return true;
-        });
-        try {
+        Periodic cuts = new Periodic("event-cutter", CUT_PAUSE_MILLIS, this::cutOne);
+        try (cuts) {
             for (ServerProcess server : service.servers()) {
                 Sleep.millis(pauseMillis);
                 server.stop();
@@ -85,7 +83,6 @@ public final class MissedEvents {
         } finally {
             stopping = true;
         }
-        cuts.join();
         return writes.join();
     }
 
@@ -112,11 +109,8 @@ public final class MissedEvents {
         }
     }
 
-    private void cut() throws IOException {
-        while (!stopping) {
-            listeners.get(ThreadLocalRandom.current().nextInt(LISTENERS)).cut();
-            Sleep.millis(CUT_PAUSE_MILLIS);
-        }
+    private void cutOne() throws IOException {
+        listeners.get(ThreadLocalRandom.current().nextInt(LISTENERS)).cut();
     }
 
     private void report(Contender contender, int created) throws KeeperException {

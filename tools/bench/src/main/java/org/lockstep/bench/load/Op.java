@@ -1,12 +1,9 @@
 package org.lockstep.bench.load;
 
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.stream.Collectors;
-import org.lockstep.bench.support.UsageException;
+import org.lockstep.bench.support.Choice;
 
 /** What the generator can ask a server to do. */
-public enum Op {
+public enum Op implements Choice {
     CREATE("creates znodes, under a separate parent for each connection"),
     SET("sets the data of a random znode"),
     GET("gets the data of a random znode"),
@@ -27,20 +24,5 @@ public enum Op {
     /** One line for the usage text. */
     public String help() {
         return help;
-    }
-
-    /** The name on the command line. */
-    public String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    public static Op parse(String word) throws UsageException {
-        for (Op op : values()) {
-            if (op.word().equals(word)) {
-                return op;
-            }
-        }
-        String known = Arrays.stream(values()).map(Op::word).collect(Collectors.joining(", "));
-        throw new UsageException("--op " + word + ": must be one of " + known);
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.support.Background;
 
 /** Forwards TCP connections and delays their bytes in both directions, as distance does. Needs no privileges. */
 @NullMarked
@@ -37,7 +38,7 @@ final class DelayProxy implements Closeable {
             listener.close();
             throw new IOException("the delay proxy cannot listen on " + address + ": " + e.getMessage(), e);
         }
-        start(this::accept);
+        Background.run("delay-proxy", this::accept);
     }
 
     /** Sets the one-way delay of the bytes that arrive from now on. They never overtake earlier ones. */
@@ -79,8 +80,8 @@ final class DelayProxy implements Closeable {
 
     private void forward(Socket from, Socket to) {
         BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(MAX_QUEUED_CHUNKS);
-        start(() -> receive(from, queue));
-        start(() -> {
+        Background.run("delay-proxy", () -> receive(from, queue));
+        Background.run("delay-proxy", () -> {
             deliver(queue, to);
             drop(from);
             drop(to);
@@ -127,22 +128,5 @@ final class DelayProxy implements Closeable {
         } catch (IOException ignored) {
             // The socket is unusable either way.
         }
-    }
-
-    private interface Task {
-        void run() throws InterruptedException;
-    }
-
-    private static void start(Task task) {
-        Runnable body = () -> {
-            try {
-                task.run();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        };
-        Thread thread = new Thread(body, "delay-proxy");
-        thread.setDaemon(true);
-        thread.start();
     }
 }

@@ -19,8 +19,6 @@ import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.TableStyle;
 import org.lockstep.bench.results.Tables;
 import org.lockstep.bench.runner.Runner;
-import org.lockstep.bench.scenarios.Scenario;
-import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.sizes.AtRest;
@@ -84,7 +82,7 @@ public enum ReportTopic implements Choice {
                 List<String> trials = this == FAULTS ? Trial.ON_HEALTHY_SERVERS : Trial.GROUPS.get(word());
                 Availability.run(runner.with(halved(ensembles.options()).withOnly(Set.copyOf(requireNonNull(trials)))));
             }
-            case SICK_SERVER -> Scenarios.run(runner.with(forSickServer(options)));
+            case SICK_SERVER -> Availability.run(runner.with(forSickServer(options)));
             case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
             case GROWTH -> new Growth(runner).run();
             case IO_THREADS -> IoThreadCost.run(runner);
@@ -151,8 +149,8 @@ public enum ReportTopic implements Choice {
     }
 
     private static ComparisonOptions forSickServer(ComparisonOptions options) {
-        return options.withServers(Scenario.SERVERS)
-                .withOnly(Set.copyOf(Scenario.words()))
+        return options.withServers(Trial.SERVERS)
+                .withOnly(Set.copyOf(Choice.words(Trial.SCENARIOS)))
                 .withTiming(options.rounds(), options.seconds() * SICK_SECONDS_FACTOR, options.warmupSeconds());
     }
 

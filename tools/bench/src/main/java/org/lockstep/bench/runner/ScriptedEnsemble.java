@@ -107,17 +107,13 @@ public final class ScriptedEnsemble implements Closeable {
     }
 
     private static long awaitRead(InetSocketAddress server, long startNanos) throws IOException {
-        while (true) {
+        String failure = "the server at " + server + " does not serve; see --logs";
+        return Sleep.retry(ServerProcess.PATIENCE, PROBE_PAUSE_MILLIS, failure, () -> {
             try (BenchClient client = new BenchClient(server, PROBE_TIMEOUT_MILLIS)) {
                 client.getData("/");
                 return System.nanoTime() - startNanos;
-            } catch (IOException notYet) {
-                if (System.nanoTime() - startNanos > ServerProcess.PATIENCE.toNanos()) {
-                    throw new IOException("the server at " + server + " does not serve; see --logs", notYet);
-                }
-                Sleep.millis(PROBE_PAUSE_MILLIS);
             }
-        }
+        });
     }
 
     public List<InetSocketAddress> addresses() {

@@ -52,14 +52,22 @@ public record HotZnode(BenchResult writes, BenchResult reads, double longestMill
         return new HotZnode(writes, reads, Math.max(writeMeter.longestNanos(), readMeter.longestNanos()) / 1e6);
     }
 
-    String describe() {
+    public double writeMillis(double percent) {
+        return writes.percentileMicros(percent) / 1000;
+    }
+
+    public double readMillis(double percent) {
+        return reads.percentileMicros(percent) / 1000;
+    }
+
+    public String describe() {
         return String.format(
                 Locale.ROOT,
                 "writes p50 %.2f p99 %.1f, reads p50 %.2f p99 %.1f, longest wait %.0f ms",
-                writes.percentileMicros(50) / 1000,
-                writes.percentileMicros(99) / 1000,
-                reads.percentileMicros(50) / 1000,
-                reads.percentileMicros(99) / 1000,
+                writeMillis(50),
+                writeMillis(99),
+                readMillis(50),
+                readMillis(99),
                 longestMillis);
     }
 

@@ -24,7 +24,7 @@ import org.lockstep.compat.servers.ServerProcess;
  * expired sessions. The sessions belong to idle Apache ZooKeeper clients with the shortest timeout allowed.
  */
 @NullMarked
-final class Overload {
+public final class Overload {
     private static final int CONNECTIONS = 48;
     private static final int DEPTH = 64;
     private static final int BUSY_LOOPS_PER_CORE = 2;
@@ -34,10 +34,10 @@ final class Overload {
 
     private Overload() {}
 
-    static void measure(Service service, double seconds, Scoreboard board) throws IOException {
+    public static void measure(Service service, double seconds, Scoreboard board) throws IOException {
         List<ZooKeeper> clients = new ArrayList<>();
         try {
-            for (int i = 0; i < SESSIONS_PER_SERVER * Scenario.SERVERS; i++) {
+            for (int i = 0; i < SESSIONS_PER_SERVER * service.servers().size(); i++) {
                 InetSocketAddress server = service.address(i);
                 String connectString = server.getHostString() + ":" + server.getPort();
                 clients.add(new ZooKeeper(connectString, SESSION_TIMEOUT_MILLIS, event -> {}));

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
+import org.lockstep.bench.client.Clients;
 import org.lockstep.bench.client.FailoverWriter;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
@@ -63,24 +64,25 @@ public final class Rejoin {
         ServerProcess server = ensemble.server(victim);
         List<FailoverWriter> writers = FailoverWriter.atEachServer(ensemble, round).stream()
                 .filter(writer -> writer.server() != victim).toList();
+        Clients clients = new Clients(writers);
         Histogram before;
         Histogram meanwhile;
         double took;
         try {
             writers.forEach(FailoverWriter::start);
             Sleep.millis(SETTLE_MILLIS);
-            take(writers);
+            clients.takeLatencies();
             Sleep.millis((int) (1000 * options.seconds()));
-            before = take(writers);
+            before = clients.takeLatencies();
             server.kill();
             Sleep.millis(SETTLE_MILLIS);
             server.wipe();
-            take(writers);
+            clients.takeLatencies();
             long begin = System.nanoTime();
             server.launch();
             server.awaitServing(REJOIN_MAX);
             took = (System.nanoTime() - begin) / NANOS_PER_SECOND;
-            meanwhile = take(writers);
+            meanwhile = clients.takeLatencies();
         } finally {
             writers.forEach(FailoverWriter::stop);
         }
@@ -90,11 +92,5 @@ public final class Rejoin {
         factor.add(service.isBaseline(), (double) busy / calm);
         seconds.add(service.isBaseline(), took);
         service.log("rejoin, round %d: p99 %.0f us before, %.0f us during, %.1f s", round + 1, calm / MICROS, busy / MICROS, took);
-    }
-
-    private static Histogram take(List<FailoverWriter> writers) {
-        Histogram all = FailoverWriter.histogram();
-        writers.forEach(writer -> writer.takeLatencies(all));
-        return all;
     }
 }

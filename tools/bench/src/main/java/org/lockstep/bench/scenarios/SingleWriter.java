@@ -25,20 +25,17 @@ public final class SingleWriter {
     private static final double WINDOW_SECONDS = 2;
     private static final int KEYS = 10;
 
-    private final ComparisonOptions options;
-
-    SingleWriter(ComparisonOptions options) {
-        this.options = options;
-    }
+    private SingleWriter() {}
 
     /** For servers that have just started. Each row shows the median and range of its windows. */
-    void cold(Service service) throws IOException {
-        double seconds = options.scenarios().coldSeconds();
+    public static void cold(Service service) throws IOException {
+        double seconds = service.contender().options().scenarios().coldSeconds();
         int pairs = (int) Math.ceil(seconds / (2 * WINDOW_SECONDS));
         measure(service.contender(), service.addresses(), COLD, pairs, seconds / (2 * pairs));
     }
 
-    void warm(Service service) throws IOException {
+    public static void warm(Service service) throws IOException {
+        ComparisonOptions options = service.contender().options();
         double windowSeconds = Math.min(WINDOW_SECONDS, options.seconds());
         measure(service.contender(), service.addresses(), "warm", options.rounds(), windowSeconds);
     }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.lockstep.bench.scenarios.Scenario;
 
 /**
  * How a comparison is run.
@@ -24,7 +23,7 @@ import org.lockstep.bench.scenarios.Scenario;
  * @param lockstepJvm more flags for Lockstep's JVM
  * @param jarsBefore class path of another build of Lockstep; null where none takes part
  * @param json print one JSON object instead of markdown
- * @param scenarios what only the {@link Scenario}s need
+ * @param scenarios what only the scenarios need
  */
 public record ComparisonOptions(
         int servers, Set<String> only, Set<String> policies, Side baseline, Side candidate, int rounds, double seconds,

@@ -11,11 +11,23 @@ import org.jspecify.annotations.NullMarked;
 public final class Background<T> {
     private final FutureTask<T> task;
 
+    public interface Task {
+        void run() throws IOException, InterruptedException;
+    }
+
     public Background(String name, Callable<T> work) {
         task = new FutureTask<>(work);
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Starts a task that has no result. */
+    public static Background<?> run(String name, Task task) {
+        return new Background<>(name, () -> {
+            task.run();
+            return true;
+        });
     }
 
     /** Waits for the result, and passes a failure on. */

@@ -1,6 +1,10 @@
 package org.lockstep.bench.support;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** An enum constant that can be named on the command line. */
@@ -11,5 +15,23 @@ public interface Choice {
     /** The name on the command line, such as {@code no-sync} for {@code NO_SYNC}. */
     default String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static List<String> words(Collection<? extends Choice> choices) {
+        return choices.stream().map(Choice::word).toList();
+    }
+
+    static List<String> words(Choice[] choices) {
+        return words(List.of(choices));
+    }
+
+    static <C extends Choice> Optional<C> find(C[] choices, String word) {
+        return Stream.of(choices).filter(choice -> choice.word().equals(word)).findFirst();
+    }
+
+    /** Parses an option's value. */
+    static <C extends Choice> C parse(String option, C[] choices, String word) throws UsageException {
+        String message = option + " " + word + ": must be one of " + String.join(", ", words(choices));
+        return find(choices, word).orElseThrow(() -> new UsageException(message));
     }
 }

@@ -10,19 +10,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Periodic implements Closeable {
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Background<Boolean> thread;
-
-    public interface Task {
-        void run() throws IOException;
-    }
+    private final Background<?> thread;
 
     /** Runs the task at least once. */
-    public Periodic(String name, int pauseMillis, Task task) {
-        thread = new Background<>(name, () -> {
+    public Periodic(String name, int pauseMillis, Background.Task task) {
+        thread = Background.run(name, () -> {
             do {
                 task.run();
             } while (!closed.await(pauseMillis, TimeUnit.MILLISECONDS));
-            return true;
         });
     }
 

@@ -33,7 +33,6 @@ import org.lockstep.bench.results.Scoreboard;
 import org.lockstep.bench.results.Tables;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Runner;
-import org.lockstep.bench.scenarios.Scenarios;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.support.UsageException;
 import org.lockstep.bench.throughput.FsyncPolicies;
@@ -131,7 +130,7 @@ class ReportTest {
     @Test
     void theRolesOfTheSickServerBecomeColumns() {
         Scoreboard board = new Scoreboard();
-        Score leader = board.millis("kill -9: " + Scenarios.GAP + ", leader");
+        Score leader = board.millis("kill -9: longest gap between writes, leader");
         List.of(20, 5).forEach(millis -> leader.addWorst(true, millis));
         leader.addWorst(false, 10);
         board.never("kill -9: acknowledged writes lost", "writes").count(false, 0);
@@ -146,10 +145,10 @@ class ReportTest {
     @Test
     void theGapsOfAFaultShareARow() {
         Scoreboard board = new Scoreboard();
-        board.millis("member-kill: " + Scenarios.GAP).add(true, 20);
-        board.millis("member-kill: " + Scenarios.GAP).add(false, 40);
+        board.millis("member-kill: longest gap between writes").add(true, 20);
+        board.millis("member-kill: longest gap between writes").add(false, 40);
         board.millis("member-kill: longest gap between reads").add(false, 10);
-        board.millis("slow-kill, return: " + Scenarios.GAP).add(false, 500);
+        board.millis("slow-kill, return: longest gap between writes").add(false, 500);
         board.millis("member-pauses: p99 of reads").add(true, 8);
 
         String tables = Availability.tables(board.rows());

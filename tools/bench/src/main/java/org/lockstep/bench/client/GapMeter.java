@@ -1,4 +1,4 @@
-package org.lockstep.bench.availability;
+package org.lockstep.bench.client;
 
 import org.jspecify.annotations.NullMarked;
 
