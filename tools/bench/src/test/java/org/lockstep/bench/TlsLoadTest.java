@@ -42,7 +42,7 @@ class TlsLoadTest {
     static void start() throws Exception {
         ports = new TlsPorts(directory);
         Jvm jvm = CommandLines.comparison(List.of("--server-heap", "256")).jvm(Side.LOCKSTEP).with(ports);
-        server = Side.LOCKSTEP.start(directory, "durable", jvm);
+        server = Side.LOCKSTEP.stopped(directory, "durable", jvm).start();
     }
 
     @AfterAll

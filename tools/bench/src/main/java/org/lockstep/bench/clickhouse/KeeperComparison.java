@@ -2,7 +2,6 @@ package org.lockstep.bench.clickhouse;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,8 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
@@ -26,7 +23,7 @@ import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.compat.servers.ClickHouseProcess;
-import org.lockstep.compat.servers.FourLetterWord;
+import org.lockstep.compat.servers.ServerProcess;
 
 /** Compares Apache ZooKeeper with Lockstep, with {@code keeperExtensions} off and on, and prints one table. */
 @NullMarked
@@ -38,8 +35,6 @@ public final class KeeperComparison {
     private static final int WORKLOAD_SIZE = 10;
     private static final int WARM_UP_ROUNDS = 4;
     private static final double SETTLE_SECONDS = 0.3;
-    private static final int TIMEOUT_MILLIS = 10_000;
-    private static final Pattern RECEIVED = Pattern.compile("Received: (\\d+)");
 
     private record Sample(long requests, double millis) {}
 
@@ -147,13 +142,8 @@ public final class KeeperComparison {
 
     private static long requests(Service service) throws IOException {
         long total = 0;
-        for (InetSocketAddress server : service.addresses()) {
-            Matcher received = RECEIVED.matcher(
-                    FourLetterWord.ask(server.getHostString(), server.getPort(), "srvr", TIMEOUT_MILLIS));
-            if (!received.find()) {
-                throw new IOException(service.contender().name() + " is not serving");
-            }
-            total += Long.parseLong(received.group(1));
+        for (ServerProcess server : service.servers()) {
+            total += Long.parseLong(Service.status(server, "Received: "));
         }
         return total;
     }

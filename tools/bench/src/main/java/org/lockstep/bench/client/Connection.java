@@ -86,6 +86,18 @@ public final class Connection {
         return !bytes.hasRemaining() && !hasUnsent();
     }
 
+    /** Writes as much of {@link #out} as the socket takes, and has the selector report when it takes the rest. */
+    public void flush() throws IOException {
+        if (out.position() == 0 && !hasUnsent()) {
+            return;
+        }
+        int interest = write(out.flip()) ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE;
+        out.compact();
+        if (key.interestOps() != interest) {
+            key.interestOps(interest);
+        }
+    }
+
     public void close() throws IOException {
         if (tls == null) {
             channel.close();

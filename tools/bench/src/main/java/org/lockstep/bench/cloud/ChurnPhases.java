@@ -15,7 +15,6 @@ import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.servers.SnapshotPurge;
 import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerProcess;
 
 /** Takes one side's running servers through the {@link Phase}s that load a {@link ChurnTree}. */
@@ -24,7 +23,6 @@ final class ChurnPhases implements Closeable {
     static final int LOW_RATE = 1000;
     static final int HIGH_RATE = 5000;
 
-    private static final int TIMEOUT_MILLIS = 30_000;
     private static final int QUIET_MILLIS = 1000;
     private static final int QUIET_BYTES = 1 << 20;
 
@@ -123,11 +121,10 @@ final class ChurnPhases implements Closeable {
     /** Saturates a standalone server and kills it meanwhile. */
     void killUnderLoad() throws IOException {
         AtomicBoolean killing = new AtomicBoolean();
-        Background<Boolean> killer = new Background<>("killer", () -> {
+        Background<?> killer = Background.run("killer", () -> {
             Sleep.millis((int) (contender.plan().seconds(Phase.KILL) * 1000));
             killing.set(true);
             service.servers().get(0).kill();
-            return true;
         });
         try {
             new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED)
@@ -149,11 +146,6 @@ final class ChurnPhases implements Closeable {
         if (contender.side() == Side.APACHE) {
             return purge.snapshots();
         }
-        double merges = 0;
-        for (ServerProcess server : service.servers()) {
-            merges += Double.parseDouble(FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS)
-                    .getOrDefault("zk_state_merges", "0"));
-        }
-        return Math.round(merges);
+        return Math.round(service.metric("zk_state_merges").sum());
     }
 }

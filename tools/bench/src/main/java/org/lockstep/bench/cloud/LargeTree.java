@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.Churn;
 import org.lockstep.bench.load.ChurnTree;
-import org.lockstep.bench.load.LoadLoop;
 import org.lockstep.bench.load.Meter;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.load.Workload;
@@ -27,7 +27,6 @@ import org.lockstep.bench.servers.Phase;
 import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.Command;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.OpCode;
@@ -49,7 +48,6 @@ public final class LargeTree {
     private static final int CLOSED_LOOP_DEPTH = 256;
     private static final int OPEN_LOOP_DEPTH = 4096;
     private static final int POLL_MILLIS = 500;
-    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Contender contender;
     private final CloudVolumes volume;
@@ -228,14 +226,7 @@ public final class LargeTree {
     }
 
     private static boolean isScrubbed(Service service) throws IOException {
-        for (ServerProcess server : service.servers()) {
-            if ("0"
-                    .equals(FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS)
-                            .get("zk_state_checked"))) {
-                return false;
-            }
-        }
-        return true;
+        return service.metric("zk_state_checked").noneMatch(checked -> checked == 0);
     }
 
     private Service start(Contender side, int heapMegabytes, Consumer<ServerOptions> settings) throws IOException {
@@ -253,7 +244,7 @@ public final class LargeTree {
     }
 
     private static Background<BenchResult> run(BenchOptions load, Workload requests) {
-        return new Background<>("load", () -> new LoadLoop(load, requests, new Meter(load)).runWithoutErrors());
+        return new Background<>("load", () -> Bench.runPrepared(load, requests, new Meter(load)));
     }
 
     private double seconds(Phase phase) {

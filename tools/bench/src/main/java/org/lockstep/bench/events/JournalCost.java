@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
@@ -16,7 +15,6 @@ import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.compat.servers.Command;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -28,7 +26,6 @@ import org.lockstep.compat.servers.ServerProcess;
 public final class JournalCost {
     private static final String SETTING = "eventJournalBytes";
     private static final double CREATE_WARMUP_SHARE = 0.4;
-    private static final int TIMEOUT_MILLIS = 10_000;
     private static final int CONNECTIONS = 16;
     private static final int DEPTH = 16;
     private static final double SETTLE_SECONDS = 0.3;
@@ -116,17 +113,12 @@ public final class JournalCost {
             Command.run("sh", "-c", "kill -HUP " + server.pid());
         }
         long deadline = System.nanoTime() + ServerProcess.PATIENCE.toNanos();
-        while (hasJournal(service.servers().get(0)) != enabled) {
+        while (service.metric("zk_journal_bytes").anyMatch(bytes -> bytes > 0) != enabled) {
             if (System.nanoTime() > deadline) {
                 throw new IOException(contender.name() + " has not reloaded " + SETTING);
             }
             rate(service, Op.SET, SETTLE_SECONDS); // an empty journal looks like none
         }
-    }
-
-    private static boolean hasJournal(ServerProcess server) throws IOException {
-        Map<String, String> metrics = FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS);
-        return !metrics.getOrDefault("zk_journal_bytes", "0").equals("0");
     }
 
     private double rate(Service service, Op op, double seconds) throws IOException {

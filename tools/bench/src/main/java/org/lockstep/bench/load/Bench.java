@@ -2,11 +2,9 @@ package org.lockstep.bench.load;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import org.lockstep.bench.client.BenchClient;
 
 /** One run of the generator, from laying out the nodes to the result. */
 public final class Bench {
-    private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
     private static final double CREATE_SECONDS_LIMIT = 3600;
 
     private Bench() {}
@@ -35,6 +33,15 @@ public final class Bench {
         return result;
     }
 
+    /** Runs a load on znodes that already exist. An error reply fails the run. */
+    public static BenchResult runPrepared(BenchOptions load, Meter meter) throws IOException {
+        return runPrepared(load, Workload.of(load, ""), meter);
+    }
+
+    public static BenchResult runPrepared(BenchOptions load, Workload workload, Meter meter) throws IOException {
+        return new LoadLoop(load, workload, meter, null).run().requireNoErrors("the servers");
+    }
+
     public static String newRunId() {
         return Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
     }
@@ -43,11 +50,6 @@ public final class Bench {
         if (options.op() == Op.CONNECT) {
             return new ConnectLoop(options, meter).run();
         }
-        Workload workload = Workload.of(options, runId);
-        try (BenchClient client = new BenchClient(options.servers().get(0), options.tls(), CONNECT_TIMEOUT_MILLIS)) {
-            client.createPath(options.prefix());
-            workload.prepare(client);
-        }
-        return new LoadLoop(options, workload, meter).run();
+        return new LoadLoop(options, Workload.prepare(options, runId), meter, null).run();
     }
 }

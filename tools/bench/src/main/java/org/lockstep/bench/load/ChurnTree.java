@@ -84,20 +84,9 @@ public final class ChurnTree {
      */
     public Workload requests(int opcode, long first, long count) {
         ChurnTree copy = at(servers);
-        return new Workload() {
-            @Override
-            public void prepare(BenchClient client) {}
-
-            @Override
-            int requestBytesMax() {
-                return REQUEST_BYTES_MAX;
-            }
-
-            @Override
-            void append(ByteBuffer out, int connection, int xid) {
-                copy.putRequest(out, xid, opcode, copy.oldest + first + copy.random.nextLong(count));
-            }
-        };
+        return new Workload(REQUEST_BYTES_MAX, 0, (out, connection, xid) -> {
+            copy.putRequest(out, xid, opcode, copy.oldest + first + copy.random.nextLong(count));
+        });
     }
 
     public long size() {

@@ -2,7 +2,6 @@ package org.lockstep.bench.load;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
@@ -38,14 +37,19 @@ public final class KeySpace {
                 .withKeys(count, valueBytes)
                 .withReadPercent(READ_PERCENT);
         if (count > keys) {
-            Fill creates = new Fill();
+            Template create = Template.create(prefix + "/k", new byte[valueBytes]);
+            Workload creates = new Workload(
+                    create.length(),
+                    0,
+                    (out, connection, xid) -> create.number(out, create.append(out, xid), 0, keys++));
             try (BenchClient client = new BenchClient(server, TIMEOUT_MILLIS)) {
-                creates.prepare(client);
+                client.createPath(prefix);
             }
             int depth = Math.max(1, Math.min(FILL_DEPTH, FILL_BYTES_PER_CONNECTION / valueBytes));
-            BenchOptions fill = load.withShape(FILL_CONNECTIONS, depth).withCount(count - keys);
-            run(fill.withTimes(FILL_SECONDS_LIMIT, 0), creates);
-            keys = count;
+            BenchOptions fill = load.withShape(FILL_CONNECTIONS, depth)
+                    .withCount(count - keys)
+                    .withTimes(FILL_SECONDS_LIMIT, 0);
+            Bench.runPrepared(fill, creates, new Meter(fill));
         }
         return load;
     }
@@ -57,30 +61,6 @@ public final class KeySpace {
 
     /** Runs a load from {@link #load}, and fails on error replies. */
     public static BenchResult run(BenchOptions load) throws IOException {
-        return run(load, Workload.of(load, ""));
-    }
-
-    private static BenchResult run(BenchOptions load, Workload workload) throws IOException {
-        return new LoadLoop(load, workload, new Meter(load)).runWithoutErrors();
-    }
-
-    private final class Fill extends Workload {
-        private final Template create = Template.create(prefix + "/k", new byte[valueBytes]);
-        private int next = keys;
-
-        @Override
-        public void prepare(BenchClient client) throws IOException {
-            client.createPath(prefix);
-        }
-
-        @Override
-        int requestBytesMax() {
-            return create.length();
-        }
-
-        @Override
-        void append(ByteBuffer out, int connection, int xid) {
-            create.number(out, create.append(out, xid), 0, next++);
-        }
+        return Bench.runPrepared(load, new Meter(load));
     }
 }

@@ -1,14 +1,8 @@
 package org.lockstep.bench.load;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
 import org.lockstep.bench.client.Connection;
-import org.lockstep.bench.client.Template;
+import org.lockstep.bench.client.ConnectionLoop;
 
 /**
  * Keeps a fixed number of requests in flight on every connection, from the calling thread alone.
@@ -18,35 +12,25 @@ import org.lockstep.bench.client.Template;
  *
  * <p>With a rate it is an open loop instead: requests fall due by a {@link Schedule}, and the depth is only a limit.
  */
-public final class LoadLoop {
-    private static final int NOTIFICATION_XID = -1;
+public final class LoadLoop extends ConnectionLoop {
     private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
-    private static final int SELECT_MILLIS = 100;
-    private static final long STALL_NANOS = 20_000_000_000L;
-    private static final long DRAIN_NANOS = 5_000_000_000L;
+    private static final int STALL_SECONDS = 20;
+    private static final int DRAIN_SECONDS = 5;
 
     private final BenchOptions options;
     private final Workload workload;
     private final Meter meter;
     /** Null for none. Its connections come after those of the main workload. */
     private final MinorityLoad minority;
-    private final List<Connection> connections = new ArrayList<>();
-    private final Consumer<SelectionKey> onReady = this::onReady;
 
     /** Null in a closed loop. */
     private Schedule schedule;
     private long nextDue;
-    private boolean issuing = true;
     private long requestsLeft;
-    private long lastReplyNanos;
     private int nextMinority;
-    private IOException failure;
 
-    public LoadLoop(BenchOptions options, Workload workload, Meter meter) {
-        this(options, workload, meter, null);
-    }
-
-    public LoadLoop(BenchOptions options, Workload workload, Meter meter, MinorityLoad minority) {
+    public LoadLoop(BenchOptions options, Workload workload, Meter meter, MinorityLoad minority) throws IOException {
+        super(STALL_SECONDS);
         this.minority = minority;
         this.options = options;
         this.workload = workload;
@@ -60,21 +44,19 @@ public final class LoadLoop {
      * @throws IOException when a connection cannot be opened, is lost, answers out of order, or the server falls silent
      */
     public BenchResult run() throws IOException {
-        try (Selector selector = Selector.open()) {
+        try (this) {
             for (int i = 0; i < options.connections() + (minority == null ? 0 : minority.connections()); i++) {
-                Connection connection = new Connection(i, options.servers().get(i % options.servers().size()), options.tls(),
-                        options.depth(), workloadOf(i).requestBytesMax(), CONNECT_TIMEOUT_MILLIS);
-                connections.add(connection);
-                connection.key = connection.channel.register(selector, SelectionKey.OP_READ, connection);
+                add(new Connection(i, options.servers().get(i % options.servers().size()), options.tls(),
+                        options.depth(), workloadOf(i).requestBytesMax(), CONNECT_TIMEOUT_MILLIS));
             }
-            lastReplyNanos = System.nanoTime();
-            meter.start(lastReplyNanos);
+            long startNanos = System.nanoTime();
+            meter.start(startNanos);
             if (options.rate() > 0) {
-                schedule = new Schedule(lastReplyNanos, options.rate(), options.connections());
+                schedule = new Schedule(startNanos, options.rate(), options.connections());
                 schedule.startAlarm(selector::wakeup);
             }
             if (minority != null) {
-                minority.meter().start(lastReplyNanos);
+                minority.meter().start(startNanos);
             }
             for (Connection connection : connections) {
                 send(connection);
@@ -89,20 +71,17 @@ public final class LoadLoop {
                 if (schedule != null) {
                     sendDue(now);
                 }
-                now = select(selector);
+                now = select();
             }
             if (schedule != null) {
                 countUnanswered(now);
             }
             BenchResult result = meter.result(now, workload.operationsPerRequest());
-            leave(selector);
+            leave(DRAIN_SECONDS);
             return result;
         } finally {
             if (schedule != null) {
                 schedule.stopAlarm();
-            }
-            for (Connection connection : connections) {
-                connection.close();
             }
         }
     }
@@ -132,143 +111,33 @@ public final class LoadLoop {
         return isMinority(connection) ? minority.workload() : workload;
     }
 
-    private long select(Selector selector) throws IOException {
-        selector.select(onReady, SELECT_MILLIS);
-        if (failure != null) {
-            throw failure;
-        }
-        long now = System.nanoTime();
-        if (now - lastReplyNanos > STALL_NANOS) {
-            throw new IOException("no answer for " + STALL_NANOS / 1_000_000_000L + " s");
-        }
-        return now;
+    @Override
+    protected void onNotification() {
+        meter.notification();
     }
 
-    private boolean idle() {
-        for (Connection connection : connections) {
-            if (connection.inFlight() > 0) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Lets the requests in flight come back, then closes the sessions, so that a run leaves none behind. */
-    private void leave(Selector selector) throws IOException {
-        issuing = false;
-        long deadline = System.nanoTime() + DRAIN_NANOS;
-        while (!idle() && System.nanoTime() < deadline) {
-            select(selector);
-        }
-        Template close = Template.closeSession();
-        for (Connection connection : connections) {
-            if (connection.inFlight() == 0) {
-                ByteBuffer frame = ByteBuffer.allocate(close.length());
-                close.append(frame, connection.nextXid());
-                connection.write(frame.flip());
-            }
-        }
-        // The answer says that the session is gone; a socket closed before that could take the request back.
-        while (!idle() && System.nanoTime() < deadline) {
-            select(selector);
-        }
-    }
-
-    private void onReady(SelectionKey key) {
-        Connection connection = (Connection) key.attachment();
-        try {
-            if (key.isReadable()) {
-                receive(connection);
-            }
-            send(connection);
-        } catch (IOException e) {
-            if (!issuing && connection.inFlight() == 0) {
-                key.cancel(); // its session is closed, as was asked for
-            } else if (failure == null) {
-                failure = new IOException("connection " + connection.index + ": " + e.getMessage(), e);
-            }
-        }
-    }
-
-    private void receive(Connection connection) throws IOException {
-        do {
-            receiveOnce(connection);
-        } while (connection.hasUnread());
-    }
-
-    private void receiveOnce(Connection connection) throws IOException {
-        if (connection.read() < 0) {
-            throw new IOException("closed by the server with " + connection.inFlight() + " requests in flight");
-        }
-        long now = System.nanoTime();
-        ByteBuffer in = connection.in;
-        int end = in.position();
-        int at = 0;
-        while (end - at >= Integer.BYTES) {
-            int length = in.getInt(at);
-            if (length < Workload.REPLY_HEADER_BYTES) {
-                throw new IOException("received an invalid frame of " + length + " bytes");
-            }
-            if (end - at - Integer.BYTES < length) {
-                break;
-            }
-            onFrame(connection, in, at + Integer.BYTES, length, now);
-            at += Integer.BYTES + length;
-        }
-        connection.keepFrom(at);
-    }
-
-    private void onFrame(Connection connection, ByteBuffer in, int at, int length, long now) throws IOException {
-        int xid = in.getInt(at);
-        if (xid == NOTIFICATION_XID) {
-            meter.notification();
-            return;
-        }
-        long sent = connection.answered(xid);
-        if (sent < 0) {
-            throw new IOException("answer " + xid + " is out of order");
-        }
-        if (schedule != null) {
-            sent = schedule.plannedNanos(connection.index, xid - 1);
-        }
-        lastReplyNanos = now;
-        if (issuing) {
-            int error = workloadOf(connection.index).errorOf(in, at, length);
-            (isMinority(connection.index) ? minority.meter() : meter).reply(now - sent, error, length);
-        }
+    @Override
+    protected void onReply(Connection connection, int at, int length, long sentNanos, long now) {
+        long begun = schedule == null ? sentNanos : schedule.plannedNanos(connection.index, connection.in.getInt(at) - 1);
+        int error = workloadOf(connection.index).errorOf(connection.in, at, length);
+        (isMinority(connection.index) ? minority.meter() : meter).reply(now - begun, error, length);
     }
 
     /** Fills the pipeline up and writes as much as the socket takes. */
-    private void send(Connection connection) throws IOException {
-        ByteBuffer out = connection.out;
-        if (issuing) {
-            int room = options.depth() - connection.inFlight();
-            if (isMinority(connection.index)) {
-                room = minority.take(room, meter.repliesInAll());
-            }
-            if (schedule != null) {
-                room = (int) Math.min(room, schedule.due(connection.index, System.nanoTime()) - connection.sent());
-            }
-            Workload own = workloadOf(connection.index);
-            for (; room > 0 && requestsLeft > 0; room--, requestsLeft--) {
-                own.append(out, connection.index, connection.nextXid());
-            }
-            connection.stamp(System.nanoTime());
+    @Override
+    protected void send(Connection connection) throws IOException {
+        int room = options.depth() - connection.inFlight();
+        if (isMinority(connection.index)) {
+            room = minority.take(room, meter.repliesInAll());
         }
-        if (out.position() == 0 && !connection.hasUnsent()) {
-            return;
+        if (schedule != null) {
+            room = (int) Math.min(room, schedule.due(connection.index, System.nanoTime()) - connection.sent());
         }
-        out.flip();
-        boolean all = connection.write(out);
-        out.compact();
-        int interest = all ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE;
-        if (connection.key.interestOps() != interest) {
-            connection.key.interestOps(interest);
+        Workload.Requests own = workloadOf(connection.index).requests();
+        for (; room > 0 && requestsLeft > 0; room--, requestsLeft--) {
+            own.append(connection.out, connection.index, connection.nextXid());
         }
-    }
-
-    /** As {@link #run}, but an error reply fails the run. */
-    public BenchResult runWithoutErrors() throws IOException {
-        return run().requireNoErrors("the servers");
+        connection.stamp(System.nanoTime());
+        connection.flush();
     }
 }

@@ -1,5 +1,6 @@
 package org.lockstep.bench.load;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
@@ -49,7 +50,7 @@ public class Meter {
     }
 
     /** Starts the warm-up. */
-    public void start(long nowNanos) {
+    public void start(long nowNanos) throws IOException {
         phaseStart = nowNanos;
         phaseEnd = nowNanos + (long) (options.warmupSeconds() * SECOND_NANOS);
         nextProgress = nowNanos + SECOND_NANOS;
@@ -118,7 +119,7 @@ public class Meter {
     }
 
     /** What was measured up to now. */
-    public BenchResult result(long nowNanos, int operationsPerRequest) {
+    public BenchResult result(long nowNanos, int operationsPerRequest) throws IOException {
         double seconds = Math.max(1, nowNanos - phaseStart) / (double) SECOND_NANOS;
         long cpuNanos = threads.getCurrentThreadCpuTime() - cpuStart;
         return new BenchResult(options.op(), options.connections(), options.depth(), options.sizeBytes(), seconds, replies,

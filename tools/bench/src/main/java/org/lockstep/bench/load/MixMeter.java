@@ -2,11 +2,12 @@ package org.lockstep.bench.load;
 
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.client.ConnectionLoop;
 
 /** Separates the latencies of gets and sets in an {@link Op#MIX} without a warm-up. */
 @NullMarked
 public final class MixMeter extends Meter {
-    private static final int SET_REPLY_BYTES = Workload.REPLY_HEADER_BYTES + 68; // a Stat
+    private static final int SET_REPLY_BYTES = ConnectionLoop.REPLY_HEADER_BYTES + 68; // a Stat
     private static final int SIGNIFICANT_DIGITS = 3;
 
     private final Histogram gets = new Histogram(SIGNIFICANT_DIGITS);

@@ -44,6 +44,11 @@ public final class CpuUsage {
         return perSecond(now, increase(now, prefix, Counters::cpuNanos)) / 1e6;
     }
 
+    /** The total CPU time of the threads whose name starts with {@code prefix}. */
+    public long nanos(String prefix) throws IOException {
+        return increase(sample(), prefix, Counters::cpuNanos);
+    }
+
     /** The context switches of all threads. */
     public double wakeUpsPerSecond() throws IOException {
         Sample now = sample();

@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.lockstep.server.doctor.RunningServer;
 
 /**
  * The live heap of another JVM on this machine, after a collection forced with {@code jcmd}.
@@ -18,8 +17,6 @@ import java.util.stream.Stream;
  */
 public final class JvmHeap {
     private static final Pattern TOTAL = Pattern.compile("^Total\\s+\\d+\\s+(\\d+)", Pattern.MULTILINE);
-    private static final Pattern LISTENER = Pattern.compile("^\\s*\\d+: [0-9A-F]+:([0-9A-F]{4}) \\S+ 0A .*$");
-    private static final int INODE_FIELD = 9;
     private static final int TIMEOUT_SECONDS = 120;
 
     private JvmHeap() {}
@@ -36,37 +33,15 @@ public final class JvmHeap {
     }
 
     /** The process that listens on a TCP port of this machine (Linux), or -1. */
-    public static long pidListeningOn(int port) throws IOException {
-        String inode = null;
-        for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
-            for (String line : Files.readAllLines(Path.of(table))) {
-                Matcher matcher = LISTENER.matcher(line);
-                if (matcher.matches() && Integer.parseInt(matcher.group(1), 16) == port) {
-                    inode = line.trim().split("\\s+")[INODE_FIELD];
-                }
-            }
-        }
-        return inode == null ? -1 : pidHolding("socket:[" + inode + "]");
+    public static long pidListeningOn(int port) {
+        return ProcessHandle.allProcesses().mapToLong(ProcessHandle::pid).filter(pid -> listens(pid, port)).findFirst().orElse(-1);
     }
 
-    private static long pidHolding(String link) throws IOException {
-        try (Stream<Path> processes = Files.list(Path.of("/proc"))) {
-            return processes.filter(process -> process.getFileName().toString().matches("\\d+"))
-                    .filter(process -> holds(process, link))
-                    .mapToLong(process -> Long.parseLong(process.getFileName().toString()))
-                    .findFirst().orElse(-1);
-        }
-    }
-
-    private static boolean holds(Path process, String link) {
-        try (Stream<Path> files = Files.list(process.resolve("fd"))) {
-            return files.anyMatch(file -> {
-                try {
-                    return Files.readSymbolicLink(file).toString().equals(link);
-                } catch (IOException e) {
-                    return false;
-                }
-            });
+    private static boolean listens(long pid, int port) {
+        try {
+            // A process in another network namespace, such as a container's, can have the same port.
+            Path network = Files.readSymbolicLink(Path.of("/proc/" + pid + "/ns/net"));
+            return network.equals(Files.readSymbolicLink(Path.of("/proc/self/ns/net"))) && RunningServer.listeningPorts(pid).contains(port);
         } catch (IOException e) {
             // Somebody else's process, or one that has just ended: not ours.
             return false;

@@ -1,17 +1,13 @@
 package org.lockstep.bench.machine;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
 /** What Linux has counted for a process. */
 @NullMarked
 public final class ProcessFigures {
-    private static final String WRITTEN = "write_bytes: ";
-
     private static final int READS_FIELD = 0;
     private static final int READ_SECTORS_FIELD = 2;
     private static final int WRITTEN_SECTORS_FIELD = 6;
@@ -28,12 +24,7 @@ public final class ProcessFigures {
         if (Files.isReadable(counters)) {
             return bytes(counters, WRITTEN_SECTORS_FIELD);
         }
-        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/io"))) {
-            if (line.startsWith(WRITTEN)) {
-                return Long.parseLong(line.substring(WRITTEN.length()));
-            }
-        }
-        throw new IOException("/proc/" + pid + "/io has no " + WRITTEN);
+        return number(Path.of("/proc/" + pid + "/io"), "write_bytes:");
     }
 
     /** The bytes read from the block device that holds {@code directory}, by anybody. */
@@ -48,28 +39,16 @@ public final class ProcessFigures {
 
     /** The anonymous memory of a process, which excludes the page cache and shared mappings. */
     public static double privateMebibytes(long pid) throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
-            if (line.startsWith("RssAnon:")) {
-                return Long.parseLong(line.replaceAll("\\D", "")) / 1024.0;
-            }
-        }
-        throw new IOException("/proc/" + pid + "/status has no RssAnon");
+        return number(Path.of("/proc/" + pid + "/status"), "RssAnon:") / 1024.0;
     }
 
-    /** The CPU time of a JVM without its JIT compilers, whose work ends in a server that runs for long. */
-    public static long cpuNanosWithoutCompilers(long pid) throws IOException {
-        return cpuNanos(pid, "") - cpuNanos(pid, "C1 Compiler") - cpuNanos(pid, "C2 Compiler");
-    }
-
-    /** The CPU time of the threads whose name starts with {@code prefix}. */
-    public static long cpuNanos(long pid, String prefix) throws IOException {
-        long nanos = 0;
-        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
-            for (Path thread : threads) {
-                nanos += cpuNanos(thread, prefix);
+    private static long number(Path file, String key) throws IOException {
+        for (String line : Files.readAllLines(file)) {
+            if (line.startsWith(key)) {
+                return Long.parseLong(line.replaceAll("\\D", ""));
             }
         }
-        return nanos;
+        throw new IOException(file + " has no " + key);
     }
 
     private static Path deviceCounters(Path directory) throws IOException {
@@ -85,17 +64,5 @@ public final class ProcessFigures {
 
     private static long counter(Path counters, int field) throws IOException {
         return Long.parseLong(Files.readString(counters).strip().split("\\s+", -1)[field]);
-    }
-
-    private static long cpuNanos(Path thread, String prefix) throws IOException {
-        try {
-            boolean matches = Files.readString(thread.resolve("comm")).startsWith(prefix);
-            return matches
-                    ? Long.parseLong(
-                            Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
-                    : 0;
-        } catch (NoSuchFileException threadHasEnded) {
-            return 0;
-        }
     }
 }

@@ -9,7 +9,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.machine.ProcessFigures;
+import org.lockstep.bench.machine.CpuUsage;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.support.Background;
@@ -75,11 +75,12 @@ public final class LockRecipe {
         }
         for (int round = 0; round < contender.options().rounds(); round++) {
             for (Shape shape : Shape.values()) {
-                long cpuBefore = ProcessFigures.cpuNanosWithoutCompilers(pid);
+                CpuUsage usage = new CpuUsage(List.of(pid));
                 long startNanos = System.nanoTime();
                 long operations = operations(shape, contender.options().seconds());
                 long nanos = System.nanoTime() - startNanos;
-                long cpuNanos = ProcessFigures.cpuNanosWithoutCompilers(pid) - cpuBefore;
+                // The work of the JIT compilers ends in a server that runs for long.
+                long cpuNanos = usage.nanos("") - usage.nanos("C1 Compiler") - usage.nanos("C2 Compiler");
                 contender.add(shape.title, "ops/s", operations * 1e9 / nanos);
                 contender.add(shape.title + ": server CPU per operation", "us", cpuNanos / 1e3 / operations);
             }

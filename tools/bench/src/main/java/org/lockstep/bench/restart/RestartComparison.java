@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
+import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.ScriptedEnsemble;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
@@ -49,22 +51,26 @@ public final class RestartComparison {
         if (contender.side() == Side.LOCKSTEP) {
             ScriptedEnsemble servers = new ScriptedEnsemble(
                     contender, contender.jvm(), contender.options().servers(), "keep-clients", server -> List.of());
-            try (Restartable ensemble = new Takeover(servers)) {
+            try (servers) {
                 servers.prepare();
                 servers.start();
-                measure(contender, ensemble);
+                measure(contender, servers.addresses(), round -> servers.restartKeepingClients());
             }
         } else {
-            Service service = contender.start(server -> server.set("maxClientCnxns", "0"));
-            try (Restartable ensemble = new RollingRestart(service)) {
-                measure(contender, ensemble);
+            try (Service service = contender.start(server -> server.set("maxClientCnxns", "0"))) {
+                measure(contender, service.addresses(), round -> rollingRestart(service));
             }
         }
     }
 
-    private static void measure(Contender contender, Restartable ensemble) throws IOException {
+    /** @param restartAll restarts every server once, and returns when the last one serves again */
+    private static void measure(Contender contender, List<InetSocketAddress> servers, Runner.Step<Integer> restartAll)
+            throws IOException {
+        String connectString = servers.stream()
+                .map(server -> server.getHostString() + ":" + server.getPort())
+                .collect(Collectors.joining(","));
         ComparisonOptions options = contender.options();
-        try (BenchClient client = new BenchClient(ensemble.addresses().get(0), TIMEOUT_MILLIS)) {
+        try (BenchClient client = new BenchClient(servers.get(0), TIMEOUT_MILLIS)) {
             client.createPath(PARENT);
             client.putAll(STEM, options.scenarios().scaled(ZNODES), new byte[100]);
         }
@@ -73,16 +79,16 @@ public final class RestartComparison {
                 CuratorClients curator = new CuratorClients();
                 ClickHouse clickHouse = new ClickHouse()) {
             if (program.isPresent()) {
-                clickHouse.start(program.get(), contender.directory().resolve("clickhouse"), ensemble.addresses());
+                clickHouse.start(program.get(), contender.directory().resolve("clickhouse"), servers);
             }
-            curator.start(ensemble.connectString());
-            plain.start(ensemble.connectString(), options.scenarios().scaled(CLIENTS));
+            curator.start(connectString);
+            plain.start(connectString, options.scenarios().scaled(CLIENTS));
             Sleep.millis((int) (options.warmupSeconds() * 1000));
             plain.resetLongestWait();
             long restartNanos = 0;
             for (int round = 0; round < options.rounds(); round++) {
                 long startNanos = System.nanoTime();
-                ensemble.restartAll();
+                restartAll.run(round);
                 restartNanos += System.nanoTime() - startNanos;
                 Sleep.millis(PAUSE_MILLIS);
             }
@@ -107,41 +113,11 @@ public final class RestartComparison {
         }
     }
 
-    private record RollingRestart(Service service) implements Restartable {
-        @Override
-        public List<InetSocketAddress> addresses() {
-            return service.addresses();
-        }
-
-        @Override
-        public void restartAll() throws IOException {
-            for (ServerProcess server : service.servers()) {
-                server.stop();
-                server.start();
-                Sleep.millis(PAUSE_MILLIS);
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            service.close();
-        }
-    }
-
-    private record Takeover(ScriptedEnsemble servers) implements Restartable {
-        @Override
-        public List<InetSocketAddress> addresses() {
-            return servers.addresses();
-        }
-
-        @Override
-        public void restartAll() throws IOException {
-            servers.restartKeepingClients();
-        }
-
-        @Override
-        public void close() throws IOException {
-            servers.close();
+    private static void rollingRestart(Service service) throws IOException {
+        for (ServerProcess server : service.servers()) {
+            server.stop();
+            server.start();
+            Sleep.millis(PAUSE_MILLIS);
         }
     }
 }

@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.results.Scoreboard;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
-import org.lockstep.bench.support.Directories;
+import org.lockstep.compat.servers.FileTrees;
 
 /**
  * Takes {@link Contender}s through benchmarks, either {@linkplain #inTurn one after the other} or
@@ -92,7 +93,7 @@ public record Runner(
     /** Runs one contender's turn, and deletes its data. */
     public void alone(Contender contender, Step<Contender> turn) throws IOException {
         turn.run(contender);
-        Directories.clear(directory);
+        clearDirectory();
     }
 
     /** Keeps the servers of the baseline and the candidate up during the benchmark. */
@@ -104,7 +105,7 @@ public record Runner(
     public void together(List<Contender> contenders, Launcher launcher, Step<List<Service>> benchmark)
             throws IOException {
         startRest(contenders, launcher, new ArrayList<>(), benchmark);
-        Directories.clear(directory);
+        clearDirectory();
     }
 
     /** Repeats the step {@code --rounds} times, with the round's number from 0. */
@@ -136,7 +137,15 @@ public record Runner(
 
     @Override
     public void close() throws IOException {
-        Directories.delete(directory);
+        FileTrees.delete(directory);
+    }
+
+    private void clearDirectory() throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                FileTrees.delete(entry);
+            }
+        }
     }
 
     private List<Contender> pair() {

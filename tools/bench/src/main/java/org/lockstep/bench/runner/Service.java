@@ -1,7 +1,5 @@
 package org.lockstep.bench.runner;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,10 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.client.BenchClient;
@@ -32,12 +29,11 @@ public final class Service implements Closeable {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int HEALTH_TIMEOUT_MILLIS = 30_000;
     private static final int HEALTH_POLL_MILLIS = 100;
-    private static final Pattern ZXID = Pattern.compile("Zxid: 0x(\\p{XDigit}+)");
 
     private final Contender contender;
     private final Jvm jvm;
     private final List<ServerProcess> servers;
-    private final @Nullable EnsembleProcesses ensemble;
+    private final EnsembleProcesses ensemble;
     private @Nullable String logName;
 
     Service(Contender contender, Jvm plainJvm, Consumer<ServerOptions> settings) throws IOException {
@@ -45,12 +41,13 @@ public final class Service implements Closeable {
         Side side = contender.side();
         int size = contender.options().servers();
         jvm = StartScript.asStarted(side, plainJvm, size > 1, contender.directory());
-        if (size == 1) {
-            ensemble = null;
-            servers = List.of(side.start(contender.directory(), contender.policy(), jvm, settings));
-        } else {
-            ensemble = side.startEnsemble(contender.directory(), size, contender.policy(), jvm, settings);
-            servers = IntStream.range(0, size).mapToObj(ensemble::server).toList();
+        ensemble = side.stopped(contender.directory(), size, contender.policy(), jvm, settings);
+        servers = ensemble.servers();
+        try {
+            ensemble.start();
+        } catch (IOException e) {
+            ensemble.close();
+            throw e;
         }
     }
 
@@ -73,13 +70,11 @@ public final class Service implements Closeable {
     }
 
     public EnsembleProcesses ensemble() {
-        return requireNonNull(ensemble, "this benchmark needs an ensemble");
+        return ensemble;
     }
 
     public List<InetSocketAddress> addresses() {
-        return servers.stream()
-                .map(server -> new InetSocketAddress(server.host(), server.port()))
-                .toList();
+        return ensemble.addresses();
     }
 
     /** The client address of a server. The numbers wrap around. */
@@ -101,13 +96,30 @@ public final class Service implements Closeable {
 
     /** The high half of the latest zxid: Lockstep's view, or Apache ZooKeeper's epoch. */
     public long view() throws IOException {
-        ServerProcess server = servers.get(0);
         new BenchClient(address(0), TIMEOUT_MILLIS).close(); // a write in this view
-        Matcher zxid = ZXID.matcher(FourLetterWord.ask(server.host(), server.port(), "srvr", TIMEOUT_MILLIS));
-        if (!zxid.find()) {
-            throw new IOException(server.name() + " is not serving");
+        return Long.parseUnsignedLong(status(servers.get(0), "Zxid: 0x"), 16) >>> Integer.SIZE;
+    }
+
+    /** The rest of the line of {@code srvr} that has this start. */
+    public static String status(ServerProcess server, String start) throws IOException {
+        return FourLetterWord.ask(server.host(), server.port(), "srvr", TIMEOUT_MILLIS)
+                .lines()
+                .filter(line -> line.startsWith(start))
+                .findFirst()
+                .orElseThrow(() -> new IOException(server.name() + " is not serving"))
+                .substring(start.length());
+    }
+
+    /** Each server's value of a line of {@code mntr}. Servers without that line are left out. */
+    public DoubleStream metric(String name) throws IOException {
+        DoubleStream.Builder values = DoubleStream.builder();
+        for (ServerProcess server : servers) {
+            Map<String, String> metrics = FourLetterWord.monitor(server.host(), server.port(), HEALTH_TIMEOUT_MILLIS);
+            if (metrics.containsKey(name)) {
+                values.add(Double.parseDouble(metrics.get(name)));
+            }
         }
-        return Long.parseUnsignedLong(zxid.group(1), 16) >>> Integer.SIZE;
+        return values.build();
     }
 
     /** Waits until all servers serve and, for Lockstep, are in the view, so that one fault does not affect the next. */
@@ -141,11 +153,7 @@ public final class Service implements Closeable {
     /** Kills the servers, and copies their logs if {@code --logs} is set. */
     @Override
     public void close() throws IOException {
-        if (ensemble == null) {
-            servers.get(0).close();
-        } else {
-            ensemble.close();
-        }
+        ensemble.close();
         Path logs = contender.options().scenarios().logs();
         for (int index = 0; logs != null && index < servers.size(); index++) {
             Path copy = logs.resolve(logName(index) + ".log");
@@ -162,14 +170,6 @@ public final class Service implements Closeable {
     }
 
     private boolean isViewComplete() throws IOException {
-        String all = Integer.toString(servers.size());
-        for (ServerProcess server : servers) {
-            String members = FourLetterWord.monitor(server.host(), server.port(), HEALTH_TIMEOUT_MILLIS)
-                    .getOrDefault("zk_lockstep_view_members", all);
-            if (!members.equals(all)) {
-                return false;
-            }
-        }
-        return true;
+        return metric("zk_lockstep_view_members").allMatch(members -> members == servers.size());
     }
 }

@@ -5,11 +5,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.client.BenchClient;
-import org.lockstep.bench.client.Template;
+import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
-import org.lockstep.bench.load.LoadLoop;
 import org.lockstep.bench.load.Meter;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.load.Workload;
@@ -26,16 +24,10 @@ public record HotZnode(BenchResult writes, BenchResult reads, double longestMill
 
     private static final String PREFIX = "/zkbench-hot";
     private static final int DEPTH = 8192;
-    private static final int TIMEOUT_MILLIS = 30_000;
 
-    /** Creates the znode, and returns its path. */
-    public static String prepare(InetSocketAddress server) throws IOException {
-        BenchOptions load = load(server, Op.SET);
-        try (BenchClient client = new BenchClient(server, TIMEOUT_MILLIS)) {
-            client.createPath(PREFIX);
-            Workload.of(load, "").prepare(client);
-        }
-        return Template.path(PREFIX + "/k", 0);
+    /** Creates the znode. */
+    public static void prepare(InetSocketAddress server) throws IOException {
+        Workload.prepare(load(server, Op.SET), "");
     }
 
     /** Needs {@link #prepare}. */
@@ -46,8 +38,8 @@ public record HotZnode(BenchResult writes, BenchResult reads, double longestMill
         BenchOptions reader = load(readAt, Op.GET).withRate(readRate).withTimes(seconds, warmupSeconds);
         Meter writeMeter = new Meter(writer);
         Meter readMeter = new Meter(reader);
-        Background<BenchResult> reading = new Background<>("hot-reader", () -> run(reader, readMeter));
-        BenchResult writes = run(writer, writeMeter);
+        Background<BenchResult> reading = new Background<>("hot-reader", () -> Bench.runPrepared(reader, readMeter));
+        BenchResult writes = Bench.runPrepared(writer, writeMeter);
         BenchResult reads = reading.join();
         return new HotZnode(writes, reads, Math.max(writeMeter.longestNanos(), readMeter.longestNanos()) / 1e6);
     }
@@ -76,9 +68,5 @@ public record HotZnode(BenchResult writes, BenchResult reads, double longestMill
                 .withPrefix(PREFIX)
                 .withShape(1, DEPTH)
                 .withKeys(1, BenchOptions.VALUE_BYTES);
-    }
-
-    private static BenchResult run(BenchOptions load, Meter meter) throws IOException {
-        return new LoadLoop(load, Workload.of(load, ""), meter).runWithoutErrors();
     }
 }

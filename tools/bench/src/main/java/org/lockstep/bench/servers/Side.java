@@ -6,10 +6,8 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.FastStart;
-import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -58,58 +56,25 @@ public enum Side {
         }
         Path archive = directory.resolve(name().toLowerCase(Locale.ROOT) + ".jsa");
         if (!Files.exists(archive)) {
-            try (ServerProcess trial = start(directory, "durable", jvm.with("-XX:ArchiveClassesAtExit=" + archive))) {
-                trial.stop();
+            try (ServerProcess trial = stopped(directory, "durable", jvm.with("-XX:ArchiveClassesAtExit=" + archive))) {
+                trial.start().stop();
             }
         }
         return jvm.with("-XX:SharedArchiveFile=" + archive, "-Xshare:auto");
     }
 
-    /** Starts a server with an empty data directory below {@code parent}. */
-    public ServerProcess start(Path parent, String policy, Jvm jvm) throws IOException {
-        return start(parent, policy, jvm, options -> {});
-    }
-
-    /** As the other; {@code more} changes the server's options last. */
-    public ServerProcess start(Path parent, String policy, Jvm jvm, Consumer<ServerOptions> more) throws IOException {
-        ServerProcess process = stopped(parent, policy, jvm, more);
-        try {
-            process.start();
-        } catch (IOException e) {
-            process.close();
-            throw e;
-        }
-        return process;
-    }
-
-    /** Starts an ensemble with empty data directories below {@code parent}, with ZooKeeper's timings. {@code more} is applied last. */
-    public EnsembleProcesses startEnsemble(Path parent, int servers, String policy, Jvm jvm, Consumer<ServerOptions> more)
-            throws IOException {
-        Path directory = Files.createTempDirectory(parent, name().toLowerCase(Locale.ROOT));
-        EnsembleProcesses ensemble =
-                new EnsembleProcesses(kind, servers, EnsembleProcesses.Place.LOOPBACK, directory, options -> {
-                    jvm.apply(options);
-                    settings(policy).forEach(options::set);
-                    more.accept(options);
-                });
-        try {
-            return ensemble.start();
-        } catch (IOException e) {
-            ensemble.close();
-            throw e;
-        }
-    }
-
     /** A server with an empty data directory below {@code parent} that is yet to be started. */
     public ServerProcess stopped(Path parent, String policy, Jvm jvm) throws IOException {
-        return stopped(parent, policy, jvm, options -> {});
+        return stopped(parent, 1, policy, jvm, options -> {}).server(0);
     }
 
-    private ServerProcess stopped(Path parent, String policy, Jvm jvm, Consumer<ServerOptions> more) throws IOException {
-        ServerOptions options = new ServerOptions(Files.createTempDirectory(parent, name().toLowerCase(Locale.ROOT)));
-        jvm.apply(options);
-        settings(policy).forEach(options::set);
-        more.accept(options);
-        return this == APACHE ? new ApacheProcess(options) : new LockstepProcess(options);
+    /** Likewise a standalone server, or an ensemble with ZooKeeper's timings. {@code more} changes each server's options last. */
+    public EnsembleProcesses stopped(Path parent, int servers, String policy, Jvm jvm, Consumer<ServerOptions> more) throws IOException {
+        Path directory = Files.createTempDirectory(parent, name().toLowerCase(Locale.ROOT));
+        return EnsembleProcesses.standaloneOrEnsemble(kind, servers, directory, options -> {
+            jvm.apply(options);
+            settings(policy).forEach(options::set);
+            more.accept(options);
+        });
     }
 }

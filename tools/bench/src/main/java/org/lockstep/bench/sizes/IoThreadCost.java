@@ -1,15 +1,14 @@
 package org.lockstep.bench.sizes;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.KeySpace;
-import org.lockstep.bench.load.LoadLoop;
 import org.lockstep.bench.load.Meter;
-import org.lockstep.bench.load.Workload;
-import org.lockstep.bench.machine.ProcessFigures;
+import org.lockstep.bench.machine.CpuUsage;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
@@ -52,37 +51,29 @@ public final class IoThreadCost {
     /** Leaves out the opening and closing of the sessions. */
     private static double microsPerGet(long pid, BenchOptions load) throws IOException {
         CpuMeter meter = new CpuMeter(load, pid);
-        BenchResult result = new LoadLoop(load, Workload.of(load, ""), meter).run();
+        BenchResult result = Bench.runPrepared(load, meter);
         return meter.nanos / 1e3 / result.requests();
     }
 
     private static final class CpuMeter extends Meter {
-        private final long pid;
+        private final CpuUsage usage;
         private long nanos;
 
-        CpuMeter(BenchOptions load, long pid) {
+        CpuMeter(BenchOptions load, long pid) throws IOException {
             super(load);
-            this.pid = pid;
+            usage = new CpuUsage(List.of(pid));
         }
 
         @Override
-        public void start(long nowNanos) {
-            nanos = -mainThreadNanos();
+        public void start(long nowNanos) throws IOException {
+            nanos = -usage.nanos(MAIN_THREAD);
             super.start(nowNanos);
         }
 
         @Override
-        public BenchResult result(long nowNanos, int operationsPerRequest) {
-            nanos += mainThreadNanos();
+        public BenchResult result(long nowNanos, int operationsPerRequest) throws IOException {
+            nanos += usage.nanos(MAIN_THREAD);
             return super.result(nowNanos, operationsPerRequest);
-        }
-
-        private long mainThreadNanos() {
-            try {
-                return ProcessFigures.cpuNanos(pid, MAIN_THREAD);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
         }
     }
 }

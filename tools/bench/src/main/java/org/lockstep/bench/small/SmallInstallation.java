@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.client.BenchClient;
+import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
-import org.lockstep.bench.load.LoadLoop;
 import org.lockstep.bench.load.MixMeter;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.load.Workload;
@@ -35,7 +34,6 @@ public final class SmallInstallation {
     private static final int RATE = 200;
     private static final int DEPTH = 1000;
     private static final double LIMIT_CORES = 0.25;
-    private static final int TIMEOUT_MILLIS = 30_000;
     private static final String MILLICORES = "millicores";
 
     private final Contender contender;
@@ -94,7 +92,7 @@ public final class SmallInstallation {
         BenchOptions load = load(ensemble).withTimes(seconds, 0);
         MixMeter meter = new MixMeter(load);
         CpuUsage usage = new CpuUsage(ensemble.pids());
-        new LoadLoop(load, Workload.of(load, ""), meter).runWithoutErrors();
+        Bench.runPrepared(load, meter);
         String label = RATE + " requests a second: ";
         contender.add(label + "CPU", MILLICORES, usage.millicores());
         contender.add(label + "p50 of reads", "ms", meter.medianGetMillis());
@@ -157,11 +155,7 @@ public final class SmallInstallation {
     }
 
     private void createZnodes(ScriptedEnsemble ensemble) throws IOException {
-        BenchOptions load = load(ensemble);
-        try (BenchClient client = new BenchClient(load.servers().get(0), TIMEOUT_MILLIS)) {
-            client.createPath(load.prefix());
-            Workload.of(load, "").prepare(client);
-        }
+        Workload.prepare(load(ensemble), "");
     }
 
     private BenchOptions load(ScriptedEnsemble ensemble) {

@@ -2,7 +2,6 @@ package org.lockstep.bench.throughput;
 
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.LoadLoop;
@@ -30,7 +29,6 @@ public final class BarrierCost {
     private static final int INSIDE_PERCENT = 1;
     private static final int INSIDE_CONNECTIONS = 9;
     private static final int DEPTH = 16;
-    private static final int TIMEOUT_MILLIS = 10_000;
 
     /** The results of the writes outside and inside {@link #Side.BARRIER_PATH}. */
     record Result(BenchResult outside, BenchResult inside) {}
@@ -52,8 +50,11 @@ public final class BarrierCost {
     /** Runs this load together with the clients that write to {@link #Side.BARRIER_PATH}. */
     static Result runLoad(BenchOptions load) throws IOException {
         MinorityLoad inside = new MinorityLoad(
-                prepare(load.withPrefix(Side.BARRIER_PATH)), new Meter(load), INSIDE_CONNECTIONS, INSIDE_PERCENT);
-        BenchResult others = new LoadLoop(load, prepare(load), new Meter(load), inside).run();
+                Workload.prepare(load.withPrefix(Side.BARRIER_PATH), ""),
+                new Meter(load),
+                INSIDE_CONNECTIONS,
+                INSIDE_PERCENT);
+        BenchResult others = new LoadLoop(load, Workload.prepare(load, ""), new Meter(load), inside).run();
         BenchResult barriers = inside.meter().result(System.nanoTime(), 1);
         return new Result(others.requireNoErrors("the servers"), barriers.requireNoErrors("the servers"));
     }
@@ -69,14 +70,5 @@ public final class BarrierCost {
         long requests = Math.max(1, barriers.requests() + others.requests());
         contender.add("share of writes inside", "%", 100.0 * barriers.requests() / requests);
         contender.add("set inside barrierPaths, p50", "us", barriers.percentileMicros(50));
-    }
-
-    private static Workload prepare(BenchOptions load) throws IOException {
-        Workload workload = Workload.of(load, "");
-        try (BenchClient client = new BenchClient(load.servers().get(0), TIMEOUT_MILLIS)) {
-            client.createPath(load.prefix());
-            workload.prepare(client);
-        }
-        return workload;
     }
 }
