@@ -70,9 +70,7 @@ final class ColumnArguments {
         List<String> lines = new ArrayList<>(List.of(
                 "These topics run when named, and some with --report. Their sides run one after the other, and --sides",
                 "takes any of " + String.join(", ", Choice.words(Column.values())) + "."));
-        for (ColumnTopic topic : ColumnTopic.values()) {
-            lines.add(String.format(Locale.ROOT, "  %-19s %s", topic.word(), topic.description()));
-        }
+        lines.addAll(Choice.help(List.of(ColumnTopic.values()), ColumnTopic::description));
         lines.add("The cloud topics need root, gcc, fuse3 and libfuse3-dev. They and local-churn have these phases:");
         for (Phase phase : Phase.values()) {
             if (phase == Phase.WRITER) {

@@ -13,9 +13,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.availability.Trial;
@@ -216,35 +216,27 @@ final class CompareCommand implements BenchCommand {
                 "",
                 "These scenarios need --servers 3, the last three 3 or more; --only " + Trial.ALL_SCENARIOS
                         + " runs them all:"));
-        for (Trial scenario : Trial.SCENARIOS) {
-            lines.add(String.format(Locale.ROOT, "  %-19s %s", scenario.word(), scenario.description()));
-        }
+        lines.addAll(Choice.help(Trial.SCENARIOS, Trial::description));
         lines.addAll(List.of(
                 "--only " + Contest.SATURATED
                         + " compares an ensemble's throughput with that of the build in --before.",
                 "",
                 "These trials need --servers 3 and gcc; --only " + Trial.ALL + " runs all but the last two:"));
-        for (Trial trial : Trial.OTHERS) {
-            lines.add(String.format(Locale.ROOT, "  %-19s %s", trial.word(), trial.description()));
-        }
+        lines.addAll(Choice.help(Trial.OTHERS, Trial::description));
         lines.addAll(List.of(
                 "--only faults runs the first ten, regions the next three, and standbys the six after them.",
                 "A fault is repeated --rounds times, and watched for --seconds or until writes resume.",
                 "The last two need root, and cloud-volumes also fuse3, libfuse3-dev and up to 12 GB of memory.",
                 "",
                 "These loads need one server and run only when named; --only " + SizeLoad.ALL + " runs them all:"));
-        for (SizeLoad load : SizeLoad.values()) {
-            lines.add(String.format(Locale.ROOT, "  %-19s %s", load.word(), load.title.replace("%", "%%")));
-        }
+        lines.addAll(Choice.help(List.of(SizeLoad.values()), load -> load.title));
         lines.addAll(List.of(
                 "--only " + Growth.NAME + " grows Lockstep's tree to 10 million znodes, and needs 5 GB of disk.",
                 "--only " + SmallVolume.NAME + " counts what fits on a volume of 100 MiB, and needs root.",
                 "--only " + IoThreadCost.NAME + " measures how much work ioThreads take off the main thread.",
                 "",
                 "These benchmarks run only when named; --only " + Greed.ALL + " runs them all. Each of ten clients:"));
-        for (Greed greed : Greed.values()) {
-            lines.add(String.format(Locale.ROOT, "  %-19s %s", greed.word(), greed.description()));
-        }
+        lines.addAll(Choice.help(List.of(Greed.values()), Greed::description));
         lines.addAll(List.of("greedy-handshakes needs a limit of more than 10,000 open files (ulimit -Hn).", ""));
         lines.addAll(ColumnArguments.help());
         lines.addAll(List.of(
@@ -394,23 +386,17 @@ final class CompareCommand implements BenchCommand {
         known.add(BarrierCost.NAME);
         known.add(KeeperComparison.NAME);
         known.add(Contest.SATURATED);
-        known.addAll(Trial.GROUPS.keySet());
+        Map<String, List<String>> groups = new TreeMap<>(Trial.GROUPS);
+        groups.putAll(Map.of(SizeLoad.ALL, SizeLoad.words(), Greed.ALL, Greed.words()));
+        known.addAll(groups.keySet());
         known.addAll(Choice.words(Trial.values()));
-        known.add(SizeLoad.ALL);
         known.addAll(sizeWords());
         known.add(SmallVolume.NAME);
-        known.add(Greed.ALL);
         known.addAll(Greed.words());
         Set<String> chosen = choose(option, value, known);
-        if (chosen.remove(Greed.ALL)) {
-            chosen.addAll(Greed.words());
-        }
-        if (chosen.remove(SizeLoad.ALL)) {
-            chosen.addAll(SizeLoad.words());
-        }
-        Trial.GROUPS.forEach((group, trials) -> {
+        groups.forEach((group, names) -> {
             if (chosen.remove(group)) {
-                chosen.addAll(trials);
+                chosen.addAll(names);
             }
         });
         return chosen;

@@ -14,10 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
-import org.lockstep.bench.client.Crowd;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
+import org.lockstep.bench.load.ConnectLoop;
+import org.lockstep.bench.load.Meter;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.Side;
@@ -64,7 +65,8 @@ class TlsLoadTest {
     @Test
     void aCrowdComesAndGoes() throws IOException {
         long before = sessions();
-        try (Crowd crowd = new Crowd(ports.addresses(), CLIENTS)) {
+        BenchOptions storm = BenchOptions.of(ports.addresses(), Op.CONNECT).withShape(CLIENTS, 1).withTls(true);
+        try (ConnectLoop crowd = new ConnectLoop(storm, new Meter(storm))) {
             crowd.arrive();
             assertEquals(before + CLIENTS, sessions());
         }

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLException;
  * The client's side of TLS over a socket, blocking or not. The certificate is not looked at: a load generator has no secrets.
  * What the socket does not take at once is kept; {@link #hasUnsent} tells. Used by one thread, and ends with its socket.
  */
-final class TlsChannel implements AutoCloseable {
+public final class TlsChannel implements AutoCloseable {
     private static final int READ_BYTES = 64 << 10;
     private static final SslContext CONTEXT = context();
 
@@ -33,7 +33,7 @@ final class TlsChannel implements AutoCloseable {
     private ByteBuf opened = Unpooled.EMPTY_BUFFER;
 
     /** @param socket connected; the handshake begins with the first {@link #write} and goes on with each {@link #read} */
-    TlsChannel(SocketChannel socket) {
+    public TlsChannel(SocketChannel socket) {
         this.socket = socket;
     }
 
@@ -58,7 +58,7 @@ final class TlsChannel implements AutoCloseable {
     }
 
     /** As a socket's; what is ready and finds no room in {@code target} is there for the next call: see {@link #hasUnread}. */
-    int read(ByteBuffer target) throws IOException {
+    public int read(ByteBuffer target) throws IOException {
         if (!opened.isReadable()) {
             ByteBuf in = tls.alloc().directBuffer(READ_BYTES);
             int count = -1;
@@ -93,7 +93,7 @@ final class TlsChannel implements AutoCloseable {
     }
 
     /** Takes everything, or nothing while something older is {@linkplain #hasUnsent unsent}. */
-    void write(ByteBuffer source) throws IOException {
+    public void write(ByteBuffer source) throws IOException {
         if (!flush() || !source.hasRemaining()) {
             return;
         }
@@ -103,7 +103,7 @@ final class TlsChannel implements AutoCloseable {
     }
 
     /** Sends what it can; true when nothing is left. */
-    boolean flush() throws IOException {
+    private boolean flush() throws IOException {
         while (true) {
             if (!sealed.isReadable()) {
                 sealed.release();

@@ -2,7 +2,6 @@ package org.lockstep.bench.cloud;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Churn;
 import org.lockstep.bench.load.ChurnTree;
@@ -13,7 +12,6 @@ import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.Phase;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.servers.SnapshotPurge;
-import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -120,21 +118,9 @@ final class ChurnPhases implements Closeable {
 
     /** Saturates a standalone server and kills it meanwhile. */
     void killUnderLoad() throws IOException {
-        AtomicBoolean killing = new AtomicBoolean();
-        Background<?> killer = Background.run("killer", () -> {
-            Sleep.millis((int) (contender.plan().seconds(Phase.KILL) * 1000));
-            killing.set(true);
-            service.servers().get(0).kill();
-        });
-        try {
-            new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED)
-                    .run(contender.plan().seconds(Phase.KILL), ServerProcess.PATIENCE.toSeconds());
-        } catch (IOException e) {
-            if (!killing.get()) {
-                throw e;
-            }
-        }
-        killer.join();
+        double seconds = contender.plan().seconds(Phase.KILL);
+        Churn churn = new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED);
+        service.killDuring(seconds, () -> churn.run(seconds, ServerProcess.PATIENCE.toSeconds()));
     }
 
     @Override

@@ -1,13 +1,11 @@
 package org.lockstep.bench.cloud;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
@@ -70,7 +68,7 @@ public final class LargeTree {
         Path built = build();
         Command.run("cp", "-r", built.toString(), volume.dataDir(0).toString());
         Command.run("sync", "-f", volume.dataDir(0).toString());
-        double mebibytes = stateBytes(built) / (double) (1 << 20);
+        double mebibytes = ProcessFigures.fileBytes(built, "(state|snapshot)\\..*") / (double) (1 << 20);
         contender.add(String.format(Locale.ROOT, "state of %,d znodes", tree.size()), "MiB", mebibytes);
         int memory = (int) Math.max(MIN_MEMORY_MEBIBYTES, mebibytes / 2);
         boolean isComplete = attempt(Phase.COLD, unused -> rebootStandalone());
@@ -102,15 +100,6 @@ public final class LargeTree {
             Files.move(unfinished, built);
         }
         return built.toRealPath();
-    }
-
-    private static long stateBytes(Path dataDir) throws IOException {
-        try (Stream<Path> paths = Files.walk(dataDir)) {
-            return paths.map(Path::toFile)
-                    .filter(file -> file.getName().matches("(state|snapshot)\\..*"))
-                    .mapToLong(File::length)
-                    .sum();
-        }
     }
 
     private void rebootStandalone() throws IOException {

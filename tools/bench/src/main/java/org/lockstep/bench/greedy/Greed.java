@@ -1,22 +1,22 @@
 package org.lockstep.bench.greedy;
 
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
+import org.lockstep.bench.support.Choice;
 
 /** What ten greedy clients do. In the order in which they are run: those that leave sessions behind come last. */
-public enum Greed {
+public enum Greed implements Choice {
     LIST, COUNT, CHANGING, WATCHES, UNREAD, SET_WATCHES, CREATES, MULTIS, EVENTS, HANDSHAKES, SESSIONS, EPHEMERALS;
 
     /** The name that stands for all of them. */
     public static final String ALL = "greedy";
 
     public static List<String> words() {
-        return Stream.of(values()).map(Greed::word).toList();
+        return Choice.words(values());
     }
 
+    @Override
     public String word() {
-        return ALL + "-" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return ALL + "-" + Choice.super.word();
     }
 
     /** What each client does, for the help and the report. */

@@ -10,9 +10,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.client.BulkWriter;
+import org.lockstep.state.AclList;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
-import org.lockstep.wire.Perms;
 
 /**
  * A large tree that keeps changing, as under a database's replicated tables. Its znodes have 100 random bytes and
@@ -31,13 +31,8 @@ public final class ChurnTree {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final byte[] HEX_DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     private static final int NAME_BYTES = 16;
-    private static final byte[] OPEN_ACL_AND_MODE = new JuteWriter()
-            .writeInt(1)
-            .writeInt(Perms.ALL)
-            .writeString("world")
-            .writeString("anyone")
-            .writeInt(0)
-            .toByteArray();
+    private static final byte[] OPEN_ACL_AND_MODE =
+            new JuteWriter().writeAcls(AclList.OPEN.entries()).writeInt(0).toByteArray();
 
     private final List<InetSocketAddress> servers;
     private final byte[][] prefixes = new byte[PARENTS][];

@@ -2,6 +2,7 @@ package org.lockstep.bench.load;
 
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.support.Background;
 
 /** When the requests of an open loop fall due: evenly spaced, and dealt to the connections in turn. */
 @NullMarked
@@ -37,9 +38,7 @@ final class Schedule {
 
     /** Calls {@code alarm} from another thread as requests fall due. A selector's own timeout is too coarse. */
     void startAlarm(Runnable alarm) {
-        Thread thread = new Thread(() -> ring(alarm), "open-loop-alarm");
-        thread.setDaemon(true);
-        thread.start();
+        Background.run("open-loop-alarm", () -> ring(alarm));
     }
 
     void stopAlarm() {

@@ -1,6 +1,7 @@
 package org.lockstep.bench.machine;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.bench.support.Background;
 
 /** Threads that always want a processor, standing in for a machine's other work. */
 @NullMarked
@@ -9,9 +10,7 @@ public final class BusyLoops {
 
     public BusyLoops(int threads) {
         for (int i = 0; i < threads; i++) {
-            Thread thread = new Thread(this::spin, "busy-loop");
-            thread.setDaemon(true);
-            thread.start();
+            Background.run("busy-loop", this::spin);
         }
     }
 

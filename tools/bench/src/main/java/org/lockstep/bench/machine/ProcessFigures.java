@@ -1,8 +1,10 @@
 package org.lockstep.bench.machine;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** What Linux has counted for a process. */
@@ -40,6 +42,16 @@ public final class ProcessFigures {
     /** The anonymous memory of a process, which excludes the page cache and shared mappings. */
     public static double privateMebibytes(long pid) throws IOException {
         return number(Path.of("/proc/" + pid + "/status"), "RssAnon:") / 1024.0;
+    }
+
+    /** The total length of the files below {@code directory} whose names match the regular expression. */
+    public static long fileBytes(Path directory, String names) throws IOException {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            return paths.map(Path::toFile)
+                    .filter(file -> file.isFile() && file.getName().matches(names))
+                    .mapToLong(File::length)
+                    .sum();
+        }
     }
 
     private static long number(Path file, String key) throws IOException {

@@ -5,7 +5,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.cloud.ChurnTopics;
 import org.lockstep.bench.cloud.LargeTree;
@@ -49,7 +48,7 @@ public enum ColumnTopic implements Choice {
     }
 
     public static List<String> words() {
-        return Stream.of(values()).map(ColumnTopic::word).toList();
+        return Choice.words(values());
     }
 
     public String description() {

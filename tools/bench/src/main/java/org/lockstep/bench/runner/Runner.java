@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.results.Scoreboard;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
-import org.lockstep.compat.servers.FileTrees;
+import org.lockstep.directory.DirectoryReplacement;
 
 /**
  * Takes {@link Contender}s through benchmarks, either {@linkplain #inTurn one after the other} or
@@ -137,13 +137,13 @@ public record Runner(
 
     @Override
     public void close() throws IOException {
-        FileTrees.delete(directory);
+        DirectoryReplacement.deleteTree(directory);
     }
 
     private void clearDirectory() throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             for (Path entry : entries.toList()) {
-                FileTrees.delete(entry);
+                DirectoryReplacement.deleteTree(entry);
             }
         }
     }

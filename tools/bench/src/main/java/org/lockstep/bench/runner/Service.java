@@ -9,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.NullMarked;
@@ -17,6 +18,7 @@ import org.lockstep.bench.client.BenchClient;
 import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.servers.StartScript;
+import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.FourLetterWord;
@@ -144,6 +146,24 @@ public final class Service implements Closeable {
         if (count == null || Long.parseLong(count) < expected) {
             throw new IOException(server.name() + " has only " + count + " of " + expected + " znodes after its start");
         }
+    }
+
+    /** Runs a load until it fails because the first server is killed, which happens after this time. */
+    public void killDuring(double afterSeconds, Sleep.Attempt<?> load) throws IOException {
+        AtomicBoolean killing = new AtomicBoolean();
+        Background<?> killer = Background.run("killer", () -> {
+            Sleep.millis((int) (afterSeconds * 1000));
+            killing.set(true);
+            servers.get(0).kill();
+        });
+        try {
+            load.run();
+        } catch (IOException e) {
+            if (!killing.get()) {
+                throw e;
+            }
+        }
+        killer.join();
     }
 
     public void log(String format, Object... values) {

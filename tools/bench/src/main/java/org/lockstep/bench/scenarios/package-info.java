@@ -1,2 +1,2 @@
-/** What the clients of an ensemble see when a server is slow, distant, overloaded or gone. */
+/** Measurements that the trials and other benchmarks share: a hot znode, a single writer, overload and a state transfer. */
 package org.lockstep.bench.scenarios;

@@ -1,13 +1,8 @@
 package org.lockstep.bench.sizes;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.BenchResult;
@@ -35,7 +30,7 @@ public final class Growth {
     public static final int SET_SECONDS_FACTOR = 10;
 
     private static final List<Integer> SIZES = List.of(100_000, 1_000_000, 10_000_000);
-    private static final int KILL_AFTER_MILLIS = 3000;
+    private static final int KILL_AFTER_SECONDS = 3;
     private static final double MIN_THROUGHPUT_SHARE = 0.6;
     private static final int MAX_RESTART_FACTOR = 2;
     private static final int MAX_SET_MILLIS = 250;
@@ -84,16 +79,13 @@ public final class Growth {
         try (Service service = contender.start(jvm)) {
             KeySpace space = new KeySpace(service.address(0), BenchOptions.VALUE_BYTES);
             for (int size : SIZES) {
-                measure(
-                        contender,
-                        service.servers().get(0),
-                        space,
-                        options.scenarios().scaled(size));
+                measure(contender, service, space, options.scenarios().scaled(size));
             }
         }
     }
 
-    private void measure(Contender contender, ServerProcess server, KeySpace space, int size) throws IOException {
+    private void measure(Contender contender, Service service, KeySpace space, int size) throws IOException {
+        ServerProcess server = service.servers().get(0);
         BenchOptions gets = space.load(Op.GET, size);
         BenchOptions sets = space.load(Op.SET, size);
         KeySpace.run(space.load(Op.MIX, size).withReadPercent(50).withTimes(options.warmupSeconds(), 0));
@@ -107,30 +99,12 @@ public final class Growth {
         contender.add(row(Figure.SETS, size), result.operationsPerSecond());
         contender.add(row(Figure.LONGEST_SET, size), result.percentileMicros(100) / 1000);
         contender.add(row(Figure.WRITTEN, size), written / result.requests() / BenchOptions.VALUE_BYTES);
-        contender.add(row(Figure.DIRECTORY, size), bytesBelow(server.dataDir()) / 1e6);
-        killUnderLoad(server, sets);
+        contender.add(row(Figure.DIRECTORY, size), ProcessFigures.fileBytes(server.dataDir(), ".*") / 1e6);
+        BenchOptions endless = sets.withTimes(ServerProcess.PATIENCE.toSeconds(), 0);
+        service.killDuring(Math.min(KILL_AFTER_SECONDS, 2 * options.seconds()), () -> KeySpace.run(endless));
+        runner.progress().println("growth: killed the server under load");
         contender.add(
                 row(Figure.RESTART, size), AtRest.secondsToServe(server, space.firstPath(), BenchOptions.VALUE_BYTES));
-    }
-
-    private void killUnderLoad(ServerProcess server, BenchOptions sets) throws IOException {
-        long delayMillis = (long) Math.min(KILL_AFTER_MILLIS, options.seconds() * 2000);
-        CompletableFuture<Void> killed = CompletableFuture.runAsync(
-                server::kill, CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS));
-        try {
-            KeySpace.run(sets.withTimes(ServerProcess.PATIENCE.toSeconds(), 0));
-        } catch (IOException expected) {
-            runner.progress().println("growth: killed the server under load");
-        }
-        killed.join();
-    }
-
-    private static long bytesBelow(Path top) throws IOException {
-        try (Stream<Path> files = Files.walk(top)) {
-            return files.filter(Files::isRegularFile)
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-        }
     }
 
     private void setTargets() {

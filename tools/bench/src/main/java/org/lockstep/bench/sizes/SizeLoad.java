@@ -1,7 +1,6 @@
 package org.lockstep.bench.sizes;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.load.Op;
 import org.lockstep.bench.results.Target;
@@ -60,7 +59,7 @@ public enum SizeLoad implements Choice {
     }
 
     public static List<String> words() {
-        return Stream.of(values()).map(SizeLoad::word).toList();
+        return Choice.words(values());
     }
 
     Target target() {

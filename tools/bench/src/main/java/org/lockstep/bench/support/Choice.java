@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -33,5 +34,13 @@ public interface Choice {
     static <C extends Choice> C parse(String option, C[] choices, String word) throws UsageException {
         String message = option + " " + word + ": must be one of " + String.join(", ", words(choices));
         return find(choices, word).orElseThrow(() -> new UsageException(message));
+    }
+
+    /** One line of help for each choice, as a format string for picocli. */
+    static <C extends Choice> List<String> help(Collection<C> choices, Function<C, String> description) {
+        return choices.stream()
+                .map(choice -> "  %-19s %s".formatted(choice.word(), description.apply(choice)))
+                .map(line -> line.replace("%", "%%"))
+                .toList();
     }
 }

@@ -3,8 +3,11 @@ package org.lockstep.bench.throughput;
 import java.io.IOException;
 import java.util.List;
 import org.HdrHistogram.Histogram;
-import org.lockstep.bench.client.Crowd;
 import org.lockstep.bench.client.PacedClient;
+import org.lockstep.bench.load.BenchOptions;
+import org.lockstep.bench.load.ConnectLoop;
+import org.lockstep.bench.load.Meter;
+import org.lockstep.bench.load.Op;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
@@ -57,7 +60,7 @@ public final class Storm {
     }
 
     /** In truth these clients are on other machines: here they must not take the processors from the one that is measured. */
-    private static double fromAfar(Crowd crowd) throws IOException {
+    private static double fromAfar(ConnectLoop crowd) throws IOException {
         return new Background<>("crowd", () -> {
             QuietThread.lowerCaller();
             return crowd.arrive();
@@ -67,8 +70,9 @@ public final class Storm {
     private void measure(Service service, int round) throws IOException {
         boolean isBaseline = service.isBaseline();
         long view = service.view();
+        BenchOptions storm = BenchOptions.of(service.tlsAddresses(), Op.CONNECT).withShape(clients, 1).withTls(true);
         try (PacedClient reader = PacedClient.reader(service.addresses().get(0));
-                Crowd crowd = new Crowd(service.tlsAddresses(), clients)) {
+                ConnectLoop crowd = new ConnectLoop(storm, new Meter(storm))) {
             Sleep.millis(SETTLE_MILLIS);
             Histogram before = reader.take();
             double took = fromAfar(crowd);
