@@ -56,13 +56,6 @@ public final class FlushPlan<P extends Comparable<P>> {
         }
     }
 
-    /** Everything is on the medium. */
-    public void allFlushed() {
-        requests.clear();
-        requestedBytes = securedBytes;
-        flushedBytes = securedBytes;
-    }
-
     /** Whether so much has come since the last flush was asked for that another one must be. */
     public boolean isDue() {
         return policy.isFlushDue(securedBytes - requestedBytes, unrequestedBytesMax);

@@ -41,19 +41,6 @@ class FlushPlanTest {
         assertEquals(30, plan.unflushedBytes());
     }
 
-    @Test
-    void aViewBeginsWithNothingUnflushed() {
-        plan.secured(100);
-        plan.requested(4, 0);
-        plan.secured(300);
-        plan.allFlushed();
-        assertEquals(0, plan.unflushedBytes());
-        assertFalse(plan.isDue());
-        plan.secured(7);
-        plan.flushed(4);
-        assertEquals(7, plan.unflushedBytes());
-    }
-
     /** As happens on a busy server: the core asks for a flush of what is stable, which is applied a part at a time. */
     @Test
     void whatIsAppliedBehindItsFlushIsNoBacklog() {

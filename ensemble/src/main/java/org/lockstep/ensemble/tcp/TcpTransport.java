@@ -564,10 +564,6 @@ public final class TcpTransport implements Transport {
         return self;
     }
 
-    UUID ensembleId() {
-        return ensembleId;
-    }
-
     TcpOptions options() {
         return options;
     }

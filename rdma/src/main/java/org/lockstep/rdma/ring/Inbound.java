@@ -89,9 +89,4 @@ public final class Inbound {
     public boolean isHeld() {
         return held;
     }
-
-    /** The last data slot that came. */
-    public long lastIndex() {
-        return ring.lastIndex();
-    }
 }

@@ -61,10 +61,6 @@ final class Coordinator {
         return phase;
     }
 
-    Ballot ballot() {
-        return ballot;
-    }
-
     ViewRecord value() {
         return value;
     }
