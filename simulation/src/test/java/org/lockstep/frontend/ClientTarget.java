@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -47,14 +46,10 @@ public final class ClientTarget implements Target {
     private Throwable failure;
 
     public ClientTarget() {
-        try {
-            byte[] proof = "super:secret".getBytes(StandardCharsets.UTF_8);
-            options = new FrontendOptions(1, 100, 200, 2000, 0, 0, 60_000, true, "SHA1", DigestAuth.idOf(proof, "SHA1"), false,
-                    new ClientLimits(64, 1000, new HeapShare(1 << 20, 1 << 20), new HeapShare(1 << 20, 1 << 20)), AuthRules.NONE,
-                    1000, 1, SessionPasswords.ZOOKEEPERS, ThrottleConfig.OFF);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        byte[] proof = "super:secret".getBytes(StandardCharsets.UTF_8);
+        options = new FrontendOptions(1, 100, 200, 2000, 0, 0, 60_000, true, "SHA1", DigestAuth.idOf(proof, "SHA1"), false,
+                new ClientLimits(64, 1000, new HeapShare(1 << 20, 1 << 20), new HeapShare(1 << 20, 1 << 20)), AuthRules.NONE,
+                1000, 1, SessionPasswords.ZOOKEEPERS, ThrottleConfig.OFF);
     }
 
     /** With the address that the log has to show. */

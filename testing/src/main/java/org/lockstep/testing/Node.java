@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
-import java.util.stream.Stream;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.files.LmdbLibrary;
 import org.lockstep.server.StartException;
 import org.lockstep.server.config.ConfigException;
@@ -84,10 +83,8 @@ final class Node {
     }
 
     static void delete(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        try {
+            DirectoryReplacement.deleteTree(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,7 +1,6 @@
 package org.lockstep.server;
 
 import java.nio.charset.StandardCharsets;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,16 +39,12 @@ final class Exposure {
     }
 
     private static boolean hasGuessedPassword(ServerConfig config) {
-        try {
-            for (String password : GUESSED_PASSWORDS) {
-                byte[] proof = ("super:" + password).getBytes(StandardCharsets.UTF_8);
-                if (DigestAuth.isSuper(DigestAuth.idOf(proof, config.digestAlgorithm()), config.superDigest())) {
-                    return true;
-                }
+        for (String password : GUESSED_PASSWORDS) {
+            byte[] proof = ("super:" + password).getBytes(StandardCharsets.UTF_8);
+            if (DigestAuth.isSuper(DigestAuth.idOf(proof, config.digestAlgorithm()), config.superDigest())) {
+                return true;
             }
-            return false;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the digest algorithm was checked at start", e);
         }
+        return false;
     }
 }

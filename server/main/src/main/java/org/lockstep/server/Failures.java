@@ -20,8 +20,8 @@ final class Failures {
 
     /** What the caller of a failed start is told. */
     static StartException atStart(RuntimeException failure, ServerConfig config) {
-        if (failure instanceof UncheckedStartException wrapped) {
-            return wrapped.reason();
+        if (failure instanceof StartException explained) {
+            return explained;
         }
         if (failure instanceof StartRefusedException refused) {
             ExitCode code = refused.isDamage() ? ExitCode.DATA_DAMAGED : ExitCode.UNABLE_TO_ACCESS_DATADIR;

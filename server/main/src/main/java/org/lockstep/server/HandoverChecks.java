@@ -19,6 +19,7 @@ import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.TransportConfig;
+import org.lockstep.server.doctor.RunningServer;
 import org.lockstep.server.handover.HandoverException;
 import org.lockstep.server.handover.Inheritance;
 import org.lockstep.server.handover.Message.Offer;
@@ -81,22 +82,13 @@ final class HandoverChecks {
 
     /** For a data directory whose server cannot be reached: throws if the server that is meant has another. */
     static void checkSameDirectory(ServerConfig config, long expectedPid) throws HandoverException {
-        long holder = lastHolder(config.dataDir());
+        long holder = RunningServer.pidIn(config.dataDir().resolve(DirectoryLock.FILE_NAME));
         if (expectedPid != 0 && expectedPid != holder && Successor.isRunning(expectedPid)) {
             throw HandoverException.failed("process " + expectedPid + " does not serve from dataDir " + config.dataDir()
                     + "; correct dataDir, or stop that server first");
         }
         if (!Successor.isRunning(holder)) {
             checkClientPorts(config, List.of());
-        }
-    }
-
-    private static long lastHolder(Path dataDir) {
-        try {
-            return Long.parseLong(
-                    Files.readString(dataDir.resolve(DirectoryLock.FILE_NAME)).strip());
-        } catch (IOException | NumberFormatException none) {
-            return 0;
         }
     }
 

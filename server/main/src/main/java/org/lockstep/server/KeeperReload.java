@@ -8,8 +8,6 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.requests.KeeperNodes;
 import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.JuteWriter;
-import org.lockstep.wire.OpCode;
 
 /**
  * Refuses a reload that turns {@code keeperExtensions} on while the tree has its own {@code /keeper}, so that the
@@ -29,11 +27,7 @@ final class KeeperReload {
     }
 
     private static boolean hasOwnKeeperZnode(ServerFacts server) {
-        byte[] exists = new JuteWriter()
-                .writeString(KeeperNodes.ROOT)
-                .writeBoolean(false)
-                .toByteArray();
         return !server.settings().keeperExtensionsActive()
-                && server.read(OpCode.EXISTS, Identities.NONE, exists, new JuteWriter()) != ErrorCode.NO_NODE;
+                && server.exists(KeeperNodes.ROOT, Identities.NONE) != ErrorCode.NO_NODE;
     }
 }

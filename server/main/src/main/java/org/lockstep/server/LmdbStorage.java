@@ -203,7 +203,7 @@ final class LmdbStorage implements Storage {
                     leftOut,
                     alone);
         } catch (IOException e) {
-            throw new UncheckedStartException(
+            throw new StartException(
                     ExitCode.UNABLE_TO_ACCESS_DATADIR,
                     file + " cannot be used (" + e.getMessage()
                             + "); give this server's user write access to it, or delete the file",

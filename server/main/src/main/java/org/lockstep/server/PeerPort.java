@@ -84,7 +84,7 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
         EnsembleServer fallback = configured.self();
         try {
             return openAt(own, use, self, ensembleId, listener);
-        } catch (UncheckedStartException e) {
+        } catch (StartException e) {
             if (fallback.addresses().isEmpty() || fallback.addresses().equals(own.addresses())) {
                 throw e;
             }
@@ -102,13 +102,11 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
         for (int attempt = 1; ; attempt++) {
             try {
                 return transports.open(self, ensembleId, tcpOptions(own, use), random, listener);
-            } catch (StartException e) {
-                throw new UncheckedStartException(e);
             } catch (IOException e) {
                 StartException why =
                         PeerPortError.of(use.servers(), e.getCause() instanceof IOException cause ? cause : e);
                 if (attempt == bindAttempts) {
-                    throw new UncheckedStartException(why);
+                    throw why;
                 }
                 LOG.warn(
                         "{}; retrying in {} ms (electionPortBindRetry={})",
@@ -125,7 +123,7 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
             Thread.sleep(BIND_PAUSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UncheckedStartException(why);
+            throw why;
         }
     }
 

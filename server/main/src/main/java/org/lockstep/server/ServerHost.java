@@ -155,10 +155,8 @@ final class ServerHost implements Host, AutoCloseable {
             ServerPlatform opened = new ServerPlatform(this, closer, platform == null);
             platform = opened;
             return opened;
-        } catch (StartException e) {
-            throw new UncheckedStartException(e);
         } catch (ConfigException e) {
-            throw new UncheckedStartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
+            throw new StartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
         }
     }
 

@@ -144,7 +144,7 @@ final class ServerPlatform implements Platform {
         try {
             security = credentials.openPeerSecurity();
         } catch (ConfigException e) {
-            throw new UncheckedStartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
+            throw new StartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
         }
         Transports transports = new Transports(
                 configured.transport(),
@@ -177,11 +177,7 @@ final class ServerPlatform implements Platform {
         ClientService service = clients();
         closer.add(service::close);
         host.awaitReady();
-        try {
-            service.openPorts(closer, this::loopFailed);
-        } catch (StartException e) {
-            throw new UncheckedStartException(e);
-        }
+        service.openPorts(closer, this::loopFailed);
         LmdbStoredState state = storage().state();
         closer.add(new ScrubbedStateFile(
                 state.store(),

@@ -1,7 +1,7 @@
 package org.lockstep.server;
 
 /** The server cannot start. The message is one line that names the thing and the remedy. */
-public final class StartException extends Exception {
+public final class StartException extends RuntimeException {
     private final ExitCode exitCode;
 
     public StartException(ExitCode exitCode, String message, Throwable cause) {

@@ -2,13 +2,9 @@ package org.lockstep.server;
 
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 import org.lockstep.files.DurableFiles;
 
@@ -53,15 +49,6 @@ record TakeoverNote(long newestFile, Legacies servers, int featureLevel, boolean
         values.setProperty("done", Boolean.toString(done));
         StringWriter text = new StringWriter();
         values.store(text, "What was taken over from ZooKeeper's version-2 in this directory");
-        Path draft = dataDir.resolve(FILE + ".new");
-        try (FileChannel out = FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.ISO_8859_1));
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-        Files.move(draft, dataDir.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(dataDir);
+        DurableFiles.write(dataDir.resolve(FILE), text.toString().getBytes(StandardCharsets.ISO_8859_1));
     }
 }

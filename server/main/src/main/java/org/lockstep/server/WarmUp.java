@@ -57,7 +57,7 @@ final class WarmUp {
                 unmute.run();
                 DirectoryReplacement.deleteTree(directory);
             }
-        } catch (IOException | ConfigException | StartException | RuntimeException e) {
+        } catch (IOException | ConfigException | RuntimeException e) {
             LOG.warn("Cannot warm up in java.io.tmpdir, so clients will wait longer: {}", e.toString());
         }
     }

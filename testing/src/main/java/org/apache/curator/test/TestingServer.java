@@ -3,12 +3,8 @@ package org.apache.curator.test;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Properties;
-import java.util.stream.Stream;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.testing.LockstepServer;
 
 /** One server in this process. Started by its constructors unless they are told otherwise. */
@@ -102,16 +98,8 @@ public class TestingServer implements Closeable {
     }
 
     static void cleanUp(InstanceSpec spec) throws IOException {
-        Path directory = spec.getDataDirectory().toPath();
-        if (!spec.deleteDataDirectoryOnClose() || !Files.exists(directory)) {
-            return;
-        }
-        List<Path> files;
-        try (Stream<Path> found = Files.walk(directory)) {
-            files = found.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : files) {
-            Files.delete(file);
+        if (spec.deleteDataDirectoryOnClose()) {
+            DirectoryReplacement.deleteTree(spec.getDataDirectory().toPath());
         }
     }
 }

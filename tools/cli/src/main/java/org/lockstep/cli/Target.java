@@ -1,6 +1,5 @@
 package org.lockstep.cli;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ConfigQuery;
+import org.lockstep.server.doctor.RunningServer;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -84,12 +84,8 @@ final class Target {
     }
 
     private static boolean isRunning(Path pidFile) {
-        try {
-            return ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()))
-                    .isPresent();
-        } catch (IOException | NumberFormatException e) {
-            return false;
-        }
+        long pid = RunningServer.pidIn(pidFile);
+        return pid != 0 && ProcessHandle.of(pid).isPresent();
     }
 
     /** The configuration file that {@code argument} names, or the default one. */

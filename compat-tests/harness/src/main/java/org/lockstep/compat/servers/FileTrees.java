@@ -1,11 +1,9 @@
 package org.lockstep.compat.servers;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.directory.DirectoryReplacement;
 
 /** Cleans up after servers. */
 @NullMarked
@@ -14,13 +12,6 @@ public final class FileTrees {
 
     /** Deletes a directory and everything in it, if it exists. */
     public static void delete(Path root) throws IOException {
-        if (!Files.exists(root)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        DirectoryReplacement.deleteTree(root);
     }
 }

@@ -15,6 +15,7 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.Journal;
 import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.Refusal;
 import org.lockstep.wire.door.TlsHandshakeCounts;
 
@@ -153,6 +154,11 @@ public interface ServerFacts {
      * @return the error code of the reply
      */
     int read(int opcode, Identities identities, byte[] body, JuteWriter out);
+
+    /** The error code of an {@code exists}, which needs the same permission as {@code getChildren}. */
+    default int exists(String path, Identities identities) {
+        return read(OpCode.EXISTS, identities, new JuteWriter().writeString(path).writeBoolean(false).toByteArray(), new JuteWriter());
+    }
 
     /** The recent changes of znodes. It is another object after the server has reopened its state. */
     Journal journal();

@@ -8,8 +8,6 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.JournalRecord;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.EventType;
-import org.lockstep.wire.JuteWriter;
-import org.lockstep.wire.OpCode;
 
 /**
  * Decides which changes a caller sees. It must have had READ permission on the znode at the time. A path also reveals
@@ -63,8 +61,6 @@ final class Visibility {
     }
 
     private boolean isUnreadableNow(String path, ServerFacts server) {
-        // exists needs the same permission as getChildren.
-        byte[] request = new JuteWriter().writeString(path).writeBoolean(false).toByteArray();
-        return server.read(OpCode.EXISTS, caller, request, new JuteWriter()) == ErrorCode.NO_AUTH;
+        return server.exists(path, caller) == ErrorCode.NO_AUTH;
     }
 }

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.Figures;
 import org.lockstep.server.admin.Figures.Reading;
+import org.lockstep.server.admin.JvmMetrics;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.AdminConfig;
 import org.lockstep.server.config.ConfigException;
@@ -95,13 +96,13 @@ public final class AdminServer {
         PrometheusText text = new PrometheusText();
         MetricRegistry meters = facts.ask(ServerFacts::metrics);
         List<Reading> asked = meters == null ? null : facts.ask(self -> self.isServing() ? Figures.asked(self) : null);
-        text.head("lockstep_serving", "gauge", "1 when this server accepts clients, otherwise 0; always present")
-                .line("lockstep_serving", "", asked != null && Boolean.TRUE.equals(facts.ask(ServerFacts::isAvailable)) ? 1 : 0);
+        text.metric("lockstep_serving", "gauge", "1 when this server accepts clients, otherwise 0; always present");
+        text.sample("lockstep_serving", "", asked != null && Boolean.TRUE.equals(facts.ask(ServerFacts::isAvailable)) ? 1 : 0);
         if (meters != null) {
             text.add(asked == null ? List.of() : asked).add(Figures.metered(meters));
         }
         if (ofJvm) {
-            JvmFigures.add(text);
+            JvmMetrics.collect(text);
         }
         return new Answer(200, PrometheusText.TYPE, text.toString().getBytes(StandardCharsets.UTF_8));
     }

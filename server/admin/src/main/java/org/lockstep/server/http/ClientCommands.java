@@ -15,8 +15,8 @@ import org.lockstep.wire.door.ConnectionStats;
 /** The commands that tell of clients: connections, sessions, watches. Fields and their order are ZooKeeper's. */
 final class ClientCommands {
     static final List<Command> ALL = List.of(
-            command(SERVING, server -> connections(server, true), "connections", "cons"),
-            command(ADMINISTRATOR, server -> {
+            Command.of(SERVING, server -> connections(server, true), "connections", "cons"),
+            Command.of(ADMINISTRATOR, server -> {
                 server.resetConnectionStats();
                 return Map.of();
             }, "connection_stat_reset", "crst"),
@@ -25,17 +25,9 @@ final class ClientCommands {
             ListingCommand.of(PathListings::watchesBySession, "watches", "wchc"),
             ListingCommand.of(PathListings::watchesByPath, "watches_by_path", "wchp"),
             new Command(List.of("top"), SERVING, Busiest::answer),
-            command(SERVING, ClientCommands::watchSummary, "watch_summary", "wchs"));
+            Command.of(SERVING, ClientCommands::watchSummary, "watch_summary", "wchs"));
 
     private ClientCommands() {}
-
-    private interface Look {
-        Map<String, Object> at(ServerFacts server);
-    }
-
-    private static Command command(Command.Need needs, Look look, String... names) {
-        return new Command(List.of(names), needs, (facts, query) -> facts.ask(look::at));
-    }
 
     static Map<String, Object> connections(ServerFacts server, boolean whole) {
         List<Object> plain = new ArrayList<>(server.connectionCount());

@@ -2,7 +2,9 @@ package org.lockstep.server.http;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.ServerFacts;
 
 /**
  * One of ZooKeeper's admin commands.
@@ -28,6 +30,11 @@ record Command(List<String> names, Need needs, Work work) {
     interface Work {
         /** @return the fields of the answer in their order; null when the server has gone meanwhile */
         Map<String, Object> answer(Facts facts, Query query);
+    }
+
+    /** A command that asks the server one question. */
+    static Command of(Need needs, Function<ServerFacts, Map<String, Object>> question, String... names) {
+        return new Command(List.of(names), needs, (facts, query) -> facts.ask(question));
     }
 
     String name() {

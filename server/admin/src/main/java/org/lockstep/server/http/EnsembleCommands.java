@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Facts;
@@ -24,17 +23,13 @@ final class EnsembleCommands {
     private static final int ZXID_COUNTER_BITS = 32;
 
     static final List<Command> ALL = List.of(
-            command(SERVING, EnsembleCommands::leader, "leader", "lead"),
-            command(SERVING, EnsembleCommands::observers, "observers", "obsr"),
-            command(ADMINISTRATOR, self -> Map.of(), "observer_connection_stat_reset", "orst"),
-            command(SERVING, self -> Map.of("current_config", votingView(self)), "voting_view"),
+            Command.of(SERVING, EnsembleCommands::leader, "leader", "lead"),
+            Command.of(SERVING, EnsembleCommands::observers, "observers", "obsr"),
+            Command.of(ADMINISTRATOR, self -> Map.of(), "observer_connection_stat_reset", "orst"),
+            Command.of(SERVING, self -> Map.of("current_config", votingView(self)), "voting_view"),
             new Command(List.of("zabstate"), NOTHING, EnsembleCommands::zabState));
 
     private EnsembleCommands() {}
-
-    private static Command command(Command.Need needs, Function<ServerFacts, Map<String, Object>> look, String... names) {
-        return new Command(List.of(names), needs, (facts, query) -> facts.ask(look));
-    }
 
     private static Map<String, Object> leader(ServerFacts self) {
         EnsembleStatus status = self.ensemble();

@@ -7,8 +7,6 @@ import org.lockstep.frontend.stats.HotSpots.Spot;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.JuteWriter;
-import org.lockstep.wire.OpCode;
 
 /** Keeps out of the busiest paths the names that their reader could not find as a client. On the main event loop. */
 final class FindablePaths {
@@ -29,8 +27,7 @@ final class FindablePaths {
     private static String findable(String path, ServerFacts server, Identities reader) {
         for (int slash = 0; slash >= 0; slash = path.indexOf('/', slash + 1)) {
             String above = path.substring(0, Math.max(1, slash));
-            byte[] request = new JuteWriter().writeString(above).writeBoolean(false).toByteArray();
-            if (server.read(OpCode.EXISTS, reader, request, new JuteWriter()) != ErrorCode.OK) {
+            if (server.exists(above, reader) != ErrorCode.OK) {
                 return above;
             }
         }

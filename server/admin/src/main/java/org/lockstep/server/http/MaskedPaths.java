@@ -13,8 +13,6 @@ import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.JuteWriter;
-import org.lockstep.wire.OpCode;
 
 /** Hides the names below a znode that the caller may not list: {@code /vault/key} is shown as {@code /vault/***}. */
 @NullMarked
@@ -65,12 +63,7 @@ final class MaskedPaths {
             for (int slash = parent.indexOf('/');
                     slash >= 0 && err == ErrorCode.OK;
                     slash = parent.indexOf('/', slash + 1)) {
-                // exists needs the same permission as getChildren.
-                byte[] request = new JuteWriter()
-                        .writeString(parent.substring(0, Math.max(1, slash)))
-                        .writeBoolean(false)
-                        .toByteArray();
-                err = server.read(OpCode.EXISTS, reader, request, new JuteWriter());
+                err = server.exists(parent.substring(0, Math.max(1, slash)), reader);
                 if (err == ErrorCode.NO_AUTH) {
                     masks.put(parent, parent.substring(0, slash + 1) + Secrets.MASK);
                 }

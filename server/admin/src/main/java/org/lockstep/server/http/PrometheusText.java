@@ -12,7 +12,7 @@ import org.lockstep.server.admin.NamespaceTotals;
  * The text that Prometheus scrapes. ZooKeeper's figures have its names and types; Lockstep's own distributions are histograms, which
  * can be added up over servers, with a bucket for each power of two.
  */
-final class PrometheusText {
+final class PrometheusText implements JvmMetrics.Sink {
     static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /** Of nanoseconds: from 16 µs to 17 s. Of anything else: from 1 to 16 million. */
@@ -38,44 +38,45 @@ final class PrometheusText {
                 summary(name, figure, summary);
             }
         } else if (reading.value() instanceof NamespaceTotals namespaces) {
-            head(name, "summary", help(figure));
+            metric(name, "summary", help(figure));
             namespaces.totals().forEach(total -> {
                 String key = JvmMetrics.label("key", total.namespace());
-                line(name + "_count", key, total.requests()).line(name + "_sum", key, total.bytes());
+                sample(name + "_count", key, total.requests());
+                sample(name + "_sum", key, total.bytes());
             });
         } else if (reading.value() instanceof Number number) {
-            head(name, figure.kind() == Figure.Kind.COUNTER ? "counter" : "gauge", help(figure));
-            line(name, "", number.doubleValue());
+            metric(name, figure.kind() == Figure.Kind.COUNTER ? "counter" : "gauge", help(figure));
+            sample(name, "", number.doubleValue());
         }
     }
 
     private void summary(String name, Figure figure, SummarySnapshot summary) {
-        head(name, "summary", help(figure));
+        metric(name, "summary", help(figure));
         quantile(name, "0.5", summary, figure.perUnit());
         if (figure.kind() == Figure.Kind.DETAILED_SUMMARY) {
             quantile(name, "0.9", summary, figure.perUnit());
             quantile(name, "0.99", summary, figure.perUnit());
         }
-        line(name + "_count", "", summary.count());
-        line(name + "_sum", "", summary.sum() / figure.perUnit());
+        sample(name + "_count", "", summary.count());
+        sample(name + "_sum", "", summary.sum() / figure.perUnit());
     }
 
     private void quantile(String name, String quantile, Snapshot values, double unit) {
-        line(name, "quantile=\"" + quantile + "\"",
+        sample(name, "quantile=\"" + quantile + "\"",
                 values.size() == 0 ? Double.NaN : values.getValue(Double.parseDouble(quantile)) / unit);
     }
 
     private void histogram(String name, Figure figure, SummarySnapshot values) {
         boolean timer = figure.isTimer();
         double unit = timer ? NANOS_PER_SECOND : 1;
-        head(name, "histogram", help(figure));
+        metric(name, "histogram", help(figure));
         for (int bits = timer ? TIMER_BITS_MIN : 0; bits <= (timer ? TIMER_BITS_MAX : SIZE_BITS_MAX); bits++) {
             // Values are whole: below 2^bits is at most one less.
-            line(name + "_bucket", "le=\"" + ((1L << bits) - (timer ? 0 : 1)) / unit + "\"", values.countBelowPowerOfTwo(bits));
+            sample(name + "_bucket", "le=\"" + ((1L << bits) - (timer ? 0 : 1)) / unit + "\"", values.countBelowPowerOfTwo(bits));
         }
-        line(name + "_bucket", "le=\"+Inf\"", values.count());
-        line(name + "_sum", "", values.sum() / unit);
-        line(name + "_count", "", values.count());
+        sample(name + "_bucket", "le=\"+Inf\"", values.count());
+        sample(name + "_sum", "", values.sum() / unit);
+        sample(name + "_count", "", values.count());
     }
 
     private static String help(Figure figure) {
@@ -83,21 +84,19 @@ final class PrometheusText {
         return figure.meaning().replace('\n', ' ').replace("\\", "\\\\") + (unit.isEmpty() ? "" : " (" + unit + ")");
     }
 
-    /** Begins a metric. */
-    PrometheusText head(String name, String type, String help) {
+    @Override
+    public void metric(String name, String type, String help) {
         text.append("# HELP ").append(name).append(' ').append(help).append("\n# TYPE ").append(name).append(' ').append(type)
                 .append('\n');
-        return this;
     }
 
-    /** @param labels as written between the braces; empty for none */
-    PrometheusText line(String name, String labels, double value) {
+    @Override
+    public void sample(String name, String labels, Number value) {
         text.append(name);
         if (!labels.isEmpty()) {
             text.append('{').append(labels).append('}');
         }
-        text.append(' ').append(value).append('\n');
-        return this;
+        text.append(' ').append(value.doubleValue()).append('\n');
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.lockstep.server.http;
 
 import java.nio.charset.StandardCharsets;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -29,21 +28,13 @@ record SignedIn(Identities identities) {
             if (proof == null || proof.length > PROOF_BYTES_MAX || !config.digestAuthEnabled()) {
                 return null;
             }
-            String digest = digest(proof, config.digestAlgorithm());
+            String digest = DigestAuth.idOf(proof, config.digestAlgorithm());
             if (DigestAuth.isSuper(digest, config.superDigest())) {
                 ids.add(DigestAuth.SUPER);
             }
             ids.add(new Id(DigestAuth.SCHEME, digest));
         }
         return new SignedIn(new Identities(ids));
-    }
-
-    private static String digest(byte[] proof, String algorithm) {
-        try {
-            return DigestAuth.idOf(proof, algorithm);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the digest algorithm was checked at start", e);
-        }
     }
 
     /** The {@code user:password} that {@code query} comes with; null when there is none. */

@@ -32,7 +32,7 @@ class HistorySearchTest {
             (proxy, method, arguments) -> switch (method.getName()) {
                 case "journal" -> journal;
                 case "isServing", "mayRead" -> true;
-                case "read" -> slowRead();
+                case "exists" -> slowRead();
                 default -> throw new UnsupportedOperationException(method.getName());
             });
 

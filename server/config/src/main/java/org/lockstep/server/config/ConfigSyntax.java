@@ -125,7 +125,7 @@ final class ConfigSyntax {
         return !value.isEmpty() && QUOTES.indexOf(value.charAt(0)) >= 0;
     }
 
-    private static boolean isContinued(String line) {
+    static boolean isContinued(String line) {
         int end = line.length();
         while (end > 0 && line.charAt(end - 1) == '\\') {
             end--;

@@ -103,18 +103,14 @@ public final class DynamicConfigFile {
             if (!dropping) {
                 kept.add(lines.get(i));
             }
-            dropping = dropping && isContinued(lines.get(i));
+            dropping = dropping && ConfigSyntax.isContinued(lines.get(i));
         }
-        if (!kept.isEmpty() && isContinued(kept.get(kept.size() - 1))) {
+        if (!kept.isEmpty() && ConfigSyntax.isContinued(kept.get(kept.size() - 1))) {
             kept.add("");
         }
         kept.add(KEY + "=" + escaped(dynamic.toString()));
         String newline = text.contains("\r\n") ? "\r\n" : "\n";
         return String.join(newline, kept) + newline;
-    }
-
-    private static boolean isContinued(String line) {
-        return line.replace("\\\\", "").endsWith("\\");
     }
 
     /** As a {@link Properties} value that has no comment and no quotes. */

@@ -2,7 +2,6 @@ package org.lockstep.frontend.auth;
 
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -59,8 +58,6 @@ final class Credentials {
                 return ErrorCode.AUTH_FAILED;
             }
             return digest(connection, proof);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the digest algorithm was checked at start", e);
         } catch (MalformedRecordException e) {
             LOG.warn("Authentication of {} failed: {}", client, e.getMessage());
             return ErrorCode.AUTH_FAILED;
@@ -85,7 +82,7 @@ final class Credentials {
         return ErrorCode.AUTH_FAILED;
     }
 
-    private int digest(Connection connection, byte[] proof) throws NoSuchAlgorithmException {
+    private int digest(Connection connection, byte[] proof) {
         ClientLimits limits = options.get().limits();
         if (proof.length > limits.identityBytesMax()) {
             return tooMany(connection, "a user and password of " + proof.length + " bytes");

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.lockstep.backup.SnapshotSource.RefusedException;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.wire.IoErrors;
-import org.lockstep.zkfiles.io.CopiedInput;
-import org.lockstep.zkfiles.io.ThrottledInput;
+import org.lockstep.zkfiles.io.Pace;
+import org.lockstep.zkfiles.io.WatchedInput;
 
 /**
  * Keeps the state of a running ensemble as it is now, and from then on everything that changes it. {@link PastState} makes of both what
@@ -111,7 +111,7 @@ public final class ContinuousBackup {
                         "belongs to another backup that started from the same state; use a separate directory for each backup");
             }
             String ensembleId = response.headers().firstValue("ensemble_id").filter(id -> id.matches("[0-9a-f-]+")).orElse(null);
-            KeptState.Head head = KeptState.read(new CopiedInput(new ThrottledInput(in, bytesPerSecond), state),
+            KeptState.Head head = KeptState.read(WatchedInput.copied(WatchedInput.counted(in, new Pace(bytesPerSecond)::moved), state),
                     begun -> sources.begin(servers.indexOf(server), begun.position(), ensembleId), chunk -> { });
             state.sync();
             OrderHeader header = new OrderHeader(KeptState.checksumOf(state.path()), OrderHeader.BYTES, OrderHeader.NONE);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
+import org.lockstep.backup.Restore.Point;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -33,8 +34,8 @@ import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.StoredTree;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
-import org.lockstep.zkfiles.io.CountedInput;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.io.WatchedInput;
 
 /**
  * What the state was at a moment that {@link ContinuousBackup} has kept. The order is applied to the kept state as a server does it when
@@ -45,7 +46,7 @@ final class PastState {
 
     private final Path state;
     private final Path order;
-    private final Until until;
+    private final Point until;
     private final Progress progress;
     private final BatchReader batch = new BatchReader();
     private final List<String> remarks = new ArrayList<>();
@@ -63,11 +64,6 @@ final class PastState {
     private long batchMillis;
     private Path next;
 
-    /** The last zxid and the latest time wanted; {@link Long#MAX_VALUE} for all there is. */
-    record Until(long zxid, long timeMillis) {
-        static final Until END = new Until(Long.MAX_VALUE, Long.MAX_VALUE);
-    }
-
     /** The state file itself is missing or damaged. */
     static final class UnusableException extends IOException {
         private static final long serialVersionUID = 1;
@@ -81,7 +77,7 @@ final class PastState {
         T of(BackupReport report) throws IOException;
     }
 
-    private PastState(Path state, Until until, Progress progress) {
+    private PastState(Path state, Point until, Progress progress) {
         this.state = state;
         this.order = BackupFiles.orderOf(state);
         this.until = until;
@@ -106,7 +102,7 @@ final class PastState {
      * @throws ZooKeeperDataException when that moment was not kept
      * @throws IOException when a part that leads to it is missing or damaged
      */
-    static Path snapshot(Path state, Until until, Path work, Progress progress, Consumer<String> remarks) throws IOException {
+    static Path snapshot(Path state, Point until, Path work, Progress progress, Consumer<String> remarks) throws IOException {
         PastState past = new PastState(state, until, progress);
         return past.replay(work, report -> {
             past.requireReached(report);
@@ -117,7 +113,7 @@ final class PastState {
 
     /** Replays everything, and reads every znode of the outcome. */
     static BackupReport verify(Path state, Path work, Progress progress) throws IOException {
-        PastState past = new PastState(state, Until.END, progress);
+        PastState past = new PastState(state, Point.LATEST, progress);
         try {
             return past.replay(work, report -> {
                 try (StoredTree tree = new StoredTree(past.stored.snapshot(Long.MAX_VALUE))) {
@@ -164,12 +160,12 @@ final class PastState {
     private void requireReached(BackupReport report) throws IOException {
         if (report.problem() != null) {
             String message = report.problem() + ". " + report.advice();
-            if (!until.equals(Until.END) && !Files.exists(order)) {
+            if (!until.equals(Point.LATEST) && !Files.exists(order)) {
                 throw new ZooKeeperDataException(message); // as for any moment that the files do not cover
             }
             throw new IOException(message);
         }
-        if (!isDone() && !until.equals(Until.END)) {
+        if (!isDone() && !until.equals(Point.LATEST)) {
             throw new ZooKeeperDataException(order + " ends at " + last + "; choose an earlier point, or use a newer backup");
         }
     }
@@ -180,7 +176,7 @@ final class PastState {
 
     private KeptState.Head load(Path state, DataDirectory directory) throws IOException {
         ReceivedState[] into = new ReceivedState[1];
-        try (InputStream in = new BufferedInputStream(new CountedInput(Files.newInputStream(state), progress::add), BUFFER_BYTES)) {
+        try (InputStream in = new BufferedInputStream(WatchedInput.counted(Files.newInputStream(state), progress::add), BUFFER_BYTES)) {
             progress.begin("loading " + state, Files.size(state));
             KeptState.Head head = KeptState.read(in, chunk -> {
                 if (into[0] == null) {

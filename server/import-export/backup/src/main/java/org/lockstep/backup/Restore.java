@@ -115,8 +115,7 @@ public final class Restore {
 
     private Path replay(Path work) throws IOException {
         try {
-            return PastState.snapshot(
-                    backup, new PastState.Until(point.zxid(), point.timeMillis()), work, progress, remarks);
+            return PastState.snapshot(backup, point, work, progress, remarks);
         } catch (PastState.UnusableException e) {
             throw unusable(e.getMessage(), e);
         }

@@ -8,10 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.zkfiles.SnapshotCheck;
-import org.lockstep.zkfiles.io.CopiedInput;
-import org.lockstep.zkfiles.io.CountedInput;
+import org.lockstep.zkfiles.io.Pace;
 import org.lockstep.zkfiles.io.Progress;
-import org.lockstep.zkfiles.io.ThrottledInput;
+import org.lockstep.zkfiles.io.WatchedInput;
 
 /** One snapshot that is being downloaded from a running server. */
 @NullMarked
@@ -26,7 +25,7 @@ public final class SnapshotBackup implements AutoCloseable {
                 response.headers().firstValueAsLong("Content-Length").orElse(1));
         this.progress = progress;
         body = response.body();
-        snapshot = new ThrottledInput(new CountedInput(body, progress::add), bytesPerSecond);
+        snapshot = WatchedInput.counted(WatchedInput.counted(body, progress::add), new Pace(bytesPerSecond)::moved);
     }
 
     /**
@@ -46,7 +45,7 @@ public final class SnapshotBackup implements AutoCloseable {
 
     /** Copies the snapshot to {@code out}, and verifies it on the way. */
     public SnapshotCheck writeTo(OutputStream out) throws IOException {
-        return SnapshotCheck.of(new CopiedInput(snapshot, out));
+        return SnapshotCheck.of(WatchedInput.copied(snapshot, out));
     }
 
     /** Saves the snapshot. The file gets its final name only after it has been read back and verified. */

@@ -22,7 +22,7 @@ import org.lockstep.zkfiles.io.JuteInput;
 import org.lockstep.zkfiles.io.Pace;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.ScratchFile;
-import org.lockstep.zkfiles.io.ThrottledInput;
+import org.lockstep.zkfiles.io.WatchedInput;
 
 /**
  * An observer of a running ZooKeeper that nobody there has configured: gets the tree, and from then on every transaction that is
@@ -62,7 +62,7 @@ final class Learner implements Closeable {
             socket.setSoTimeout(SILENCE_MILLIS);
             socket.connect(leader, CONNECT_MILLIS);
             InputStream stream = socket.getInputStream();
-            in = new JuteInput(new ThrottledInput(stream, pace));
+            in = new JuteInput(WatchedInput.counted(stream, pace::moved));
         } catch (IOException e) {
             socket.close();
             throw e;

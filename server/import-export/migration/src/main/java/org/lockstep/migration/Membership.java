@@ -2,7 +2,6 @@ package org.lockstep.migration;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +29,7 @@ public final class Membership {
     /** The contents of {@code /zookeeper/config}, which are empty on a standalone server. */
     public String list() throws IOException {
         try (ClientLink link = connect()) {
-            return call(
-                    link,
-                    OpCode.GET_DATA,
-                    new JuteWriter().writeString("/zookeeper/config").writeBoolean(false));
+            return listIn(link.getConfig());
         }
     }
 
@@ -53,7 +49,10 @@ public final class Membership {
                 throw new IOException("the server does not accept digest authentication");
             }
             JuteWriter request = new JuteWriter().writeString(joining).writeString(leaving);
-            return call(link, OpCode.RECONFIG, request.writeString(null).writeLong(ANY_VERSION));
+            link.send(
+                    OpCode.RECONFIG,
+                    request.writeString(null).writeLong(ANY_VERSION).toByteArray());
+            return listIn(link.receive());
         }
     }
 
@@ -71,15 +70,12 @@ public final class Membership {
         throw last;
     }
 
-    private static String call(ClientLink link, int opcode, JuteWriter request) throws IOException {
-        link.send(opcode, request.toByteArray());
-        ClientLink.Answer response = link.receive();
+    private static String listIn(ClientLink.Answer response) throws IOException {
         if (response.error() != ErrorCode.OK) {
             throw new IOException(explain(response.error()));
         }
         try {
-            byte[] list = response.body().readBuffer();
-            return list == null ? "" : new String(list, StandardCharsets.UTF_8);
+            return response.text();
         } catch (MalformedRecordException e) {
             throw new IOException("malformed response: " + e.getMessage(), e);
         }

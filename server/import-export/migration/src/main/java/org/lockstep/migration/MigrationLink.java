@@ -4,7 +4,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -121,20 +120,12 @@ final class MigrationLink implements Closeable {
         throw new MigrationRefusedException(error, switch (error) {
             case ErrorCode.NO_AUTH -> "the new servers rejected the super user's password; to use it, add this line to the zoo.cfg of each, and"
                     + " restart them\n"
-                    + "  DigestAuthenticationProvider.superDigest=" + digestOf(auth);
+                    + "  DigestAuthenticationProvider.superDigest=" + DigestAuth.idOf(auth.getBytes(StandardCharsets.UTF_8), "SHA1");
             case ErrorCode.NOT_EMPTY -> "the new ensemble already has znodes; live migration needs an empty ensemble";
             case ErrorCode.SYSTEM_ERROR -> "a disk of the new ensemble is nearly full (see its log); free some space and try again";
             case ErrorCode.UNIMPLEMENTED -> "the new servers run a release without live migration";
             default -> "the migration is not in the expected state (error " + error + "); see zkMigrate.sh status";
         });
-    }
-
-    private static String digestOf(String auth) {
-        try {
-            return DigestAuth.idOf(auth.getBytes(StandardCharsets.UTF_8), "SHA1");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-1", e);
-        }
     }
 
     private void reconnect() throws IOException {

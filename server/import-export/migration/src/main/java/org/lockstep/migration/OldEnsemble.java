@@ -4,15 +4,12 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
-import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.ClientLink;
 
@@ -62,14 +59,13 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
         IOException last = new IOException("no address given");
         for (InetSocketAddress address : addresses) {
             try (ClientLink link = new ClientLink(address, false)) {
-                link.send(OpCode.GET_DATA, new JuteWriter().writeString("/zookeeper/config").writeBoolean(false).toByteArray());
-                ClientLink.Answer answer = link.receive();
-                byte[] data = answer.error() == 0 ? answer.body().readBuffer() : null;
-                if (data == null || data.length == 0) {
+                ClientLink.Answer answer = link.getConfig();
+                String membership = answer.error() == 0 ? answer.text() : "";
+                if (membership.isEmpty()) {
                     throw new ZooKeeperDataException(address + " lists no servers in /zookeeper/config. Live migration needs"
                             + " an ensemble of ZooKeeper 3.5 or later; migrate a standalone server in place");
                 }
-                return of(named(new String(data, StandardCharsets.UTF_8), address) + ' ' + CLIENTS + String.join(",",
+                return of(named(membership, address) + ' ' + CLIENTS + String.join(",",
                         addresses.stream().map(each -> each.getHostString() + ':' + each.getPort()).toList()));
             } catch (MalformedRecordException e) {
                 last = new IOException(address + ": " + e.getMessage(), e);

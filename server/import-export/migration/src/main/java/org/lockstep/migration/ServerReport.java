@@ -1,10 +1,8 @@
 package org.lockstep.migration;
 
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.lockstep.wire.WordClient;
 
 /**
  * What one of the old servers says of itself, by the word {@code srvr}, which ZooKeeper answers unless it was forbidden.
@@ -23,14 +21,7 @@ record ServerReport(boolean isLeader, long zxid, long nodeCount) {
 
     /** The answer to a four-letter word; empty from a server that is down. */
     static String ask(InetSocketAddress server, String word) {
-        try (Socket socket = new Socket()) {
-            socket.setSoTimeout(ANSWER_MILLIS);
-            socket.connect(server, ANSWER_MILLIS);
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            return "";
-        }
+        return WordClient.ask(server, word, ANSWER_MILLIS);
     }
 
     private static ServerReport read(String text) {

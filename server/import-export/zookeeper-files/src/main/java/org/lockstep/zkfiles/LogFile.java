@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.function.LongConsumer;
 import java.util.zip.Adler32;
 import org.lockstep.state.migration.Transactions;
-import org.lockstep.zkfiles.io.CountedInput;
 import org.lockstep.zkfiles.io.JuteInput;
+import org.lockstep.zkfiles.io.WatchedInput;
 
 /**
  * One {@code log.<zxid>}: a header, then transactions, each with its checksum and length in front and a {@code 'B'} behind it, then
@@ -34,7 +34,7 @@ final class LogFile implements AutoCloseable {
      */
     LogFile(Path file, LongConsumer progress) throws IOException {
         this.file = file;
-        in = new JuteInput(new CountedInput(Files.newInputStream(file), progress));
+        in = new JuteInput(WatchedInput.counted(Files.newInputStream(file), progress));
         boolean empty = in.isAtEnd();
         if (!empty && (in.remaining(Long.BYTES) < Long.BYTES || in.readInt() != MAGIC || in.readInt() != VERSION)) {
             close();

@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
 import org.lockstep.state.AclList;
 import org.lockstep.state.migration.TreeDigest;
-import org.lockstep.zkfiles.io.CountedInput;
 import org.lockstep.zkfiles.io.JuteInput;
+import org.lockstep.zkfiles.io.WatchedInput;
 
 /**
  * One {@code snapshot.<zxid>}, plain, {@code .gz} or {@code .snappy}: sessions, ACLs, the nodes from the root down, and a seal;
@@ -65,7 +65,7 @@ public final class SnapshotFile {
 
     /** Opens a snapshot, and decompresses it if its name says so. */
     public static InputStream open(Path file, LongConsumer progress) throws IOException {
-        InputStream in = new CountedInput(Files.newInputStream(file), progress);
+        InputStream in = WatchedInput.counted(Files.newInputStream(file), progress);
         String name = file.getFileName().toString();
         if (name.endsWith(".gz")) {
             return new GZIPInputStream(in, 1 << 16);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.FreeBytes;
 import org.lockstep.files.LmdbLibrary;
 import org.lockstep.files.NativeDirectory;
 import org.lockstep.server.config.ServerConfig;
@@ -31,7 +32,7 @@ final class HostCheck {
                             + " is not writable; the server runs without it, but verifying a backup or restoring one over HTTP needs -Djava.io.tmpdir");
         }
         String logs = System.getProperty("zookeeper.log.dir");
-        if (logs != null && !canCreateFilesIn(Path.of(logs).toAbsolutePath())) {
+        if (logs != null && !Files.isWritable(FreeBytes.nearestExisting(Path.of(logs)))) {
             report.warn(
                     "directories",
                     logs + " is not writable by " + user()
@@ -71,10 +72,5 @@ final class HostCheck {
                     "Netty's epoll cannot be loaded, and RDMA and systemd's Type=notify need it: "
                             + Epoll.unavailabilityCause());
         }
-    }
-
-    private static boolean canCreateFilesIn(Path directory) {
-        Path parent = directory.getParent();
-        return Files.exists(directory) || parent == null ? Files.isWritable(directory) : canCreateFilesIn(parent);
     }
 }

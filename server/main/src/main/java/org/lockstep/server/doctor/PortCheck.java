@@ -4,17 +4,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.AdminConfig;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.wire.WordClient;
 
 /** Whether the server's own ports are free, or taken by itself; and the role that it reports there if it runs. */
 final class PortCheck {
     private static final int ANSWER_MILLIS_MAX = 2000;
-    private static final int ANSWER_BYTES_MAX = 4096;
 
     private final Report report;
     private final RunningServer server;
@@ -90,13 +88,6 @@ final class PortCheck {
     /** What the server there says of itself; empty when nobody does. */
     private static String srvr(InetSocketAddress address) {
         InetAddress host = address.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address.getAddress();
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host, address.getPort()), ANSWER_MILLIS_MAX);
-            socket.setSoTimeout(ANSWER_MILLIS_MAX);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readNBytes(ANSWER_BYTES_MAX), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            return "";
-        }
+        return WordClient.ask(new InetSocketAddress(host, address.getPort()), "srvr", ANSWER_MILLIS_MAX);
     }
 }

@@ -41,26 +41,29 @@ public final class RunningServer {
 
     /** Follows the pid in the directory's lock file. Does not try the lock, which could make a starting server fail. */
     static RunningServer of(Path dataDir) {
-        Path lock;
-        long pid;
-        try {
-            lock = dataDir.resolve(DirectoryLock.FILE_NAME).toRealPath();
-            pid = Long.parseLong(Files.readString(lock).trim());
-        } catch (IOException | NumberFormatException neverStarted) {
-            return NONE;
-        }
-        if (ProcessHandle.of(pid).isEmpty()) {
+        Path lock = dataDir.resolve(DirectoryLock.FILE_NAME);
+        long pid = pidIn(lock);
+        if (pid == 0 || ProcessHandle.of(pid).isEmpty()) {
             return NONE;
         }
         Path process = Path.of("/proc", Long.toString(pid));
         try {
             Set<String> open = openFiles(process);
             // The file outlives the server, and another process may have its pid by now.
-            return open.contains(lock.toString())
+            return open.contains(lock.toRealPath().toString())
                     ? new RunningServer(listeningPorts(process, open), Owner.OTHER)
                     : NONE;
         } catch (IOException notPermittedOrNotLinux) {
             return new RunningServer(Set.of(), Owner.UNKNOWN);
+        }
+    }
+
+    /** The pid in a pid file or a lock file; 0 if there is none. */
+    public static long pidIn(Path file) {
+        try {
+            return Long.parseLong(Files.readString(file).strip());
+        } catch (IOException | NumberFormatException none) {
+            return 0;
         }
     }
 

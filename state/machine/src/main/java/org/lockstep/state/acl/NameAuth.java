@@ -8,7 +8,7 @@ import org.lockstep.wire.Id;
  * {@code X509AuthenticationProvider} and {@code SASLAuthenticationProvider}). ACLs may have them on every server, whether it can
  * prove such a name or not: all must decide alike while one after the other is told to.
  */
-public final class NameAuth implements AuthScheme {
+public class NameAuth implements AuthScheme {
     public static final String X509 = "x509";
     public static final String SASL = "sasl";
     /** As in ZooKeeper, every {@code sasl} entry means this one, too; entries of other schemes do not. */

@@ -82,10 +82,10 @@ public final class LocalStatus {
     /** A server that takes over ZooKeeper's data does not hold the directory's lock yet. */
     private static boolean namesAServer(Path pidFile) {
         try {
-            long pid = Long.parseLong(Files.readString(pidFile).trim());
+            long pid = RunningServer.pidIn(pidFile);
             return Files.readString(Path.of("/proc/" + pid + "/cmdline"), StandardCharsets.ISO_8859_1)
                     .contains("-Dlockstep.main=");
-        } catch (IOException | NumberFormatException noSuchProcess) {
+        } catch (IOException noSuchProcess) {
             return false;
         }
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.status.Probe;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ConfigOutline;
 import org.lockstep.server.config.EnsembleServer;
@@ -25,7 +26,7 @@ record MissingVoters(ConfigOutline config, List<EnsembleServer> servers) {
                 .toList();
         // In parallel and with one timeout, because a name lookup has none of its own.
         List<CompletableFuture<Boolean>> probes = others.stream()
-                .map(voter -> CompletableFuture.supplyAsync(() -> isReachable(voter), MissingVoters::runAsDaemon)
+                .map(voter -> Probe.inBackground(() -> isReachable(voter))
                         .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                 .toList();
         return new MissingVoters(
@@ -75,11 +76,5 @@ record MissingVoters(ConfigOutline config, List<EnsembleServer> servers) {
         } catch (IOException unreachable) {
             return false;
         }
-    }
-
-    private static void runAsDaemon(Runnable probe) {
-        Thread thread = new Thread(probe, "lockstep-probe");
-        thread.setDaemon(true);
-        thread.start();
     }
 }

@@ -5,7 +5,6 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
@@ -14,23 +13,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.IoErrors;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
-import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.io.ClientLink;
 
 /** The requests that status sends to one client port, of Lockstep or of ZooKeeper. */
 @NullMarked
-final class Probe {
+public final class Probe {
     /** A backstop for what socket timeouts do not cover, such as name lookups. */
     private static final int DEADLINE_SECONDS = 15;
-
-    private static final String CONFIG_PATH = "/zookeeper/config";
 
     private Probe() {}
 
     /** Runs {@code task} on a new thread, so that the timeouts of unreachable servers overlap. */
-    static <T> CompletableFuture<T> inBackground(Supplier<T> task) {
+    public static <T> CompletableFuture<T> inBackground(Supplier<T> task) {
         return CompletableFuture.supplyAsync(task, work -> {
             Thread thread = new Thread(work);
             thread.setDaemon(true);
@@ -87,23 +82,19 @@ final class Probe {
 
     private static String readConfigNode(Endpoint endpoint) throws IOException {
         try (ClientLink link = new ClientLink(endpoint.connect(), true)) {
-            link.send(
-                    OpCode.GET_DATA,
-                    new JuteWriter()
-                            .writeString(CONFIG_PATH)
-                            .writeBoolean(false)
-                            .toByteArray());
-            ClientLink.Answer answer = link.receive();
+            ClientLink.Answer answer = link.getConfig();
             if (answer.error() != ErrorCode.OK) {
                 throw new IOException("error code " + answer.error());
             }
-            byte[] data = answer.body().readBuffer();
-            return data == null ? "" : new String(data, StandardCharsets.UTF_8);
+            return answer.text();
         } catch (MalformedRecordException e) {
-            throw new IOException("conf is not allowed, and the response for " + CONFIG_PATH + " is malformed", e);
+            throw new IOException(
+                    "conf is not allowed, and the response for " + ClientLink.CONFIG_PATH + " is malformed", e);
         } catch (IOException e) {
             throw new IOException(
-                    "conf is not allowed, and " + CONFIG_PATH + " cannot be read (" + IoErrors.reason(e) + ")", e);
+                    "conf is not allowed, and " + ClientLink.CONFIG_PATH + " cannot be read (" + IoErrors.reason(e)
+                            + ")",
+                    e);
         }
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -13,6 +14,7 @@ import org.lockstep.wire.OpCode;
 
 /** A session with one server, of either program, as any client has it; its end ends the session. One thread. */
 public final class ClientLink implements Closeable {
+    public static final String CONFIG_PATH = "/zookeeper/config";
     private static final int CONNECT_MILLIS = 2_000;
     private static final int HANDSHAKE_MILLIS = 5_000;
     private static final int SILENCE_MILLIS = 30_000;
@@ -31,7 +33,12 @@ public final class ClientLink implements Closeable {
      * @param error 0, or one of {@link org.lockstep.wire.ErrorCode}
      * @param body the record
      */
-    public record Answer(int error, JuteReader body) {}
+    public record Answer(int error, JuteReader body) {
+        /** The data at the start of the body; empty for none. */
+        public String text() throws MalformedRecordException {
+            return Objects.requireNonNullElse(body.readString(), "");
+        }
+    }
 
     /**
      * Connects.
@@ -91,6 +98,12 @@ public final class ClientLink implements Closeable {
         flush();
     }
 
+    /** Reads the membership. */
+    public Answer getConfig() throws IOException {
+        send(OpCode.GET_DATA, new JuteWriter().writeString(CONFIG_PATH).writeBoolean(false).toByteArray());
+        return receive();
+    }
+
     /** The next answer. */
     public Answer receive() throws IOException {
         JuteReader reader = new JuteReader(in.readBytes(in.readInt()));
@@ -123,11 +136,7 @@ public final class ClientLink implements Closeable {
         } catch (IOException e) {
             // the session runs out by itself
         }
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // it is of no use any more, either way
-        }
+        abort();
     }
 
     /** Drops the connection; nobody waits for the server. */
@@ -135,7 +144,7 @@ public final class ClientLink implements Closeable {
         try {
             socket.close();
         } catch (IOException e) {
-            // likewise
+            // it is of no use any more, either way
         }
     }
 }

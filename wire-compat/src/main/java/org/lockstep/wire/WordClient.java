@@ -1,0 +1,27 @@
+package org.lockstep.wire;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.NullMarked;
+
+/** Sends a four-letter word to a plain client port. */
+@NullMarked
+public final class WordClient {
+    private static final int RESPONSE_BYTES_MAX = 1 << 16;
+
+    private WordClient() {}
+
+    /** Returns the response, or an empty string if the server is down or does not respond in time. */
+    public static String ask(InetSocketAddress server, String word, int timeoutMillis) {
+        try (Socket socket = new Socket()) {
+            socket.connect(server, timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}
