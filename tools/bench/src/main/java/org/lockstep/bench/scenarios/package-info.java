@@ -1,2 +1,2 @@
-/** Measurements that the trials and other benchmarks share: a hot znode, a single writer, overload and a state transfer. */
+/** Measurements that benchmarks share: a hot znode, a single writer, overload and a state transfer. */
 package org.lockstep.bench.scenarios;
