@@ -105,6 +105,42 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The heap of {{ $labels.instance }} is nearly full; raise ZK_SERVER_HEAP"
+      # What each survivor gains if the server with the most watches fails; 0 for a standalone server.
+      - record: job:lockstep_watch_bytes:failover
+        expr: >-
+          max by (job, namespace) (lockstep_memory_watches_bytes) / (sum by (job, namespace) (lockstep_serving) - 1 > 0)
+          or 0 * max by (job, namespace) (lockstep_memory_watches_bytes)
+      - alert: WatchesNearLimit
+        expr: >-
+          (lockstep_memory_watches_bytes + on (job, namespace) group_left () job:lockstep_watch_bytes:failover)
+          / lockstep_memory_watches_limit_bytes > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Watches would take over 80% of their memory on {{ $labels.instance }} if another server failed; raise the heap or watchBytes"
+      - alert: EphemeralsNearLimit
+        expr: lockstep_memory_ephemerals_bytes / lockstep_memory_ephemerals_limit_bytes > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Ephemerals take over 80% of their memory on {{ $labels.instance }}; raise the heap or ephemeralBytes"
+      - alert: ClientNearLimit
+        expr: lockstep_memory_largest_client_percent > 80
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A client of {{ $labels.instance }} has over 80% of the watches or ephemerals that one client may have"
+      - alert: WatchesRefused
+        expr: increase(lockstep_refused_watches_total[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no memory for more watches, and disconnects clients; raise the heap or watchBytes"
+      - alert: DiskFillingUp
+        expr: lockstep_disk_budget_used_percent > 80
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is 80% of the way to rejecting writes; enlarge it or delete znodes"
       - alert: DiskNearlyFull
         expr: lockstep_disk_low > 0
         labels: {severity: critical}

@@ -451,3 +451,63 @@ tests:
             exp_annotations:
               summary: "a is not responding"
       - {eval_time: 3h, alertname: RequestsPileUp, exp_alerts: []}
+  - name: budgets fill up
+    interval: 1m
+    input_series:
+      # Server a has memory for its own watches, but not for half of those of b as well.
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x30}
+      - {series: 'lockstep_memory_watches_bytes{job="zk", instance="a"}', values: 50x30}
+      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="a"}', values: 100x30}
+      - {series: 'lockstep_serving{job="zk", instance="b"}', values: 1x30}
+      - {series: 'lockstep_memory_watches_bytes{job="zk", instance="b"}', values: 50x9 70x20}
+      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="b"}', values: 200x30}
+      - {series: 'lockstep_serving{job="zk", instance="c"}', values: 1x30}
+      - {series: 'lockstep_memory_watches_bytes{job="zk", instance="c"}', values: 10x30}
+      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="c"}', values: 100x30}
+      - {series: 'lockstep_serving{job="standalone", instance="a"}', values: 1x30}
+      - {series: 'lockstep_memory_watches_bytes{job="standalone", instance="a"}', values: 75x9 85x20}
+      - {series: 'lockstep_memory_watches_limit_bytes{job="standalone", instance="a"}', values: 100x30}
+      - {series: 'lockstep_memory_ephemerals_bytes{job="zk", instance="a"}', values: 75x9 85x20}
+      - {series: 'lockstep_memory_ephemerals_limit_bytes{job="zk", instance="a"}', values: 100x30}
+      - {series: 'lockstep_memory_largest_client_percent{job="zk", instance="a"}', values: 75x9 85x20}
+      - {series: 'lockstep_refused_watches_total{job="zk", instance="a"}', values: 0x9 1x20}
+      - {series: 'lockstep_disk_budget_used_percent{job="zk", instance="a"}', values: 75x9 85x20}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: WatchesNearLimit, exp_alerts: []}
+      - eval_time: 17m
+        alertname: WatchesNearLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "Watches would take over 80% of their memory on a if another server failed; raise the heap or watchBytes"
+          - exp_labels: {severity: warning, job: standalone, instance: a}
+            exp_annotations:
+              summary: "Watches would take over 80% of their memory on a if another server failed; raise the heap or watchBytes"
+      - {eval_time: 9m, alertname: EphemeralsNearLimit, exp_alerts: []}
+      - eval_time: 17m
+        alertname: EphemeralsNearLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "Ephemerals take over 80% of their memory on a; raise the heap or ephemeralBytes"
+      - {eval_time: 9m, alertname: ClientNearLimit, exp_alerts: []}
+      - eval_time: 17m
+        alertname: ClientNearLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "A client of a has over 80% of the watches or ephemerals that one client may have"
+      - {eval_time: 9m, alertname: WatchesRefused, exp_alerts: []}
+      - eval_time: 17m
+        alertname: WatchesRefused
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk, instance: a}
+            exp_annotations:
+              summary: "a has no memory for more watches, and disconnects clients; raise the heap or watchBytes"
+      - {eval_time: 9m, alertname: DiskFillingUp, exp_alerts: []}
+      - eval_time: 17m
+        alertname: DiskFillingUp
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "The disk of a is 80% of the way to rejecting writes; enlarge it or delete znodes"

@@ -25,10 +25,8 @@ public enum MemoryShare {
     CACHE(8, 0),
     /** Very large child lists, which always get half as much as the cache. */
     CHILD_LISTS(4, 0),
-    /** The default of {@code watchBytes}. */
-    WATCHES(12, 0),
-    /** The default of {@code ephemeralBytes}. */
-    EPHEMERALS(12, 0),
+    /** Beyond this share they borrow, first from {@link #CACHE} and then from {@link #CHANGES}. */
+    WATCHES_AND_EPHEMERALS(24, 0),
     /** The one reply that is being built. */
     CURRENT_REPLY(6, 0),
     /** What streamed replies keep alive. */
@@ -41,6 +39,11 @@ public enum MemoryShare {
     ADMIN_ANSWER(3, 0),
     /** Unsent output of the admin server. */
     ADMIN_OUTPUT(0, 6);
+
+    private static final int LENT_BY_CACHE_PERCENT = 6;
+    private static final int LENT_BY_CHANGES_PERCENT = 10;
+    /** What watches leave to ephemerals, and ephemerals to watches. */
+    private static final int GUARANTEED_PERCENT = 3;
 
     private final int heapPercent;
     private final int directPercent;
@@ -65,21 +68,40 @@ public enum MemoryShare {
         return Math.min(directBytes, Runtime.getRuntime().maxMemory()) / 100 * directPercent;
     }
 
-    /** What a journal of that size leaves of {@link #CHANGES}, but at least half. */
-    public static long changesBeside(long journalBytes, long heapBytes) {
+    /** What the journal, the watches and the ephemerals leave of {@link #CHANGES}, but at least half. */
+    public static long changesBeside(long journalBytes, long watchAndEphemeralBytes, long heapBytes) {
         long share = CHANGES.ofHeap(heapBytes);
-        return Math.max(share / 2, share - journalBytes);
+        long coveredBytes = WATCHES_AND_EPHEMERALS.ofHeap(heapBytes) + heapBytes / 100 * LENT_BY_CACHE_PERCENT;
+        return Math.max(share / 2, share - journalBytes - Math.max(0, watchAndEphemeralBytes - coveredBytes));
+    }
+
+    /** The default of both {@code watchBytes} and {@code ephemeralBytes}. */
+    public static long defaultLimit(long heapBytes) {
+        return WATCHES_AND_EPHEMERALS.ofHeap(heapBytes) + lentBytes(heapBytes) - heapBytes / 100 * GUARANTEED_PERCENT;
+    }
+
+    /** What watches and ephemerals may take together. A setting above its default raises this by as much. */
+    public static long sharedLimit(long heapBytes, long watchBytes, long ephemeralBytes) {
+        long usual = defaultLimit(heapBytes);
+        long raisedBytes = Math.max(0, watchBytes - usual) + Math.max(0, ephemeralBytes - usual);
+        long limit = WATCHES_AND_EPHEMERALS.ofHeap(heapBytes) + lentBytes(heapBytes) + raisedBytes;
+        return Math.min(limit, watchBytes + ephemeralBytes);
+    }
+
+    private static long lentBytes(long heapBytes) {
+        return heapBytes / 100 * (LENT_BY_CACHE_PERCENT + LENT_BY_CHANGES_PERCENT);
     }
 
     /** What all shares take together, with these values for the three that can be configured. */
     public static long heapTotal(long heapBytes, long cacheBytes, long watchBytes, long ephemeralBytes) {
+        long sharedBytes = sharedLimit(heapBytes, watchBytes, ephemeralBytes);
+        long borrowedBytes = Math.max(0, sharedBytes - WATCHES_AND_EPHEMERALS.ofHeap(heapBytes));
         long total = 0;
         for (MemoryShare share : values()) {
             total += switch (share) {
                 case CACHE -> cacheBytes;
                 case CHILD_LISTS -> cacheBytes / 2;
-                case WATCHES -> watchBytes;
-                case EPHEMERALS -> ephemeralBytes;
+                case WATCHES_AND_EPHEMERALS -> sharedBytes - Math.min(borrowedBytes, lentBytes(heapBytes));
                 default -> share.ofHeap(heapBytes);
             };
         }

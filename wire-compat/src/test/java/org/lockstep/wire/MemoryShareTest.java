@@ -33,7 +33,15 @@ class MemoryShareTest {
                 MemoryShare.heapTotal(
                         BYTES,
                         MemoryShare.CACHE.ofHeap(BYTES),
-                        MemoryShare.WATCHES.ofHeap(BYTES),
-                        MemoryShare.EPHEMERALS.ofHeap(BYTES)));
+                        MemoryShare.defaultLimit(BYTES),
+                        MemoryShare.defaultLimit(BYTES)));
+    }
+
+    @Test
+    void changesGiveWayOnlyAfterTheCache() {
+        long full = MemoryShare.sharedLimit(BYTES, MemoryShare.defaultLimit(BYTES), MemoryShare.defaultLimit(BYTES));
+        assertEquals(BYTES / 100 * 40, full);
+        assertEquals(BYTES / 5, MemoryShare.changesBeside(0, BYTES / 100 * 30, BYTES));
+        assertEquals(BYTES / 10, MemoryShare.changesBeside(0, full, BYTES));
     }
 }

@@ -157,7 +157,7 @@ class PrometheusTest {
         assertTrue(rules.size() >= 15, rules.toString());
         for (String rule : rules) {
             // A rule itself has no value as long as all is well. AlertRulesTest checks its logic.
-            List<String> selectors = SELECTOR.matcher(rule.replaceAll("\\b(by|on) ?\\(.*?\\)|(?<![\\w:])(and|or|unless|sum|max) ", " "))
+            List<String> selectors = SELECTOR.matcher(rule.replaceAll("\\b(by|on|group_left) ?\\(.*?\\)|(?<![\\w:])(and|or|unless|sum|max) ", " "))
                     .results().map(MatchResult::group).toList();
             assertTrue(!selectors.isEmpty(), rule);
             for (String selector : selectors) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -151,14 +152,16 @@ class CostlyRequestsTest {
         int refused = 0;
         for (int round = 0; round < 5; round++) {
             RawClient client = session();
-            for (int i = 0; i < 60; i++) {
-                client.send(i, OpCode.exists, new ExistsRequest("/" + round + "-" + i + "x".repeat(LARGE_BYTES), true));
-                int err = client.readReply().getErr();
-                assertTrue(err == Code.NONODE.intValue() || err == Code.BADARGUMENTS.intValue(), "error " + err);
-                refused += err == Code.BADARGUMENTS.intValue() ? 1 : 0;
+            try {
+                for (int i = 0; i < 30; i++) { // less than one connection may have, so that the first ones fill the budget
+                    client.send(i, OpCode.exists, new ExistsRequest("/" + round + "-" + i + "x".repeat(LARGE_BYTES), true));
+                    assertEquals(Code.NONODE.intValue(), client.readReply().getErr());
+                }
+            } catch (EOFException disconnected) {
+                refused++;
             }
         }
-        assertTrue(refused > 0, "300 watches of nearly a megabyte were all taken, in 256 MB of heap");
+        assertEquals(3, refused, "64 MB hold the watches of two connections");
         RawClient modest = session();
         modest.send(1, OpCode.exists, new ExistsRequest("/modest", true));
         assertEquals(Code.NONODE.intValue(), modest.readReply().getErr(), "who has few watches can always have one more");

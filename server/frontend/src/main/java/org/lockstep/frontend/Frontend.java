@@ -87,6 +87,7 @@ public final class Frontend implements ViewListener {
     private final Bursts bursts;
     private final FullDisks fullDisks;
     private final QueueBudget queueBudget;
+    private final ClientMemory clientMemory;
     private final Audit audit = new Audit();
     private final ServerStats stats = new ServerStats();
 
@@ -118,7 +119,7 @@ public final class Frontend implements ViewListener {
         queueBudget = new QueueBudget(queuedBytesMax);
         UnreadOutput unreadOutput = new UnreadOutput(open, unreadBytesMax);
         LargeReplyQueue largeReplyQueue = new LargeReplyQueue(loop, unreadOutput);
-        new MemoryGauges(metrics)
+        MemoryGauges gauges = new MemoryGauges(metrics)
                 .add("input.bytes", inputBudget::usedBytes)
                 .add("input.limit.bytes", inputBudget::bytesMax)
                 .add("input.waiting", inputBudget::waitingCount)
@@ -151,13 +152,14 @@ public final class Frontend implements ViewListener {
         drain = new Drain(loop, order, sessions, open, pipeline, positions);
         connections = new Connections(open, service, requests, drain, limits, refusals, inputBudget, state, stats, tasks, clock);
 
-        state.limitWatches(options.limits().watches());
+        gauges.add("streamed.bytes", pipeline::streamedBytes).add("streamed.limit.bytes", MemoryShare.STREAMED_REPLIES::ofHeap);
+        clientMemory = new ClientMemory(state, options.limits(), open, gauges);
         state.setSessionListener(sessions);
         order.setQuiet(() -> bursts.activity().isQuiet(clock.exactNanos()));
         order.setRoomMade(requests::roomMade);
         order.setAroundDelivery(clock::refresh, this::afterDelivery);
         timers = new Timers(loop, this::tick, sessions.tickMillis(), sessions.idleTickMillis());
-        timers.repeat(() -> connections.closeSilent(options().handshakeTimeoutMillis()), options.handshakeTimeoutMillis());
+        timers.repeat(this::checkConnections, options.handshakeTimeoutMillis());
         clock.setTickRequests(timers::requestTick);
     }
 
@@ -435,8 +437,14 @@ public final class Frontend implements ViewListener {
         }
     }
 
+    private void checkConnections() {
+        connections.closeSilent(options.handshakeTimeoutMillis());
+        clientMemory.measureClients();
+    }
+
     private void afterDelivery() {
         requests.afterDelivery();
+        clientMemory.shedExcessWatches();
         sessions.requestTick();
         deliveryListener.run();
         if (drain.hasBegun()) {

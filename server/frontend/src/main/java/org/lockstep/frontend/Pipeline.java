@@ -269,6 +269,10 @@ final class Pipeline {
         }
     }
 
+    long streamedBytes() {
+        return reads.streamedBytes();
+    }
+
     void tick() {
         admission.tick();
         streams.tick();

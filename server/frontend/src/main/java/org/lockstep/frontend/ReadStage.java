@@ -40,7 +40,7 @@ import org.lockstep.wire.door.Refusal;
 @NullMarked
 final class ReadStage implements Stage {
     static final String NO_ROOM_FOR_WATCHES =
-            "the memory limit for watches is reached; set fewer watches, or raise watchBytes";
+            "the memory limit for watches is reached; set fewer watches, or raise the heap or watchBytes";
 
     private static final long ZXID_OF_UNKNOWN_OPCODE = -1;
     /** The xid of the reply to a ping, whatever the request's was. */
@@ -83,6 +83,10 @@ final class ReadStage implements Stage {
         this.largeReplyQueue = largeReplyQueue;
         this.clock = clock;
         this.watchSetting = new WatchSetting(tasks, order::whenWhole);
+    }
+
+    long streamedBytes() {
+        return large.heapBytes();
     }
 
     void enableProviders(ProviderAuth value) {
@@ -188,6 +192,10 @@ final class ReadStage implements Stage {
             askProviders(read);
             return false;
         }
+        if (error != ErrorCode.OK && state.refusedWatchCount() != refusedWatches) {
+            closeForRefusedWatch(read);
+            return false;
+        }
         StreamedReply streamed = large.take(out);
         LargeReplies.Splice splice = large.takeSplice();
         int replyBytes = out.length() + (splice == null ? 0 : splice.data().length);
@@ -208,6 +216,16 @@ final class ReadStage implements Stage {
         }
         finish(read, zxid, state.refusedWatchCount() != refusedWatches);
         return true;
+    }
+
+    /**
+     * Curator's caches ignore an error reply, and stay incomplete. They do report a lost connection, and read
+     * everything again on the next one, which may go to a server with more free memory.
+     */
+    private static void closeForRefusedWatch(Request read) {
+        read.connection.logRefusal(Refusal.WATCHES, NO_ROOM_FOR_WATCHES);
+        read.connection.closeAfterOutput();
+        read.suspend(); // until the connection is closed, which held output may delay
     }
 
     private boolean readInSlices(Request read, ReadPlan plan) {

@@ -32,6 +32,7 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.Journal;
 import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.watches.WatchCursor;
 import org.lockstep.store.StateStore;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -168,8 +169,13 @@ final class LiveServerFacts implements ServerFacts {
     }
 
     @Override
-    public void forEachDataWatch(WatchConsumer consumer) {
-        state.forEachDataWatch((path, watcher) -> consumer.accept(path, watcher.sessionId()));
+    public WatchCursor dataWatchesByPath() {
+        return state.dataWatchesByPath();
+    }
+
+    @Override
+    public WatchCursor dataWatchesBySession() {
+        return state.dataWatchesBySession();
     }
 
     @Override

@@ -124,6 +124,7 @@ public final class Replica {
         CatchUpPacing pacing = new CatchUpPacing(loop, current::scheduleTurn);
         requests = new RequestIntake(current, resources::otherServerIds, own, backlog, pacing, view,
                 applier, freshReads, barriers, notes, new DiskReaders(loop, "lockstep-fetch-read", fatal), fatal);
+        requests.registerGauges(registry);
 
         // Catching up
         HeldRequest held = new HeldRequest(loop, resources.deadlyRequests(), log, applier, checkpoints, resources::otherServerIds,

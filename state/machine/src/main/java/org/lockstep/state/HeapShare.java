@@ -1,47 +1,62 @@
 package org.lockstep.state;
 
+import org.lockstep.wire.HeapSizes;
+
 /**
- * How much heap may go to something that clients make and that must stay in memory, by a rough count: watches, or the paths of
- * ephemerals. Each server has its own heap and so its own limits: they are no part of the replicated state.
+ * How much heap may go to something that clients make and that must stay in memory: watches, or the paths of ephemerals. The two
+ * kinds also have a limit in common. Each server has its own heap and so its own limits: they are no part of the replicated state.
  *
- * <p>The last eighth of the room is for those who have little: who took the rest has to do without more, not who comes last. As
+ * <p>The last sixteenth of the room is for those who have little: who took the rest has to do without more, not who comes last. As
  * there can be any number of clients, a little is the less, the less is left.
  *
  * @param ofOneBytesMax for one client
  * @param ofAllBytesMax for all together
+ * @param sharedBytesMax for both kinds together
+ * @param guaranteedBytes what this kind may take whatever the other one does
  */
-public record HeapShare(long ofOneBytesMax, long ofAllBytesMax) {
+public record HeapShare(long ofOneBytesMax, long ofAllBytesMax, long sharedBytesMax, long guaranteedBytes) {
     public static final HeapShare UNLIMITED = new HeapShare(Long.MAX_VALUE, Long.MAX_VALUE);
 
+    private static final int RESERVE_PARTS = 16;
     private static final int LITTLE_BYTES_MAX = 64 * 1024;
-    /** Nobody gets a larger part of what is left in the last eighth. */
+    /** Nobody gets a larger part of what is left in the reserve. */
     private static final int LITTLE_PARTS = 64;
-    private static final int PATH_COST_BYTES = 200;
-    private static final int SHORT_PATH = 200;
+    private static final long LINKED_ENTRY_BYTES = HeapSizes.MAP_ENTRY + 2L * HeapSizes.REFERENCE;
 
-    /** What an entry for {@code path} counts for: its own cost, and a byte or two for each character, as the JVM keeps text. */
-    public static long costBytes(String path) {
-        boolean wide = path.length() > SHORT_PATH && isWide(path);
-        return costBytes(wide ? 2 * path.length() : path.length());
+    /** A share that does not depend on the other kind. */
+    public HeapShare(long ofOneBytesMax, long ofAllBytesMax) {
+        this(ofOneBytesMax, ofAllBytesMax, ofAllBytesMax, ofAllBytesMax);
     }
 
-    private static boolean isWide(String path) {
-        for (int i = 0; i < path.length(); i++) {
-            if (path.charAt(i) > 0xff) {
-                return true;
-            }
-        }
-        return false;
+    /** What {@code path} takes in a {@code LinkedHashSet}. */
+    public static long costBytes(String path) {
+        return LINKED_ENTRY_BYTES + HeapSizes.string(path);
     }
 
     /** The same for a path of which only its size is known. */
     public static long costBytes(int pathBytes) {
-        return PATH_COST_BYTES + (long) pathBytes;
+        return LINKED_ENTRY_BYTES + HeapSizes.string(pathBytes);
+    }
+
+    /** The limit for all clients, with the reserve, while the other kind takes {@code otherBytes}. */
+    public long hardLimit(long otherBytes) {
+        return Math.min(ofAllBytesMax, Math.max(guaranteedBytes, sharedBytesMax - otherBytes));
+    }
+
+    /** As {@link #hardLimit}, without the reserve. Refusals begin here. */
+    public long softLimit(long otherBytes) {
+        long limit = hardLimit(otherBytes);
+        return limit - limit / RESERVE_PARTS;
     }
 
     /** Whether {@code cost} more fits for a client that has {@code ofOne}, when all together have {@code ofAll}. */
-    public boolean haveRoom(long cost, long ofOne, long ofAll) {
-        long little = Math.min(LITTLE_BYTES_MAX, (ofAllBytesMax - ofAll) / LITTLE_PARTS);
-        return ofOne + cost <= ofOneBytesMax && (ofAll + cost <= ofAllBytesMax - ofAllBytesMax / 8 || ofOne + cost <= little);
+    public boolean haveRoom(long cost, long ofOne, long ofAll, long otherBytes) {
+        return ofOne + cost <= ofOneBytesMax && haveRoomInAll(cost, ofOne, ofAll, otherBytes);
+    }
+
+    /** As {@link #haveRoom}, without the limit for one client. */
+    public boolean haveRoomInAll(long cost, long ofOne, long ofAll, long otherBytes) {
+        return ofAll + cost <= softLimit(otherBytes)
+                || ofOne + cost <= Math.min(LITTLE_BYTES_MAX, (hardLimit(otherBytes) - ofAll) / LITTLE_PARTS);
     }
 }

@@ -14,6 +14,8 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.AclList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.Journal;
+import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.watches.WatchCursor;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.Refusal;
@@ -92,7 +94,10 @@ public interface ServerFacts {
     List<String> ephemeralsOf(long sessionId);
 
     /** Every watch of the data table, grouped by path: ZooKeeper's {@code wch*} words show no others. */
-    void forEachDataWatch(WatchConsumer consumer);
+    WatchCursor dataWatchesByPath();
+
+    /** The same watches, grouped by session. */
+    WatchCursor dataWatchesBySession();
 
     /** How many connections have a watch of the data table, on how many paths, and how many watches there are. */
     WatchCounts dataWatchCounts();
@@ -189,9 +194,4 @@ public interface ServerFacts {
 
     /** Numbers of connections, paths and watches. */
     record WatchCounts(int connections, int paths, long watches) {}
-
-    /** Receives watches. */
-    interface WatchConsumer {
-        void accept(String path, long sessionId);
-    }
 }

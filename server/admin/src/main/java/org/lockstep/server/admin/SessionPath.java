@@ -1,41 +1,25 @@
 package org.lockstep.server.admin;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.state.watches.WatchCursor;
 
-/** A path that a session watches or owns. The string is shared with the state, so a list of these is small. */
+/** A path that a session watches or owns. */
 @NullMarked
 public record SessionPath(String path, long sessionId) {
-    /** This server's data watches. Those of one path are adjacent. */
-    public static List<SessionPath> dataWatches(ServerFacts server) {
-        List<SessionPath> watches = new ArrayList<>();
-        server.forEachDataWatch((path, sessionId) -> watches.add(new SessionPath(path, sessionId)));
-        return watches;
-    }
+    private static final int BATCH_SIZE = 4096;
+    private static final int BATCH_CHARS = 1 << 20;
 
-    /** Groups the paths by session. */
-    public static Map<Long, List<SessionPath>> bySession(List<SessionPath> paths) {
-        return paths.stream()
-                .collect(Collectors.groupingBy(SessionPath::sessionId, LinkedHashMap::new, Collectors.toList()));
-    }
-
-    /** Groups adjacent entries with the same path. Each group is a view that is created when it is reached. */
-    public static Iterable<List<SessionPath>> byPath(List<SessionPath> paths) {
-        return () -> Stream.iterate(0, start -> start < paths.size(), start -> endOfGroup(paths, start))
-                .map(start -> paths.subList(start, endOfGroup(paths, start)))
-                .iterator();
-    }
-
-    private static int endOfGroup(List<SessionPath> paths, int start) {
-        int end = start + 1;
-        while (end < paths.size() && paths.get(end).path.equals(paths.get(start).path)) {
-            end++;
+    /** The next few watches, or none at the end. On the main event loop. */
+    public static List<SessionPath> nextBatch(WatchCursor cursor) {
+        List<SessionPath> batch = new ArrayList<>();
+        ObjLongConsumer<String> add = (path, sessionId) -> batch.add(new SessionPath(path, sessionId));
+        long chars = 0;
+        while (batch.size() < BATCH_SIZE && chars < BATCH_CHARS && cursor.advance(add)) {
+            chars += batch.isEmpty() ? 0 : batch.get(batch.size() - 1).path.length();
         }
-        return end;
+        return batch;
     }
 }

@@ -5,6 +5,9 @@ import static org.lockstep.server.admin.DumpText.indented;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.lockstep.state.watches.WatchCursor;
 
 /** {@code wchs}, {@code wchc} and {@code wchp}. They tell of the data table only, as in ZooKeeper. */
 final class WatchText {
@@ -16,16 +19,34 @@ final class WatchText {
     }
 
     static Iterator<String> bySession(ServerFacts server) {
-        return ended(Lines.flatMap(SessionPath.bySession(SessionPath.dataWatches(server)).values(),
-            group -> Lines.headed(hex(group.get(0).sessionId()) + "\n", Lines.map(group, watch -> indented(watch.path())))));
+        return listing(server.dataWatchesBySession(), new Grouping(watch -> hex(watch.sessionId()), SessionPath::path));
     }
 
     static Iterator<String> byPath(ServerFacts server) {
-        return ended(Lines.flatMap(SessionPath.byPath(SessionPath.dataWatches(server)),
-            group -> Lines.headed(group.get(0).path() + "\n", Lines.map(group, watch -> indented(hex(watch.sessionId()))))));
+        return listing(server.dataWatchesByPath(), new Grouping(SessionPath::path, watch -> hex(watch.sessionId())));
     }
 
-    private static Iterator<String> ended(Iterator<String> lines) {
-        return Lines.concat(List.of(lines, Lines.of("\n")));
+    private static Iterator<String> listing(WatchCursor cursor, Grouping grouping) {
+        Iterable<List<SessionPath>> batches =
+            Stream.generate(() -> SessionPath.nextBatch(cursor)).takeWhile(batch -> !batch.isEmpty())::iterator;
+        return Lines.concat(List.of(Lines.flatMap(batches, batch -> Lines.map(batch, grouping::format)), Lines.of("\n")));
+    }
+
+    /** Puts a heading before the first watch of each group. */
+    private static final class Grouping {
+        private final Function<SessionPath, String> heading;
+        private final Function<SessionPath, String> item;
+        private String current;
+
+        Grouping(Function<SessionPath, String> heading, Function<SessionPath, String> item) {
+            this.heading = heading;
+            this.item = item;
+        }
+
+        String format(SessionPath watch) {
+            String previous = current;
+            current = heading.apply(watch);
+            return (current.equals(previous) ? "" : current + "\n") + indented(item.apply(watch));
+        }
     }
 }

@@ -3,10 +3,11 @@ package org.lockstep.server.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +15,17 @@ import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.admin.SessionFacts;
 import org.lockstep.server.admin.SessionPath;
+import org.lockstep.state.watches.WatchCursor;
+import org.lockstep.wire.MemoryShare;
 
 /** The commands that list every ephemeral or every watch, with {@linkplain MaskedPaths masked} paths. */
 @NullMarked
 final class PathListings {
     /** How many paths are masked together. One task of the main event loop fetches about as many ephemerals. */
     private static final int BATCH = 4096;
+
+    /** So many pairs of mask and session are kept until the end of a listing. Further ones get the root's mask. */
+    private static final long MAX_MASKED = MemoryShare.ADMIN_ANSWER.ofHeap() / 256;
 
     private PathListings() {}
 
@@ -40,10 +46,12 @@ final class PathListings {
         json.writeObjectFieldStart("session_id_to_ephemeral_paths");
         Iterator<SessionFacts> owners =
                 sessions.stream().filter(SessionFacts::hasEphemerals).iterator();
+        ArrayFields fields = new ArrayFields(json);
         while (owners.hasNext()) {
             List<SessionPath> ephemerals = answered(facts.ask(server -> nextEphemerals(server, owners)));
-            writeBySession(mask(facts, query, ephemerals), json);
+            writeBySession(mask(facts, query, ephemerals), fields);
         }
+        fields.end();
         json.writeEndObject();
     }
 
@@ -61,30 +69,46 @@ final class PathListings {
 
     static void watchesBySession(Facts facts, Query query, JsonGenerator json) throws IOException {
         json.writeObjectFieldStart("session_id_to_watched_paths");
-        writeBySession(maskedWatches(facts, query), json);
+        WatchCursor cursor = answered(facts.ask(ServerFacts::dataWatchesBySession));
+        ArrayFields fields = new ArrayFields(json);
+        List<SessionPath> batch;
+        while (!(batch = nextWatches(facts, query, cursor)).isEmpty()) {
+            writeBySession(batch, fields);
+        }
+        fields.end();
         json.writeEndObject();
     }
 
     static void watchesByPath(Facts facts, Query query, JsonGenerator json) throws IOException {
         json.writeObjectFieldStart("path_to_session_ids");
+        WatchCursor cursor = answered(facts.ask(ServerFacts::dataWatchesByPath));
+        ArrayFields fields = new ArrayFields(json);
         // Paths with the same mask need not be adjacent, and a field must not repeat.
-        Map<String, List<SessionPath>> masked = new LinkedHashMap<>();
-        for (List<SessionPath> group : SessionPath.byPath(maskedWatches(facts, query))) {
-            if (group.get(0).path().endsWith(Secrets.MASK)) {
-                masked.computeIfAbsent(group.get(0).path(), path -> new ArrayList<>())
-                        .addAll(group);
-            } else {
-                writeWatchers(group, json);
+        Map<SessionPath, Integer> maskedCounts =
+                new TreeMap<>(Comparator.comparing(SessionPath::path).thenComparingLong(SessionPath::sessionId));
+        List<SessionPath> batch;
+        while (!(batch = nextWatches(facts, query, cursor)).isEmpty()) {
+            for (SessionPath watch : batch) {
+                if (!watch.path().endsWith(Secrets.MASK)) {
+                    fields.in(watch.path()).writeNumber(watch.sessionId());
+                } else if (maskedCounts.size() < MAX_MASKED || maskedCounts.containsKey(watch)) {
+                    maskedCounts.merge(watch, 1, Integer::sum);
+                } else {
+                    maskedCounts.merge(new SessionPath("/" + Secrets.MASK, watch.sessionId()), 1, Integer::sum);
+                }
             }
         }
-        for (List<SessionPath> group : masked.values()) {
-            writeWatchers(group, json);
+        for (Map.Entry<SessionPath, Integer> masked : maskedCounts.entrySet()) {
+            for (int i = 0; i < masked.getValue(); i++) {
+                fields.in(masked.getKey().path()).writeNumber(masked.getKey().sessionId());
+            }
         }
+        fields.end();
         json.writeEndObject();
     }
 
-    private static List<SessionPath> maskedWatches(Facts facts, Query query) throws IOException {
-        return mask(facts, query, answered(facts.ask(SessionPath::dataWatches)));
+    private static List<SessionPath> nextWatches(Facts facts, Query query, WatchCursor cursor) throws IOException {
+        return mask(facts, query, answered(facts.ask(server -> SessionPath.nextBatch(cursor))));
     }
 
     /**
@@ -101,22 +125,10 @@ final class PathListings {
         return paths;
     }
 
-    private static void writeBySession(List<SessionPath> paths, JsonGenerator json) throws IOException {
-        for (List<SessionPath> group : SessionPath.bySession(paths).values()) {
-            json.writeArrayFieldStart(Long.toString(group.get(0).sessionId()));
-            for (SessionPath entry : group) {
-                json.writeString(entry.path());
-            }
-            json.writeEndArray();
+    private static void writeBySession(List<SessionPath> paths, ArrayFields fields) throws IOException {
+        for (SessionPath entry : paths) {
+            fields.in(Long.toString(entry.sessionId())).writeString(entry.path());
         }
-    }
-
-    private static void writeWatchers(List<SessionPath> group, JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart(group.get(0).path());
-        for (SessionPath watch : group) {
-            json.writeNumber(watch.sessionId());
-        }
-        json.writeEndArray();
     }
 
     private static <T> T answered(@Nullable T answer) throws IOException {
@@ -124,5 +136,31 @@ final class PathListings {
             throw new IOException("the server stopped serving");
         }
         return answer;
+    }
+
+    /** Writes fields whose values are arrays, one element at a time. */
+    private static final class ArrayFields {
+        private final JsonGenerator json;
+        private @Nullable String current;
+
+        ArrayFields(JsonGenerator json) {
+            this.json = json;
+        }
+
+        /** Begins this field, unless it is the current one. */
+        JsonGenerator in(String name) throws IOException {
+            if (!name.equals(current)) {
+                end();
+                json.writeArrayFieldStart(name);
+                current = name;
+            }
+            return json;
+        }
+
+        void end() throws IOException {
+            if (current != null) {
+                json.writeEndArray();
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package org.lockstep.server.admin;
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.AclList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.Journal;
+import org.lockstep.state.watches.WatchCursor;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.door.Refusal;
@@ -148,8 +150,21 @@ public final class FakeServer implements ServerFacts {
     }
 
     @Override
-    public void forEachDataWatch(WatchConsumer consumer) {
-        watches.forEach(watch -> consumer.accept(watch.getKey(), watch.getValue()));
+    public WatchCursor dataWatchesByPath() {
+        return cursor(watches.iterator());
+    }
+
+    @Override
+    public WatchCursor dataWatchesBySession() {
+        return cursor(watches.stream().sorted(Map.Entry.comparingByValue()).iterator());
+    }
+
+    private static WatchCursor cursor(Iterator<Map.Entry<String, Long>> remaining) {
+        return visitor -> {
+            boolean any = remaining.hasNext();
+            remaining.forEachRemaining(watch -> visitor.accept(watch.getKey(), watch.getValue()));
+            return any;
+        };
     }
 
     @Override

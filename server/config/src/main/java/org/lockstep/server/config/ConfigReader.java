@@ -394,8 +394,8 @@ final class ConfigReader {
         long heap = Runtime.getRuntime().maxMemory();
         source.value(Setting.IO_THREADS, Setting.IO_THREADS.form,
                 (int) Setting.IO_THREADS.form.clamp(Runtime.getRuntime().availableProcessors() / 2));
-        long total = MemoryShare.heapTotal(heap, share(Setting.CACHE_BYTES, MemoryShare.CACHE),
-                share(Setting.WATCH_BYTES, MemoryShare.WATCHES), share(Setting.EPHEMERAL_BYTES, MemoryShare.EPHEMERALS));
+        long total = MemoryShare.heapTotal(heap, share(Setting.CACHE_BYTES, MemoryShare.CACHE.ofHeap(heap)),
+                share(Setting.WATCH_BYTES, MemoryShare.defaultLimit(heap)), share(Setting.EPHEMERAL_BYTES, MemoryShare.defaultLimit(heap)));
         if (total > heap) {
             source.warnings().add("cacheBytes, watchBytes and ephemeralBytes raise the memory limits to " + (total >> 20)
                     + " MB in total, but the heap is " + (heap >> 20) + " MB, so clients can exhaust it; lower them or raise the heap");
@@ -415,8 +415,8 @@ final class ConfigReader {
         }
     }
 
-    private long share(Setting setting, MemoryShare absent) {
-        return (Long) source.value(setting, setting.form, setting.form.clamp(absent.ofHeap()));
+    private long share(Setting setting, long absent) {
+        return (Long) source.value(setting, setting.form, setting.form.clamp(absent));
     }
 
     private FsyncPolicy fsyncPolicy() throws ConfigException {

@@ -208,8 +208,8 @@ public enum Setting {
         "Approximate amount of log kept for absent or slow servers. A server further behind copies the whole state"),
     CACHE_BYTES(MEMORY, "cacheBytes", bytes(0, BYTES_MAX), "8% of the heap", RESTART,
         "Heap for caching checkpointed znodes. Another 50% caches very large child lists"),
-    WATCH_BYTES(MEMORY, "watchBytes", bytes(1 << 16, BYTES_MAX), "12% of the heap", RESTART,
-        "Memory for watches, at 200 bytes plus the path each. One connection may use half. The last eighth is reserved for"
+    WATCH_BYTES(MEMORY, "watchBytes", bytes(1 << 16, BYTES_MAX), "37% of the heap", RESTART,
+        "[Memory for watches](#watches-and-ephemerals). One connection may use half. The last sixteenth is reserved for"
             + " connections using at most 64 KiB (less as it fills)"),
     EVENT_JOURNAL_BYTES(MEMORY, "eventJournalBytes", bytes(0, 1L << 30), "8m", AT_ONCE,
         "Size of the journal for event replay, `restart --keep-clients` and `lockstep history`, at most 20% of the heap. 0 turns it off."
@@ -220,9 +220,9 @@ public enum Setting {
     EXPIRE_ON_EVENT_GAP(MEMORY, "expireOnEventGap", isTrue(), "false", AT_ONCE,
         "Expire a session whose replay cannot send all the events that it may have missed. After a crash, those include the ones of its"
             + " last session timeout"),
-    EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, BYTES_MAX), "12% of the heap", RESTART,
-        "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use three quarters; otherwise"
-            + " it works like `watchBytes`"),
+    EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, BYTES_MAX), "37% of the heap", RESTART,
+        "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use a sixth of the default, or"
+            + " three quarters of another value; otherwise it works like `watchBytes`"),
 
     SKIP_ACL(RIGHTS, "skipACL", isYes(), "no", RESTART, "`yes` disables all ACL checks. Any other value, even `true`, means no"
         + ". [Replicated](operations.md#replicated-settings)"),

@@ -89,13 +89,13 @@ class ServerConfigTest {
 
     @Test
     void limitsThatOvercommitTheHeapApplyWithAWarning() throws Exception {
-        long half = Runtime.getRuntime().maxMemory() / 2;
+        long most = Runtime.getRuntime().maxMemory() / 5 * 3;
         Properties settings = new Properties();
         settings.setProperty("dataDir", "data");
         settings.setProperty("clientPort", "2181");
-        settings.setProperty("watchBytes", Long.toString(half));
+        settings.setProperty("watchBytes", Long.toString(most));
         ServerConfig config = ServerConfig.of(settings);
-        assertEquals(half, config.watchBytes());
+        assertEquals(most, config.watchBytes());
         assertTrue(config.warnings().toString().contains("clients can exhaust it"), config.warnings().toString());
     }
 

@@ -50,7 +50,7 @@ class SettingsFilesTest {
 
         ## Memory budget
 
-        Each kind of data has a fixed share. The shares total 90% of the heap and 36% of direct memory
+        Each kind of data has a share. The shares total 90% of the heap and 36% of direct memory
         (`-XX:MaxDirectMemorySize`, counted up to the heap's size).
 
         | data | share of the heap | when full |
@@ -61,7 +61,7 @@ class SettingsFilesTest {
         | Changes not yet checkpointed, and the event journal | 20% | As above. The journal takes at most half; the rest of it is extra |
         | Indexes of the [stored state](internals/storage.md#the-state) | 4% | Blocks grow, and runs are merged |
         | `cacheBytes`, and large child lists | 8% and 4% | Entries are evicted |
-        | `watchBytes`, `ephemeralBytes` | 12% each | BADARGUMENTS, logged |
+        | Watches and ephemerals | 24% | They [borrow](#watches-and-ephemerals) 6% from the cache, and then 10% from the changes |
         | A response that is not streamed | 6%, at most 64 MiB | MARSHALLINGERROR, logged |
         | Streamed responses | 8% | The client that holds the most is disconnected. A single response may take twice this share, or the share plus one znode's data |
         | Unsent output | 25% of direct memory | From half full, responses wait once a client's output would reach 16 KiB. When full, the client with the most is disconnected |
@@ -78,6 +78,25 @@ class SettingsFilesTest {
         Connections are outside the budget. Each takes a few KiB, plus up to 12 KiB for input, and several times that with TLS.
         On a small heap, set `maxCnxns` if you could get tens of thousands.
 
+        ### Watches and ephemerals
+
+        Together they may take 40% of the heap. Setting `watchBytes` or `ephemeralBytes` above its default raises that total by as much.
+
+        | item | bytes, with compressed references |
+        |---|---|
+        | The first watch on a path | 60 plus the path |
+        | Each watch on a path that many clients share | 15 to 25 |
+        | A persistent watch | As two watches |
+        | A path with recursive watches | Another 130 plus the path |
+        | An ephemeral, container or TTL node | 90 plus the path |
+
+        The limit for one connection counts its watches as if it shared no path. The limit for one session counts about 100 bytes more
+        for each ephemeral, because they are all deleted in one step.
+
+        A create beyond a limit fails with BADARGUMENTS. A watch beyond a limit closes its connection, because Curator's caches would ignore an error.
+        The session survives, and the client retries, possibly at another server. A server also closes the connections with the most watches if ephemerals
+        that other servers have admitted need their memory.
+
         ## Built-in limits
 
         ClickHouse's requests have [their own](clickhouse.md#limits).
@@ -87,6 +106,7 @@ class SettingsFilesTest {
         | Queued requests of one client | 1,024, or 4 MiB | Its socket is not read |
         | Unsent watch events of one client | 64 MiB | It is disconnected |
         | A listing or a znode's data | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
+        | Watches that `restart --keep-clients` passes on | About 2 million per GB of heap, and a quarter of what is left for one client | The other clients reconnect |
         | Events of one replay | 50,000 | The oldest are [skipped](compatibility.md#persistent-watches-after-a-reconnect) |
         | The response to a `multiRead` | 16 MiB, not counting streamed listings | MARSHALLINGERROR, logged |
         | Open files | `ulimit -n`, less [a reserve](monitoring.md#open-files) | New clients are refused |

@@ -18,7 +18,12 @@ public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watch
     /** What an identity may take on average. All of them travel with each request that is ordered. */
     private static final int IDENTITY_BYTES = 256;
 
-    public static final ClientLimits DEFAULTS = of(64, 1000, MemoryShare.WATCHES.ofHeap(), MemoryShare.EPHEMERALS.ofHeap());
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    private static final long DEFAULT_BYTES = MemoryShare.defaultLimit(HEAP_BYTES);
+    /** A session's ephemerals are deleted in one step, which takes several times their memory until the next checkpoint. */
+    private static final long DEFAULT_SESSION_BYTES = DEFAULT_BYTES / 4;
+
+    public static final ClientLimits DEFAULTS = of(64, 1000, DEFAULT_BYTES, DEFAULT_BYTES);
 
     public ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watches, HeapShare keptPaths) {
         this(maxIdentities, maxAclEntries, watches, keptPaths, true, false);
@@ -28,10 +33,13 @@ public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watch
         return new ClientLimits(maxIdentities, maxAclEntries, watches, keptPaths, isOn, expiresOnGap);
     }
 
-    /** One connection may have half of the {@code watchBytes}, one session three quarters of the {@code ephemeralBytes}. */
+    /** One connection may have half of the {@code watchBytes}, one session three quarters of a configured {@code ephemeralBytes}. */
     public static ClientLimits of(int maxIdentities, int maxAclEntries, long watchBytes, long ephemeralBytes) {
-        return new ClientLimits(maxIdentities, maxAclEntries, new HeapShare(watchBytes / 2, watchBytes),
-                new HeapShare(ephemeralBytes / 4 * 3, ephemeralBytes));
+        long sharedBytes = MemoryShare.sharedLimit(HEAP_BYTES, watchBytes, ephemeralBytes);
+        long sessionBytes = ephemeralBytes == DEFAULT_BYTES ? DEFAULT_SESSION_BYTES : ephemeralBytes / 4 * 3;
+        return new ClientLimits(maxIdentities, maxAclEntries,
+                new HeapShare(watchBytes / 2, watchBytes, sharedBytes, sharedBytes - ephemeralBytes),
+                new HeapShare(sessionBytes, ephemeralBytes, sharedBytes, sharedBytes - watchBytes));
     }
 
     /** What the identities of a connection may take together. */

@@ -17,6 +17,7 @@ import org.lockstep.frontend.session.Sessions;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientConnection.Pause;
 
@@ -32,6 +33,14 @@ public final class ConnectionExport {
     private static final int SLOW_CHECKS = 300;
     /** How long a connection that is being closed may take to receive its last replies. */
     private static final int CLOSING_CHECKS = 200;
+
+    /**
+     * Each connection passes its watches with their whole paths, which can take far more memory than the tables that
+     * share them. Beyond this total, clients must reconnect and set their watches themselves.
+     */
+    private static final long MAX_WATCH_BYTES = MemoryShare.WATCHES_AND_EPHEMERALS.ofHeap();
+    /** One connection may take this part of what is left, so that those with few watches are still kept. */
+    private static final int WATCH_PARTS = 4;
 
     private final EventLoop loop;
     private final RequestOrder order;
@@ -64,8 +73,11 @@ public final class ConnectionExport {
 
     /** Detaches or drains each of the connections. */
     public void begin(List<Connection> connections) {
+        long freeBytes = MAX_WATCH_BYTES;
         for (Connection connection : connections) {
-            if (connection.channel.canDetach()) {
+            long watchBytes = order.state().watchBytesOf(connection);
+            if (connection.channel.canDetach() && watchBytes <= freeBytes / WATCH_PARTS) {
+                freeBytes -= watchBytes;
                 connection.channel.awaitDetach();
                 unsettled.add(connection);
             } else {

@@ -14,6 +14,8 @@ public final class SlotInFlight {
     public byte[] payload;
     /** Bytes of the multis in it, whose requests can be very small and very many. */
     public long multiBytes;
+    /** Of the sessions that end in it. */
+    public int ephemerals;
     public long openedNanos;
     public long sealedNanos;
     public long securedNanos;

@@ -80,7 +80,13 @@ public final class Backlog {
 
     /** How much of the heap the changes that no checkpoint has written may take. */
     public long changedBytesMax() {
-        return MemoryShare.changesBeside(state.journal().bytes(), options.heapBytes());
+        return MemoryShare.changesBeside(
+                state.journal().bytes(), state.watchBytes() + state.ephemeralBytes(), options.heapBytes());
+    }
+
+    /** Whether deleting all ephemerals would exceed {@link #changedBytesMax}. A few small slots can do that. */
+    public boolean ephemeralsMayFillHeap() {
+        return (long) state.ephemeralCount() * StateMachine.MIN_CHANGE_BYTES > changedBytesMax();
     }
 
     /** How much of the disk those changes may need. Checkpoints get smaller as the disk fills, so they always fit. */
@@ -112,9 +118,9 @@ public final class Backlog {
         return Math.max(diskNeedBytes(), checkpointer.compactionBytes()) >= diskBudgetBytes() || removalsMayFillHeap();
     }
 
-    /** The limit on received bytes does not bound what recursive removals leave on the heap. */
+    /** The limit on received bytes does not bound what recursive removals and ending sessions leave on the heap. */
     private boolean removalsMayFillHeap() {
-        return state.keeperExtensions().isActive()
+        return (state.keeperExtensions().isActive() || ephemeralsMayFillHeap())
                 && state.changedBytes() >= MemoryShare.CHANGES.ofHeap(options.heapBytes());
     }
 

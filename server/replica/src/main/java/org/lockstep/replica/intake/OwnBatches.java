@@ -29,6 +29,9 @@ public final class OwnBatches {
 
     /** Nodes that are copied as they are cost such a part of what the requests in a multi do. */
     private static final int MIGRATION_PARTS = 4;
+    /** An ephemeral that goes with its session counts as a delete of this size in a multi. */
+    private static final int DELETE_BYTES = 64;
+    static final int EPHEMERALS_MAX = MULTI_BYTES_MAX / DELETE_BYTES;
 
     private final MainLoop clock;
     private final EnsembleClock time;
@@ -124,10 +127,27 @@ public final class OwnBatches {
     /** The batch that is being built takes so much more, or another one is begun. */
     void makeRoom(long bytes) {
         if (building != null && batch.length() + bytes > BATCH_BYTES_MAX) {
-            close();
-            full.add(building);
-            building = null;
+            finishBuilding();
         }
+    }
+
+    private void finishBuilding() {
+        close();
+        full.add(building);
+        building = null;
+    }
+
+    /** The last request ends a session with so many ephemerals. No checkpoint frees memory within a slot, so few share one. */
+    void countEphemerals(int count) {
+        building.ephemerals += count;
+        building.multiBytes += (long) count * DELETE_BYTES;
+        if (building.ephemerals >= EPHEMERALS_MAX) {
+            finishBuilding();
+        }
+    }
+
+    boolean nextDeletesManyEphemerals() {
+        return !full.isEmpty() && full.peek().ephemerals >= EPHEMERALS_MAX;
     }
 
     private void put(Pending pending, int opcode, long sessionId, int attach, int cxid, byte[] ids, byte[] body, int offset,

@@ -1,5 +1,8 @@
 package org.lockstep.replica.intake;
 
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -110,6 +113,9 @@ public final class RequestIntake implements RequestOrder {
         try {
             backlog.submitted(opcode == OpCode.MULTI ? length : 0, own.outstandingBytes());
             own.add(pending, opcode, sessionId, attach, cxid, ids, body, offset, length);
+            if (opcode == OpCode.CLOSE_SESSION || opcode == OpCode.EXPIRE_SESSION) {
+                own.countEphemerals(state().ephemeralsOf(sessionId).size());
+            }
         } catch (Throwable e) {
             fatal.onFatal("adding a request to its batch failed", e); // half of it must not get into the log
         }
@@ -210,6 +216,20 @@ public final class RequestIntake implements RequestOrder {
 
     // ---- for the other parts
 
+    /**
+     * Publishes the memory budgets of writes, in place of an earlier replica's. Other threads get slightly stale
+     * values.
+     */
+    public void registerGauges(MetricRegistry metrics) {
+        Map<String, Gauge<Long>> gauges = Map.of(
+                "memory.writes.bytes", own::outstandingBytes,
+                "memory.writes.limit.bytes", backlog::outstandingBytesMax,
+                "memory.changes.bytes", state()::changedBytes,
+                "memory.changes.limit.bytes", backlog::changedBytesMax);
+        gauges.keySet().forEach(metrics::remove);
+        gauges.forEach(metrics::register);
+    }
+
     /** Orders a request that does nothing, and runs {@code then} when it is applied. */
     public void submitMarker(Runnable then) {
         submit(reply -> then.run(), OpCode.MARKER, 0, 0, 0, Identities.NONE.encoded(), new byte[0], 0, 0);
@@ -222,7 +242,7 @@ public final class RequestIntake implements RequestOrder {
         if (current.isInTransition() || core.status().role().isInView() && !role().isInView()) {
             return; // earlier batches may have to be sent again first, or their clients are about to be dropped
         }
-        while (own.hasNext()
+        while (hasNextBatch()
                 && core.mayTakeMore()
                 && !view.zxidsAreUsedUp(own.inFlightCount(), core)
                 && pacing.tryPass()) {
@@ -230,9 +250,15 @@ public final class RequestIntake implements RequestOrder {
         }
     }
 
+    /** Sessions can end at any time, and all at once, so their ephemerals may have to wait for a checkpoint. */
+    private boolean hasNextBatch() {
+        return own.hasNext()
+                && !(own.nextDeletesManyEphemerals() && state().changedBytes() >= backlog.changedBytesMax());
+    }
+
     /** To be called after slots were applied, because the next batch may have waited for them. */
     public void resumeBatches() {
-        if (own.hasNext() && !pacing.isWaiting()) {
+        if (hasNextBatch() && !pacing.isWaiting()) {
             current.scheduleTurn();
         }
     }
@@ -242,6 +268,9 @@ public final class RequestIntake implements RequestOrder {
     }
 
     public void roomMade() {
+        if (own.nextDeletesManyEphemerals()) {
+            resumeBatches();
+        }
         roomMade.run();
     }
 

@@ -1,6 +1,7 @@
 package org.lockstep.replica.replay;
 
 import java.util.List;
+import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.state.BatchReader;
@@ -11,13 +12,21 @@ import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 
-/** Finds the recursive removals in slots, whose cost in memory does not follow from the size of the slot. */
+/**
+ * Finds the recursive removals and session ends in slots, whose cost in memory does not follow from the size of the
+ * slot.
+ */
 @NullMarked
 final class RemovalScan {
     private final BatchReader batch = new BatchReader();
     private final Command command = new Command();
     private final JuteReader body = new JuteReader();
     private final WriteRecord write = new WriteRecord();
+    private final LongToIntFunction ephemeralsOfSession;
+
+    RemovalScan(LongToIntFunction ephemeralsOfSession) {
+        this.ephemeralsOfSession = ephemeralsOfSession;
+    }
 
     /**
      * How many of the first slots to apply before checking memory again; at least one, if there is any.
@@ -48,6 +57,9 @@ final class RemovalScan {
     }
 
     private long removableByCommand() {
+        if (command.opcode == OpCode.CLOSE_SESSION || command.opcode == OpCode.EXPIRE_SESSION) {
+            return ephemeralsOfSession.applyAsInt(command.sessionId);
+        }
         long znodes = 0;
         command.body(body);
         try {

@@ -47,7 +47,7 @@ public final class Replay {
     private final Runnable stateForgotten;
     private final FatalHandler fatal;
     private final ReplicaStats stats;
-    private final RemovalScan removals = new RemovalScan();
+    private final RemovalScan removals;
     private long startNanos;
     private long requestCount;
     private int slotCount;
@@ -69,6 +69,7 @@ public final class Replay {
         this.stateForgotten = stateForgotten;
         this.log = log;
         this.state = state;
+        this.removals = new RemovalScan(session -> state.ephemeralsOf(session).size());
         this.applier = applier;
         this.checkpoints = checkpoints;
         this.backlog = checkpoints.backlog();
@@ -154,7 +155,7 @@ public final class Replay {
             waiting = part;
             return;
         }
-        boolean mayRemove = state.options().keeperExtensions() || !part.views().isEmpty();
+        boolean mayRemove = state.options().keeperExtensions() || !part.views().isEmpty() || backlog.ephemeralsMayFillHeap();
         int step = mayRemove ? removals.slotsPerStep(part.slots(), backlog.changedBytesMax() / REMOVAL_STEPS) : part.slots().size();
         int free = 0;
         while (free < step && !held.holds(part.slots().get(free))) {

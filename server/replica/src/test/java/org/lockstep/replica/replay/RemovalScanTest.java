@@ -28,7 +28,9 @@ class RemovalScanTest {
         multi.writeInt(-1).writeString("/a").writeInt(-1);
         Slot large = slot(OpCode.MULTI, multi.writeInt(-1).writeBoolean(true).writeInt(-1));
 
-        RemovalScan scan = new RemovalScan();
+        RemovalScan scan = new RemovalScan(session -> 100_000);
+        Slot expiry = slot(OpCode.EXPIRE_SESSION, new JuteWriter());
+        assertEquals(2, scan.slotsPerStep(List.of(small, expiry, expiry), 10 << 20));
         assertEquals(3, scan.slotsPerStep(List.of(small, malformed, small), 10 << 20));
         assertEquals(2, scan.slotsPerStep(List.of(small, large, large), 10 << 20));
         assertEquals(1, scan.slotsPerStep(List.of(small, small), 0));

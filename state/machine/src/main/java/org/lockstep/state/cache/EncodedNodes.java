@@ -1,5 +1,6 @@
 package org.lockstep.state.cache;
 
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.Node;
@@ -28,6 +29,7 @@ final class EncodedNodes {
     private static final int ADDRESS_BITS = 48;
     private static final long ADDRESS_MASK = (1L << ADDRESS_BITS) - 1;
     private static final int NOT_FOUND = -1;
+    private static final byte[] NO_SEGMENT = {};
     private static final int CACHE_LINE_BYTES = 64;
     private static final int PREFETCHED_LINES = 4;
 
@@ -42,6 +44,9 @@ final class EncodedNodes {
     private long end;
 
     private long oldest;
+    /** So many segments of the ring are not kept. */
+    private int lentSegments;
+
     private long[] prefetched = {};
 
     EncodedNodes(long budgetBytes) {
@@ -51,6 +56,7 @@ final class EncodedNodes {
         long segmentBytes = Math.max(1, Math.min(MAX_SEGMENT_BYTES, ringBytes / MIN_SEGMENTS));
         segmentShift = Long.numberOfTrailingZeros(Long.highestOneBit(segmentBytes));
         segments = new byte[(int) Math.max(1, ringBytes >> segmentShift)][];
+        Arrays.fill(segments, NO_SEGMENT);
         clear();
     }
 
@@ -185,10 +191,32 @@ final class EncodedNodes {
     }
 
     private void beginSegment() {
-        if (segmentOf(end) == null) {
+        if (segmentOf(end) == NO_SEGMENT) {
             segments[numberOf(end)] = new byte[segmentBytes()];
         }
         oldest = Math.max(oldest, end - ((long) (segments.length - 1) << segmentShift));
+        dropLentSegments();
+    }
+
+    /** Leaves about this much of the budget unused, until the next call. The oldest records go. */
+    void lend(long bytes) {
+        int count = (int) Math.min(segments.length - 1, bytes >> segmentShift);
+        if (count != lentSegments) {
+            lentSegments = count;
+            dropLentSegments();
+        }
+    }
+
+    private void dropLentSegments() {
+        long firstKept = end - offsetOf(end) - ((long) (segments.length - lentSegments - 1) << segmentShift);
+        for (; oldest < firstKept; oldest += segmentBytes()) {
+            segments[numberOf(oldest)] = NO_SEGMENT;
+        }
+    }
+
+    /** The heap in use. */
+    long bytes() {
+        return end - oldest + (long) slots.length * Long.BYTES;
     }
 
     private int oldestSlotFrom(int first) {

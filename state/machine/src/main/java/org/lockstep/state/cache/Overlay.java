@@ -394,6 +394,16 @@ public final class Overlay {
         return entries.get(path);
     }
 
+    /** Leaves this much of the cache's budget unused until the next call, but at most the part of {@link EncodedNodes}. */
+    public void lendCache(long bytes) {
+        encoded.lend(bytes);
+    }
+
+    /** What the cached znodes take. */
+    public long cacheBytes() {
+        return cleanBytes + encoded.bytes();
+    }
+
     public long cacheBytesMax() {
         return cacheBytesMax;
     }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.lockstep.wire.HeapSizes;
 
 /**
  * A bag of paths that finds those above a given one in time linear in its length, however deep it is, and however many of them
@@ -22,6 +23,7 @@ public final class PathPrefixes {
     private int[] ends = new int[8];
     /** No path here is longer: what lies deeper need not be looked at. */
     private int lengthMax;
+    private long bytes;
 
     private static final class Counted {
         final String path;
@@ -33,14 +35,31 @@ public final class PathPrefixes {
     }
 
     public void add(String path) {
-        paths.computeIfAbsent(hash(path), key -> new Counted(path)).count++;
+        if (paths.computeIfAbsent(hash(path), key -> new Counted(path)).count++ == 0) {
+            bytes += costBytes(path);
+        }
         lengthMax = Math.max(lengthMax, path.length());
     }
 
     /** Takes back one {@link #add} of an equal path. */
     public void remove(String path) {
-        paths.computeIfPresent(hash(path), (key, counted) -> --counted.count == 0 ? null : counted);
+        Long key = hash(path);
+        Counted counted = paths.get(key);
+        if (counted != null && --counted.count == 0) {
+            paths.remove(key);
+            bytes -= costBytes(counted.path);
+        }
         lengthMax = paths.isEmpty() ? 0 : lengthMax;
+    }
+
+    /** The heap that the paths take here. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** What the first {@link #add} of a path adds to {@link #bytes}. */
+    public static long costBytes(String path) {
+        return HeapSizes.MAP_ENTRY + HeapSizes.object(0, Long.BYTES) + HeapSizes.object(1, Integer.BYTES) + HeapSizes.string(path);
     }
 
     public boolean isEmpty() {

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Checkpoint;
@@ -56,6 +55,7 @@ import org.lockstep.state.tree.Quotas;
 import org.lockstep.state.tree.Tree;
 import org.lockstep.state.watches.EventReplay;
 import org.lockstep.state.watches.Events;
+import org.lockstep.state.watches.WatchCursor;
 import org.lockstep.state.watches.WatchRecord;
 import org.lockstep.state.watches.Watcher;
 import org.lockstep.state.watches.Watches;
@@ -101,6 +101,7 @@ public final class StateMachine {
     private final Migration migration;
     private final MembershipWrites membership;
 
+    private long lendsCacheAboveBytes = Long.MAX_VALUE;
     private long frozenZxid;
     private byte[] mark;
     private Checkpoint outstanding;
@@ -155,7 +156,16 @@ public final class StateMachine {
 
     /** Bounds the heap that the watches of this server's connections take; what is above is refused with BADARGUMENTS. */
     public void limitWatches(HeapShare limits) {
-        watches.setLimits(limits);
+        watches.setLimits(limits, store::keptBytes);
+    }
+
+    /** The cache shrinks by as much as watches and ephemerals together exceed {@code bytes}. */
+    public void lendCacheAbove(long bytes) {
+        lendsCacheAboveBytes = bytes;
+    }
+
+    private void lendCache() {
+        overlay.lendCache(Math.max(0, watchBytes() + ephemeralBytes() - lendsCacheAboveBytes));
     }
 
     /** The paths whose writes are answered only after a barrier; none at first. */
@@ -170,7 +180,7 @@ public final class StateMachine {
 
     /** Bounds what requests may cost that are yet to be ordered; see there. */
     public RequestLimits requestLimits(int aclEntriesMax, HeapShare keptPaths) {
-        return new RequestLimits(aclEntriesMax, keptPaths, store);
+        return new RequestLimits(aclEntriesMax, keptPaths, store, watches::bytes);
     }
 
     /** The mark given with the last checkpoint that {@code base} holds; null for a fresh one. */
@@ -337,6 +347,7 @@ public final class StateMachine {
     public int read(int opcode, long sessionId, Identities identities, JuteReader body, Watcher watcher, JuteWriter out,
             LargeReplies large) throws MalformedRecordException {
         overlay.settleDebt();
+        lendCache();
         int start = out.length();
         plugged.begin(false);
         int err = ErrorCode.MARSHALLING_ERROR;
@@ -469,6 +480,7 @@ public final class StateMachine {
         if (ordered.isHalfApplied()) {
             throw new IllegalStateException("a request is half applied");
         }
+        lendCache();
         overlay.trim(TRIM_STEPS_PER_FREEZE);
         if (!store.isChanged() && !journal.isChanged() && ordered.lastZxid == frozenZxid && Arrays.equals(newMark, mark)) {
             return null;
@@ -614,9 +626,45 @@ public final class StateMachine {
         return watches.dataWatcherCount();
     }
 
-    /** Hands out every watch of the data table, grouped by path. */
-    public void forEachDataWatch(BiConsumer<String, Watcher> visitor) {
-        watches.forEachData(visitor);
+    /** The watches of the data table, grouped by path. */
+    public WatchCursor dataWatchesByPath() {
+        return watches.dataByPath();
+    }
+
+    /** The watches of the data table, grouped by session. */
+    public WatchCursor dataWatchesBySession() {
+        return watches.dataByWatcher();
+    }
+
+    /** The heap that all watches take. */
+    public long watchBytes() {
+        return watches.bytes();
+    }
+
+    /** As {@link Watches#bytesOf}. */
+    public long watchBytesOf(Watcher watcher) {
+        return watches.bytesOf(watcher);
+    }
+
+    /** As {@link Watches#excessBytes}. */
+    public long excessWatchBytes() {
+        return watches.excessBytes();
+    }
+
+    /** The heap that the paths of ephemerals, containers, TTL nodes and quotas take. */
+    public long ephemeralBytes() {
+        return store.keptBytes();
+    }
+
+    /** As {@link Session#ephemeralBytes}; 0 for an unknown session. */
+    public long ephemeralBytesOf(long sessionId) {
+        Session session = store.sessions.get(sessionId);
+        return session == null ? 0 : session.ephemeralBytes();
+    }
+
+    /** The heap that cached znodes take. */
+    public long cacheBytes() {
+        return overlay.cacheBytes();
     }
 
     /** A digest of all that was applied since the tree was fresh: equal on members that applied the same. */

@@ -136,6 +136,11 @@ public final class LargeReplies {
         return reply;
     }
 
+    /** What the open replies keep alive. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
     void charge(long bytes) {
         heapBytes += bytes;
         while (bytes > 0 && heapBytes > limit()) {

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import org.lockstep.state.Node;
 import org.lockstep.state.acl.AccessControl;
 import org.lockstep.state.acl.Identities;
+import org.lockstep.state.cache.Entry;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.tree.NodeStore;
 import org.lockstep.state.watches.OneShotKind;
@@ -94,8 +95,14 @@ public final class LocalRequests {
         return true;
     }
 
+    /** Caches the znode as a read does, because the clients of a failed server tend to watch the same ones. */
+    private Node findWatched(String path) {
+        Entry entry = reads.orKeeperNode(store.findToRead(path), path);
+        return entry == null ? null : entry.node();
+    }
+
     private boolean setExistWatch(String path, Watcher watcher) {
-        Node node = reads.peek(path);
+        Node node = findWatched(path);
         if (node == null) {
             return watches.addData(path, watcher);
         }
@@ -104,7 +111,7 @@ public final class LocalRequests {
     }
 
     private boolean setDataWatch(String path, long seenZxid, Watcher watcher) {
-        Node node = reads.peek(path);
+        Node node = findWatched(path);
         if (node == null) {
             watcher.onEvent(EventType.NODE_DELETED, path, UNKNOWN_ZXID);
         } else if (node.mzxid > seenZxid || membership.isPublishedAfter(path, seenZxid)) {
@@ -116,7 +123,7 @@ public final class LocalRequests {
     }
 
     private boolean setChildWatch(String path, long seenZxid, Watcher watcher) {
-        Node node = reads.peek(path);
+        Node node = findWatched(path);
         if (node == null) {
             watcher.onEvent(EventType.NODE_DELETED, path, UNKNOWN_ZXID);
         } else if (node.pzxid > seenZxid) {

@@ -1,5 +1,6 @@
 package org.lockstep.state.requests;
 
+import java.util.function.LongSupplier;
 import org.lockstep.state.HeapShare;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.WriteRecord;
@@ -39,6 +40,7 @@ public final class RequestLimits {
     private final int aclEntriesMax;
     private final HeapShare keptPaths;
     private final NodeStore store;
+    private final LongSupplier watchBytes;
     private final JuteReader in = new JuteReader();
     /** The request from its start, for a second pass. */
     private final JuteReader whole = new JuteReader();
@@ -69,10 +71,11 @@ public final class RequestLimits {
      *     would not start again either
      * @param store tells what they take now
      */
-    public RequestLimits(int aclEntriesMax, HeapShare keptPaths, NodeStore store) {
+    public RequestLimits(int aclEntriesMax, HeapShare keptPaths, NodeStore store, LongSupplier watchBytes) {
         this.aclEntriesMax = aclEntriesMax;
         this.keptPaths = keptPaths;
         this.store = store;
+        this.watchBytes = watchBytes;
     }
 
     /** Why the last request was refused, and what an operator can do about it. */
@@ -251,12 +254,12 @@ public final class RequestLimits {
     private int keptPaths(long sessionId) {
         Session session = store.sessions.get(sessionId);
         long ofSession = session == null ? 0 : session.ephemeralBytes();
-        long ofAll = store.ephemeralBytes + store.otherKeptBytes;
-        boolean fits = (ephemeralBytes == 0 || keptPaths.haveRoom(ephemeralBytes, ofSession, ofAll))
-                && (otherKeptBytes == 0 || keptPaths.haveRoom(otherKeptBytes, store.otherKeptBytes, ofAll));
+        long ofAll = store.keptBytes();
+        boolean fits = (ephemeralBytes == 0 || keptPaths.haveRoom(ephemeralBytes, ofSession, ofAll, watchBytes.getAsLong()))
+                && (otherKeptBytes == 0 || keptPaths.haveRoomInAll(otherKeptBytes, store.otherKeptBytes, ofAll, watchBytes.getAsLong()));
         return fits ? ErrorCode.OK : refuse(ErrorCode.BAD_ARGUMENTS,
                 "the memory limit for ephemerals, containers, TTL nodes and quotas is reached; delete some, or raise "
-                + "ephemeralBytes");
+                + "the heap or ephemeralBytes");
     }
 
     private int acl() throws MalformedRecordException {

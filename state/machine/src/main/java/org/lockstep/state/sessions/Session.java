@@ -7,6 +7,8 @@ import org.lockstep.state.HeapShare;
 
 /** A session: its timeout, how often it moved and where it is now, and the ephemerals that go with it. */
 public final class Session {
+    private static final long DELETION_BYTES = 104;
+
     public final long id;
     public int timeoutMillis;
     public int attach;
@@ -45,8 +47,9 @@ public final class Session {
         }
     }
 
+    /** What counts against the limit for one session. That includes memory for deleting all its ephemerals in one step. */
     public long ephemeralBytes() {
-        return ephemeralBytes;
+        return ephemeralBytes + ephemerals.size() * DELETION_BYTES;
     }
 
     /** Not to be changed by the caller. */

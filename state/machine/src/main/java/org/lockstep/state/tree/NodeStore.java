@@ -15,6 +15,7 @@ import org.lockstep.state.collections.LongMap;
 import org.lockstep.state.collections.PathPrefixes;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.tables.TableChanges;
+import org.lockstep.wire.HeapSizes;
 
 /**
  * The nodes and everything that follows from them: counts, ephemerals by session, what the reaper looks after, which paths
@@ -47,6 +48,11 @@ public final class NodeStore {
 
     public NodeStore(Overlay overlay) {
         this.overlay = overlay;
+    }
+
+    /** The heap that {@code ephemeralBytes} in zoo.cfg limits. */
+    public long keptBytes() {
+        return ephemeralBytes + otherKeptBytes;
     }
 
     /** The entry of an existing node, or null; the empty path is an alias of the root. */
@@ -148,7 +154,7 @@ public final class NodeStore {
             addQuotaPath(quotaPath);
         } else if (quotaPaths.remove(quotaPath)) {
             quotaPrefixes.remove(quotaPath);
-            otherKeptBytes -= HeapShare.costBytes(quotaPath);
+            otherKeptBytes -= quotaBytes(quotaPath);
         }
         changes.quota(quotaPath, appeared);
     }
@@ -163,8 +169,12 @@ public final class NodeStore {
     void addQuotaPath(String path) {
         if (quotaPaths.add(path)) {
             quotaPrefixes.add(path);
-            otherKeptBytes += HeapShare.costBytes(path);
+            otherKeptBytes += quotaBytes(path);
         }
+    }
+
+    private static long quotaBytes(String path) {
+        return HeapSizes.MAP_ENTRY + PathPrefixes.costBytes(path);
     }
 
     /** The longest path with a quota that is {@code path} or above it; null when there is none. */

@@ -41,7 +41,7 @@ public final class WatchRecord {
         for (int i = 0; i < table.size(); i++) {
             PathWatches onPath = table.get(i);
             if ((onPath.modes(state.id) & mode) != 0) {
-                paths.add(onPath.path);
+                paths.add(onPath.path());
             }
         }
         return paths;

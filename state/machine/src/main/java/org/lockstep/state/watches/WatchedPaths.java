@@ -1,7 +1,9 @@
 package org.lockstep.state.watches;
 
-import java.util.ArrayList;
+import static java.util.Objects.requireNonNull;
+
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.state.collections.PagedList;
 
 /**
  * The paths that one connection watches in one table. All changes to its watches go through here, because each watch
@@ -9,11 +11,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class WatchedPaths {
-    private static final int MIN_SIZE_TO_TRIM = 64;
-
     private final int watcherId;
-    private final ArrayList<PathWatches> paths = new ArrayList<>();
-    private int peakSize;
+    private final PagedList<PathWatches> paths = new PagedList<>();
 
     WatchedPaths(int watcherId) {
         this.watcherId = watcherId;
@@ -27,31 +26,30 @@ final class WatchedPaths {
         }
         on.put(watcherId, paths.size(), modes);
         paths.add(on);
-        peakSize = Math.max(peakSize, paths.size());
     }
 
     /** Removes a watch that exists. The last one takes its position. */
     void remove(PathWatches on) {
-        PathWatches last = paths.remove(paths.size() - 1);
+        PathWatches last = requireNonNull(paths.removeLast());
         if (last != on) {
             int position = on.position(watcherId);
             paths.set(position, last);
             last.put(watcherId, position, last.modes(watcherId));
         }
         on.remove(watcherId);
-        if (peakSize >= MIN_SIZE_TO_TRIM && paths.size() < peakSize / 4) {
-            paths.trimToSize();
-            peakSize = paths.size();
-        }
+    }
+
+    PagedList<PathWatches> copy() {
+        return paths.copy();
     }
 
     PathWatches get(int position) {
-        return paths.get(position);
+        return requireNonNull(paths.get(position));
     }
 
     /** The one that is cheapest to remove. */
     PathWatches last() {
-        return paths.get(paths.size() - 1);
+        return get(paths.size() - 1);
     }
 
     int size() {

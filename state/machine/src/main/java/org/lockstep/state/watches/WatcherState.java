@@ -11,7 +11,7 @@ final class WatcherState {
     final int id;
     final WatchedPaths dataWatches;
     final WatchedPaths childWatches;
-    /** What its watches count for, see {@link HeapShare}. */
+    /** What its watches would take if it shared no path. The {@link HeapShare} of one client limits this. */
     long bytes;
     /** The last firing that reached this watcher, so that it gets one event however many of its watches match. */
     long lastFiring;

@@ -4,16 +4,17 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.Objects;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.lockstep.state.AclList;
 import org.lockstep.state.HeapShare;
 import org.lockstep.state.Turn;
 import org.lockstep.state.acl.AccessControl;
-import org.lockstep.state.collections.PathMap;
 import org.lockstep.state.collections.PathPrefixes;
 import org.lockstep.wire.EventType;
+import org.lockstep.wire.HeapSizes;
 import org.lockstep.wire.Perms;
 
 /**
@@ -41,7 +42,8 @@ public final class Watches {
     private final ArrayList<WatcherState> targets = new ArrayList<>();
     private final PathPrefixes recursive = new PathPrefixes();
     private HeapShare limits = HeapShare.UNLIMITED;
-    private long bytes;
+    private LongSupplier ephemeralBytes = () -> 0;
+    private long slotBytes;
     private long refusedCount;
     private long firing;
     private long steps;
@@ -49,7 +51,7 @@ public final class Watches {
     private final ArrayDeque<WatcherState> leaving = new ArrayDeque<>();
 
     private static final class Table {
-        final PathMap<PathWatches> byPath = new PathMap<>();
+        final WatchIndex byPath = new WatchIndex();
         long watchCount;
     }
 
@@ -66,7 +68,9 @@ public final class Watches {
         return data.byPath.prefetch(pathHashes, count);
     }
 
-    public void setLimits(HeapShare newLimits) {
+    /** @param newEphemeralBytes what the ephemerals take of the limit that they share with watches */
+    public void setLimits(HeapShare newLimits, LongSupplier newEphemeralBytes) {
+        ephemeralBytes = newEphemeralBytes;
         limits = newLimits;
     }
 
@@ -97,30 +101,51 @@ public final class Watches {
     private boolean add(Table table, String path, Watcher watcher, int mode) {
         WatcherState state = stateOf(watcher);
         if (!leaving.isEmpty()) { // nobody is refused for the watches of those who are gone, and they do not pile up
-            long bytesWanted = bytes - HeapShare.costBytes(path);
-            dropLeft(dropped -> bytes <= bytesWanted);
+            long bytesWanted = bytes() - HeapShare.costBytes(path);
+            dropLeft(dropped -> bytes() <= bytesWanted);
         }
-        PathWatches watches = table.byPath.get(path);
-        int modes = watches == null ? 0 : watches.modes(state.id);
-        if (modes == 0) {
-            long cost = HeapShare.costBytes(path);
-            if (!limits.haveRoom(cost, state.bytes, bytes)) {
-                refusedCount++;
-                return false;
-            }
-            state.bytes += cost;
-            bytes += cost;
-            table.watchCount++;
+        PathWatches known = table.byPath.get(path);
+        PathWatches watches = known != null ? known : new PathWatches(path);
+        int modes = watches.modes(state.id);
+        boolean becomesRecursive = (mode & ~modes) == PathWatches.RECURSIVE;
+        long cost = (modes == 0 ? unsharedBytes(watches) : 0) + (becomesRecursive ? PathPrefixes.costBytes(path) : 0);
+        if (cost > 0 && !limits.haveRoom(cost, state.bytes, bytes(), ephemeralBytes.getAsLong())) {
+            refusedCount++;
+            return false;
         }
-        if ((mode & ~modes) == PathWatches.RECURSIVE) {
+        state.bytes += cost;
+        table.watchCount += modes == 0 ? 1 : 0;
+        if (becomesRecursive) {
             recursive.add(path);
         }
-        if (watches == null) {
-            watches = new PathWatches(path);
-            table.byPath.add(watches);
+        if (known == null) {
+            table.byPath.add(path, watches);
         }
+        slotBytes -= watches.slotBytes();
         pathsOf(table, state).put(watches, modes | mode);
+        slotBytes += watches.slotBytes();
         return true;
+    }
+
+    /** What the only watch on a path takes, with its places in the index and in its watcher's list. */
+    private static long unsharedBytes(PathWatches watches) {
+        return watches.baseBytes() + 2L * HeapSizes.REFERENCE;
+    }
+
+    /** The heap that all watches take. Another thread gets a slightly stale value. */
+    public long bytes() {
+        return data.byPath.bytes() + child.byPath.bytes() + slotBytes + recursive.bytes() + watchCount() * HeapSizes.REFERENCE;
+    }
+
+    /** What the watches of one connection would take if it shared no path. */
+    public long bytesOf(Watcher watcher) {
+        WatcherState state = watchers.get(watcher);
+        return state == null ? 0 : state.bytes;
+    }
+
+    /** By how much the watches exceed their limit; 0 while those of closed connections are still being dropped. */
+    public long excessBytes() {
+        return leaving.isEmpty() ? Math.max(0, bytes() - limits.hardLimit(ephemeralBytes.getAsLong())) : 0;
     }
 
     private WatcherState stateOf(Watcher watcher) {
@@ -197,20 +222,22 @@ public final class Watches {
             return false;
         }
         if ((modes & unwanted & PathWatches.RECURSIVE) != 0) {
-            recursive.remove(watches.path);
+            String path = watches.path();
+            recursive.remove(path);
+            state.bytes -= PathPrefixes.costBytes(path);
         }
         if ((modes & ~unwanted) != 0) {
             pathsOf(table, state).put(watches, modes & ~unwanted);
             return true;
         }
+        slotBytes -= watches.slotBytes();
         pathsOf(table, state).remove(watches);
+        slotBytes += watches.slotBytes();
         if (watches.size() == 0) {
             table.byPath.remove(watches);
         }
         table.watchCount--;
-        long cost = HeapShare.costBytes(watches.path);
-        state.bytes -= cost;
-        bytes -= cost;
+        state.bytes -= unsharedBytes(watches);
         return true;
     }
 
@@ -431,8 +458,11 @@ public final class Watches {
         return count;
     }
 
-    /** Hands out every watch of the data table, path by path. */
-    public void forEachData(BiConsumer<String, Watcher> visitor) {
-        data.byPath.forEach(watches -> watches.forEachWatcher(id -> visitor.accept(watches.path, byId.get(id).watcher)));
+    public WatchCursor dataByPath() {
+        return new WatchCursors.ByPath(data.byPath, byId::get);
+    }
+
+    public WatchCursor dataByWatcher() {
+        return new WatchCursors.ByWatcher(byId.stream().filter(Objects::nonNull).toList());
     }
 }

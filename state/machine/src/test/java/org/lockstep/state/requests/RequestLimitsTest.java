@@ -102,7 +102,7 @@ class RequestLimitsTest {
         }
         assertEquals(10, made);
         assertEquals(ErrorCode.OK, kept(OpCode.CREATE, large, CreateFlags.PERSISTENT));
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 5; i++) {
             assertEquals(ErrorCode.OK, kept(OpCode.CREATE_CONTAINER, large + "c" + i, CreateFlags.CONTAINER), "container " + i);
         }
         assertEquals(ErrorCode.BAD_ARGUMENTS, kept(OpCode.CREATE_CONTAINER, large + "more", CreateFlags.CONTAINER));
@@ -127,18 +127,18 @@ class RequestLimitsTest {
     /** However many clients there are: each has little, and that is the less, the less is left. */
     @Test
     void manyWhoHaveLittleDoNotExceedTheBound() {
-        HeapShare share = new HeapShare(1_000_000, 1_000_000);
+        HeapShare share = new HeapShare(2_000_000, 2_000_000);
         long all = 0;
         int clients = 0;
         for (long one = Long.MAX_VALUE; one > 1_000; clients++) {
             one = 0;
-            while (share.haveRoom(500, one, all)) {
+            while (share.haveRoom(500, one, all, 0)) {
                 one += 500;
                 all += 500;
             }
         }
-        assertTrue(all <= 1_000_000, all + " bytes");
-        assertTrue(clients > 10, "the last eighth is shared by " + clients);
+        assertTrue(all <= 2_000_000, all + " bytes");
+        assertTrue(clients > 10, "the reserve is shared by " + clients);
     }
 
     /** A batch holds very many small requests: what each may come to must not be out of proportion. */

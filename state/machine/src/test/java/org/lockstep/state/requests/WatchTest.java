@@ -339,7 +339,7 @@ class WatchTest {
         assertEquals(1, rig.machine.dataWatchPathCount());
         assertEquals(100, rig.machine.dataWatcherCount());
         Set<Long> listed = new HashSet<>();
-        rig.machine.forEachDataWatch((path, each) -> assertTrue(path.equals("/a") && listed.add(each.sessionId())));
+        rig.machine.dataWatchesByPath().advance((path, session) -> assertTrue(path.equals("/a") && listed.add(session)));
         assertEquals(100, listed.size());
         rig.machine.removeWatcher(all.get(50));
         rig.set("/a", "x", -1);
@@ -392,7 +392,8 @@ class WatchTest {
         assertEquals(ErrorCode.OK, watches(OpCode.REMOVE_WATCHES, large + 2, 3));
         assertEquals(ErrorCode.BAD_ARGUMENTS, addWatch(large + 3, 0), "stands in two tables");
         assertEquals(1, rig.machine.watchCount(), "neither of them has it");
-        assertEquals(ErrorCode.OK, addWatch(large + 3, 1));
+        assertEquals(ErrorCode.BAD_ARGUMENTS, addWatch(large + 3, 1), "a recursive watch keeps its path twice");
+        assertEquals(ErrorCode.OK, addWatch(large + 1, 1));
         rig.machine.removeWatcher(watcher);
         assertEquals(ErrorCode.OK, addWatch(large + 3, 0), "everything was given back");
     }

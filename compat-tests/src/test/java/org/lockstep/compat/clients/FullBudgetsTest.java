@@ -1,0 +1,119 @@
+package org.lockstep.compat.clients;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.FourLetterWord;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.compat.wire.BulkSession;
+
+/**
+ * Servers with default limits outlive clients that fill them with watches and ephemerals, and then all leave at once.
+ */
+@Tag("slow")
+class FullBudgetsTest {
+    private static final int HEAP_MEGABYTES = 80;
+    private static final int CLIENTS = 100;
+    private static final int BATCH = 1000;
+    private static final int PATIENCE_MILLIS = 120_000;
+
+    private final List<BulkSession> sessions = new ArrayList<>();
+    private EnsembleProcesses servers;
+
+    @AfterEach
+    void stop() throws IOException {
+        servers.close();
+        for (BulkSession session : sessions) {
+            session.close();
+        }
+    }
+
+    @Test
+    void serversLiveAndABystanderIsServed(@TempDir Path directory) throws Exception {
+        servers = EnsembleProcesses.standaloneOrEnsemble(
+                EnsembleProcesses.Kind.LOCKSTEP, 2, directory, FullBudgetsTest::configure);
+        servers.start();
+        BulkSession bystander = connect(0, 1).get(0);
+
+        List<BulkSession> watchers = connect(0, CLIENTS);
+        int batch = 0;
+        while (watchers.get(batch % CLIENTS)
+                .watch(List.of(), BulkSession.paths(-BATCH * (1L + batch / CLIENTS), BATCH))) {
+            batch++;
+        }
+        assertTrue(batch * BATCH > 10_000 * HEAP_MEGABYTES, batch + " batches of watches");
+        assertServed(bystander, "/beside-watches");
+        long kept = (batch - batch / CLIENTS) * BATCH + 1;
+        Await.until("only the refused client has lost its watches", () -> gauge(0, "zk_watch_count") == kept);
+        for (String word : List.of("wchc", "wchp")) {
+            String listing = FourLetterWord.ask(
+                    servers.server(0).host(), servers.server(0).port(), word, PATIENCE_MILLIS);
+            assertEquals(
+                    kept, listing.lines().filter(line -> line.startsWith("\t")).count());
+        }
+
+        // Server 1 has no watches, so it admits ephemerals for which server 0 must give up some of its own.
+        List<BulkSession> owners = connect(1, CLIENTS);
+        batch = 0;
+        while (owners.get(batch % owners.size()).createEphemerals(BulkSession.paths((long) batch * BATCH, BATCH))) {
+            batch++;
+        }
+        assertTrue(batch * BATCH > 2_500 * HEAP_MEGABYTES, batch + " batches of ephemerals");
+        Await.until(
+                "server 0 is within its budget",
+                () -> gauge(0, "zk_memory_watches_bytes") + gauge(0, "zk_memory_ephemerals_bytes")
+                        < 0.41 * (HEAP_MEGABYTES << 20));
+
+        for (BulkSession owner : owners) {
+            owner.end();
+        }
+        Await.until("the ephemerals are gone", ServerProcess.PATIENCE, () -> gauge(0, "zk_ephemerals_count") == 1);
+        assertServed(bystander, "/afterwards");
+        for (ServerProcess server : servers.servers()) {
+            assertTrue(server.isAlive(), server.logTail());
+        }
+    }
+
+    private static ServerOptions configure(ServerOptions options) {
+        return options.heapMegabytes(HEAP_MEGABYTES)
+                .set("maxClientCnxns", "0")
+                .set("maxSessionTimeout", String.valueOf(BulkSession.TIMEOUT_MILLIS))
+                .set("eventJournalBytes", "1m")
+                .set("fsyncPolicy", "no-sync")
+                .set("lagTimeout", "off")
+                .set("failureTimeout", "20000")
+                .set("slowTimeout", "60000")
+                .jvmFlag("-XX:+ExitOnOutOfMemoryError");
+    }
+
+    private static void assertServed(BulkSession client, String path) throws IOException {
+        assertTrue(client.createEphemerals(List.of(path)));
+        assertTrue(client.watch(List.of(path), List.of()));
+    }
+
+    private List<BulkSession> connect(int index, int count) throws IOException {
+        ServerProcess server = servers.server(index);
+        for (int i = 0; i < count; i++) {
+            sessions.add(new BulkSession(new InetSocketAddress(server.host(), server.port())));
+        }
+        return List.copyOf(sessions.subList(sessions.size() - count, sessions.size()));
+    }
+
+    private long gauge(int index, String name) throws IOException {
+        ServerProcess server = servers.server(index);
+        assertTrue(server.isAlive(), server::logTail);
+        return Long.parseLong(FourLetterWord.monitor(server.host(), server.port(), PATIENCE_MILLIS)
+                .get(name));
+    }
+}
