@@ -31,6 +31,7 @@ import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.ScenarioOptions;
 import org.lockstep.bench.servers.Side;
+import org.lockstep.bench.sizes.Capacity;
 import org.lockstep.bench.sizes.Growth;
 import org.lockstep.bench.sizes.IoThreadCost;
 import org.lockstep.bench.sizes.SizeLoad;
@@ -231,6 +232,7 @@ final class CompareCommand implements BenchCommand {
                 "These loads need one server and run only when named; --only " + SizeLoad.ALL + " runs them all:"));
         lines.addAll(Choice.help(List.of(SizeLoad.values()), load -> load.title));
         lines.addAll(List.of(
+                "--only " + String.join(",", Capacity.NAMES) + " fill a server with each.",
                 "--only " + Growth.NAME + " grows Lockstep's tree to 10 million znodes, and needs 5 GB of disk.",
                 "--only " + SmallVolume.NAME + " counts what fits on a volume of 100 MiB, and needs root.",
                 "--only " + IoThreadCost.NAME + " measures how much work ioThreads take off the main thread.",
@@ -422,6 +424,7 @@ final class CompareCommand implements BenchCommand {
 
     private static List<String> sizeWords() {
         List<String> words = new ArrayList<>(SizeLoad.words());
+        words.addAll(Capacity.NAMES);
         words.addAll(List.of(Growth.NAME, IoThreadCost.NAME));
         return words;
     }

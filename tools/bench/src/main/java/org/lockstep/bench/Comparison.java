@@ -21,6 +21,7 @@ import org.lockstep.bench.scenarios.Rejoin;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.sizes.AtRest;
+import org.lockstep.bench.sizes.Capacity;
 import org.lockstep.bench.sizes.Growth;
 import org.lockstep.bench.sizes.IoThreadCost;
 import org.lockstep.bench.sizes.Sizes;
@@ -97,6 +98,7 @@ final class Comparison {
         if (durable) {
             Availability.run(runner);
             runSizes(runner);
+            Capacity.run(runner);
         }
         if (runner.isSelected(Contest.SATURATED)) {
             Throughput.runShared(runner, Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_SET_DURABLE);
