@@ -31,7 +31,7 @@ _lockstep_words() {
         export:*) echo --log-dir --zoo-cfg ;;
         recover:*) echo --config --dry-run --yes --join ;;
         migrate:*)
-            echo --from --server --to --password-file --rate --logs --stop --gone --unproven --foreign-acls --without-logs
+            echo --from --server --to --password-file --rate --logs --stop --gone --unproven --foreign-acls --over-limits --without-logs
             [[ -n $FIRST ]] || echo follow status cutover cancel
             ;;
         members:*)

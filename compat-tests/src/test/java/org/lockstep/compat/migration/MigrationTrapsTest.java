@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.admin.ScriptRunner.Running;
+import org.lockstep.compat.wire.BulkSession;
 
 /** Moves from stock servers that would lose something: each is refused by its name, and goes well once that is seen to. */
 @Tag("slow")
@@ -66,7 +68,8 @@ class MigrationTrapsTest {
     void aCutOverWantsEqualTreesKnownSchemesAndTheLastWrites() throws Exception {
         try (TwoEnsembles ensembles = new TwoEnsembles(directory, 0, old -> old.set("maxSessionTimeout", "90000")
                 .jvmFlag("-Dfile.encoding=ISO-8859-1")
-                .jvmFlag("-Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.KeyAuthenticationProvider"))) {
+                .jvmFlag("-Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.KeyAuthenticationProvider"),
+                young -> young.set("watchBytes", "64k"))) {
             ensembles.start();
             ZooKeeper client = TwoEnsembles.connect(ensembles.addresses());
             aLeaderWithAnotherTree(ensembles, client);
@@ -74,7 +77,12 @@ class MigrationTrapsTest {
             List<ACL> foreign = new ArrayList<>(List.of(new ACL(ZooDefs.Perms.ALL, new Id("key", "1"))));
             client.create("/foreign", null, foreign, CreateMode.PERSISTENT);
             followUntil(EQUAL, ensembles, client);
-            assertRefused("does not support: [key]", ensembles, "cutover", "--stop", ensembles.stopCommand(), "--unproven");
+            try (BulkSession watcher = new BulkSession(new InetSocketAddress("127.0.0.1", ensembles.apache().server(0).port()))) {
+                assertTrue(watcher.watch(List.of(), BulkSession.paths(0, 20_000)));
+                assertRefused("exceed the new servers' limits", ensembles, "cutover", "--stop", ensembles.stopCommand());
+                assertRefused("does not support: [key]", ensembles, "cutover", "--stop", ensembles.stopCommand(), "--unproven",
+                        "--over-limits");
+            }
 
             writesThatOnlyTheLogsHave(ensembles, client);
             client.close();

@@ -45,6 +45,11 @@ final class TwoEnsembles implements AutoCloseable {
 
     /** @param ofOld adds to the options of each old server */
     TwoEnsembles(Path directory, int nodes, UnaryOperator<ServerOptions> ofOld) throws Exception {
+        this(directory, nodes, ofOld, options -> options);
+    }
+
+    /** @param ofNew adds to the options of each new server */
+    TwoEnsembles(Path directory, int nodes, UnaryOperator<ServerOptions> ofOld, UnaryOperator<ServerOptions> ofNew) throws Exception {
         this.nodes = nodes;
         password = passwordFile(directory);
         boolean isLarge = nodes > MANY_NODES;
@@ -60,7 +65,7 @@ final class TwoEnsembles implements AutoCloseable {
         lockstep = new EnsembleProcesses(Kind.LOCKSTEP, SERVERS, Place.LOOPBACK, young, options -> {
             int port = FreePorts.next();
             early.add("127.0.0.1:" + port);
-            options.port(apache.server(options.serverId() - 1).port()).heapMegabytes(heapMegabytes).jvmFlag(compiler)
+            ofNew.apply(options).port(apache.server(options.serverId() - 1).port()).heapMegabytes(heapMegabytes).jvmFlag(compiler)
                     .jvmFlag(collector).patient().set("clientPortUntilTakeover", Integer.toString(port))
                     .set("DigestAuthenticationProvider.superDigest", SUPER_DIGEST);
         });

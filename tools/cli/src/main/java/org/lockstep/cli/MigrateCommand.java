@@ -110,6 +110,11 @@ final class MigrateCommand extends Tool {
     private boolean foreignAcls;
 
     @Option(
+            names = "--over-limits",
+            description = "cutover: proceed even if the watches, ephemerals or connections exceed Lockstep's limits.")
+    private boolean overLimits;
+
+    @Option(
             names = "--without-logs",
             description =
                     "cutover: proceed even if ZooKeeper has already stopped and its logs are unavailable. Writes may be lost.")
@@ -171,6 +176,9 @@ final class MigrateCommand extends Tool {
         }
         if (foreignAcls) {
             risks.add(Risk.FOREIGN_ACLS);
+        }
+        if (overLimits) {
+            risks.add(Risk.OVER_LIMITS);
         }
         if (withoutLogs) {
             risks.add(Risk.WITHOUT_LOGS);

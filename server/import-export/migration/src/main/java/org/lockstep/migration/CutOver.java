@@ -56,6 +56,8 @@ public final class CutOver {
         UNPROVEN,
         /** ACLs name schemes that mean nobody here. */
         FOREIGN_ACLS,
+        /** The new servers would refuse some watches, ephemerals or connections. */
+        OVER_LIMITS,
         /** Nobody knows what the old servers did in the end. */
         WITHOUT_LOGS
     }

@@ -47,6 +47,7 @@ public final class Migration {
             OldEnsemble old = OldEnsemble.ask(from);
             log.accept("Following " + old.lines());
             SettingsComparison.of(from, servers).forEach(log);
+            CapacityCheck.of(old, servers).lines().forEach(log);
             new LiveCopy(old, link, bytesPerSecond, log).run();
             MigrationStatus end = link.status();
             log.accept("Stopped following: " + MigrationText.of(end));
@@ -91,6 +92,7 @@ public final class Migration {
                         "the new ensemble is not following ZooKeeper: " + MigrationText.of(status));
             }
             OldEnsemble old = from.isEmpty() ? OldEnsemble.of(status.source()) : OldEnsemble.ask(from);
+            requireCapacity(old, plan);
             try (MigrationLink copyLink = connect(NO_TIMEOUT)) {
                 LiveCopy copy = new LiveCopy(old, copyLink, Long.MAX_VALUE, line -> {});
                 Thread copying = new Thread(copy, "copy");
@@ -100,6 +102,15 @@ public final class Migration {
                 copy.stop();
                 copying.join(TIMEOUT_MILLIS);
             }
+        }
+    }
+
+    private void requireCapacity(OldEnsemble old, CutOver.Plan plan) {
+        CapacityCheck check = CapacityCheck.of(old, servers);
+        check.lines().forEach(log);
+        if (check.isExceeded() && !plan.risks().contains(CutOver.Risk.OVER_LIMITS)) {
+            throw new ZooKeeperDataException("the old ensemble's clients exceed the new servers' limits; nothing was"
+                    + " changed. Raise the limits, or add --over-limits");
         }
     }
 

@@ -1,0 +1,108 @@
+package org.lockstep.migration;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Estimates from both sides' {@code mntr} whether the new servers' limits hold the old ensemble's clients. */
+@NullMarked
+final class CapacityCheck {
+    /** A watch on a path that many clients share, and its most compact case. */
+    private static final int WATCH_BYTES = 25;
+
+    private static final int MIN_WATCH_BYTES = 15;
+    /** A watched path of 80 characters. ZooKeeper does not report their lengths. */
+    private static final int PATH_BYTES = 135;
+
+    private static final int WARNING_PERCENT = 80;
+    private static final String WATCH_COUNT = "zk_watch_count";
+    private static final String WATCH_LIMIT = "zk_memory_watches_limit_bytes";
+    private static final String REMEDY = "raise the heap, watchBytes or ephemeralBytes";
+
+    private final List<String> lines = new ArrayList<>();
+    private boolean isExceeded;
+
+    /** Takes the numbers of each server that has answered, and the numbers of servers in all. */
+    CapacityCheck(List<Map<String, Long>> old, int oldCount, List<Map<String, Long>> young, int youngCount) {
+        if (old.isEmpty() || young.isEmpty()) {
+            lines.add("Could not check the limits for watches, ephemerals and connections: add mntr to the"
+                    + " 4lw.commands.whitelist of both ensembles");
+            return;
+        }
+        long servers = Math.max(youngCount, values(young, "zk_quorum_size").getMax());
+        long survivors = Math.max(1, servers - 1);
+        long watches = Math.round(values(old, WATCH_COUNT).getAverage() * oldCount);
+        long paths =
+                Math.min(watches / survivors, 2 * values(old, "zk_znode_count").getMax()); // data and children
+        compare(
+                watches + " watches",
+                watches / servers * MIN_WATCH_BYTES,
+                watches / survivors * WATCH_BYTES + paths * PATH_BYTES,
+                values(young, WATCH_LIMIT).getMin(),
+                REMEDY);
+
+        long ephemeralBytes = values(young, "zk_memory_ephemerals_bytes").getMax();
+        compare(
+                "Ephemerals",
+                ephemeralBytes,
+                ephemeralBytes,
+                values(young, "zk_memory_ephemerals_limit_bytes").getMin(),
+                REMEDY);
+
+        long connections = Math.round(values(old, "zk_num_alive_connections").getAverage() * oldCount);
+        compare(
+                connections + " connections",
+                connections / servers,
+                connections / survivors,
+                values(young, "zk_max_file_descriptor_count").getMin(),
+                "raise the limit of open files (ulimit -n)");
+    }
+
+    static CapacityCheck of(OldEnsemble old, List<InetSocketAddress> newServers) {
+        return new CapacityCheck(
+                ask(old.clients(), WATCH_COUNT), old.servers().size(), ask(newServers, WATCH_LIMIT), newServers.size());
+    }
+
+    /** For the operator. */
+    List<String> lines() {
+        return lines;
+    }
+
+    /** Whether clients would be refused even in the best case, with all servers up. */
+    boolean isExceeded() {
+        return isExceeded;
+    }
+
+    private void compare(String what, long atLeast, long afterFailure, long limit, String remedy) {
+        isExceeded |= atLeast > limit;
+        long percent = 100 * afterFailure / Math.max(1, limit);
+        String line =
+                what + " would take about " + percent + "% of a new server's limit, allowing for one failed server";
+        lines.add(percent > WARNING_PERCENT ? "WARNING: " + line + "; " + remedy : line);
+    }
+
+    private static LongSummaryStatistics values(List<Map<String, Long>> servers, String key) {
+        return servers.stream()
+                .filter(server -> server.containsKey(key))
+                .mapToLong(server -> server.getOrDefault(key, 0L))
+                .summaryStatistics();
+    }
+
+    private static List<Map<String, Long>> ask(List<InetSocketAddress> servers, String requiredKey) {
+        return servers.stream()
+                .map(server -> parse(ServerReport.ask(server, "mntr")))
+                .filter(numbers -> numbers.containsKey(requiredKey))
+                .toList();
+    }
+
+    static Map<String, Long> parse(String mntr) {
+        return mntr.lines()
+                .filter(line -> line.matches("\\w+\t\\d{1,18}"))
+                .map(line -> line.split("\t"))
+                .collect(Collectors.toMap(cells -> cells[0], cells -> Long.valueOf(cells[1]), Math::max));
+    }
+}
