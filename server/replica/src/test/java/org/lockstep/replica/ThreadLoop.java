@@ -17,8 +17,6 @@ public final class ThreadLoop implements MainLoop {
     private final ScheduledExecutorService tasks;
     private final FatalHandler fatal;
     private volatile Thread thread;
-    /** How far its clock is ahead; timers do not notice. */
-    volatile long skippedNanos;
 
     /** @param fatal hears of what a task throws */
     public ThreadLoop(String threadName, FatalHandler fatal) {
@@ -67,7 +65,7 @@ public final class ThreadLoop implements MainLoop {
 
     @Override
     public long nanoTime() {
-        return System.nanoTime() + skippedNanos;
+        return System.nanoTime();
     }
 
     @Override

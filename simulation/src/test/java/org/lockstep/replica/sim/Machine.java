@@ -9,6 +9,7 @@ import org.lockstep.state.machine.StateMachine;
 
 /** A machine with its disk, on which a server is started, killed and started again. */
 final class Machine {
+    final Overrides overrides = new Overrides();
     private final Simulation simulation;
     private final World world;
     private final SimConfig config;
@@ -243,9 +244,11 @@ final class Machine {
         frontend = attachedFrontend;
     }
 
-    /** Only a planted I/O error may end a server. */
+    /** Only a planted I/O error may end a server, unless a script expects the failure. */
     void failed(String what, Throwable cause) {
-        if (isUp() && !(cause instanceof Killed)) {
+        if (overrides.fatal != null) {
+            overrides.fatal.onFatal(what, cause);
+        } else if (isUp() && !(cause instanceof Killed)) {
             if (disk().files != null && disk().files.takeFailed()) {
                 endOnIoError();
             }

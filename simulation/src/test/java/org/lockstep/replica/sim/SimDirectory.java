@@ -270,7 +270,7 @@ final class SimDirectory implements Storage, OwnerRecord {
 
     @Override
     public DeadlyRequests openDeadlyRequests(MemberLog log, boolean alone) {
-        return DeadlyRequests.inMemory();
+        return machine.overrides.poisonRequests.get();
     }
 
     @Override

@@ -94,6 +94,11 @@ final class SimLog implements MemberLog {
     }
 
     @Override
+    public boolean hasRoomForLargeWrites() {
+        return process.machine().overrides.logHasRoomForLargeWrites;
+    }
+
+    @Override
     public void secure(List<Slot> slots) {
         use();
         for (Slot slot : slots) {
@@ -138,6 +143,7 @@ final class SimLog implements MemberLog {
     @Override
     public void markClosed(MemberId writer) {
         use();
+        process.machine().overrides.beforeClosingMark.run();
         onFiles(log -> log.markClosed(writer));
         if (writer.equals(installedAs)) {
             disk.markClosed();

@@ -79,7 +79,7 @@ final class SimPlatform implements Platform, PeerNetwork {
 
     @Override
     public ReplicaOptions replicaOptions(int slotBytesMax) {
-        return config.replicaOptions();
+        return machine.overrides.options.apply(config.replicaOptions());
     }
 
     @Override

@@ -46,6 +46,7 @@ record SimStoredState(Simulation simulation, Machine machine, StateDisk stored) 
                 return machine.directory().extraLogBytesMax();
             }
         };
+        store = machine.overrides.store.apply(store);
         return config.hasBacklogs() ? new CompactedStore(store, config.hasLowDisk(machine.serverId())) : store;
     }
 

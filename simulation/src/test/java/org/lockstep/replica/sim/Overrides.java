@@ -1,0 +1,21 @@
+package org.lockstep.replica.sim;
+
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.lockstep.replica.apply.DeadlyRequests;
+import org.lockstep.replica.disk.CheckpointStore;
+import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.settings.ReplicaOptions;
+
+/** The parts of a machine that a script can replace. Random runs keep the defaults. */
+final class Overrides {
+    // These three take effect at the next start.
+    UnaryOperator<ReplicaOptions> options = UnaryOperator.identity();
+    UnaryOperator<CheckpointStore> store = UnaryOperator.identity();
+    Supplier<DeadlyRequests> poisonRequests = DeadlyRequests::inMemory;
+
+    boolean logHasRoomForLargeWrites;
+    Runnable beforeClosingMark = () -> {};
+    /** If set, it receives fatal errors and the process lives on, like an embedded server. */
+    FatalHandler fatal;
+}
