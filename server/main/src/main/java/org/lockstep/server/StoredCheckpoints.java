@@ -58,9 +58,4 @@ record StoredCheckpoints(StateStore state, Runnable markLevel, Runnable measure)
     public long copiedBytes(int changedNodes) {
         return state.copiedBytes(changedNodes);
     }
-
-    @Override
-    public boolean isPinned() {
-        return state.growsWhilePinned();
-    }
 }

@@ -194,22 +194,6 @@ class ReplicaScenariosTest {
         slot.forEach(path -> assertTrue(Checker.exists(server.state(), path), path));
     }
 
-    @Test
-    void manyChangesAreWrittenEarlyUnlessTheStateIsBeingRead() {
-        start(1, 0);
-        store.pinned = true;
-        pass(CHECKPOINT_MILLIS / 4 * MILLI);
-        for (int round = 0; round < 15; round++) {
-            createAndWait("/round" + round + "-", 1000);
-        }
-        assertCheckpoints(0);
-
-        store.pinned = false;
-        createAndWait("/more", 1);
-
-        assertCheckpoints(1);
-    }
-
     @ParameterizedTest
     @CsvSource({
         "1, 100000, 10, true, false, 159",
@@ -348,11 +332,10 @@ class ReplicaScenariosTest {
         }
     }
 
-    /** Counts checkpoints, and reports what the scenario sets. */
+    /** Counts checkpoints, and reports the backlog that the scenario sets. */
     private static final class ObservedStore implements CheckpointStore {
         private final CheckpointStore real;
         int checkpoints;
-        boolean pinned;
         long backlog;
 
         ObservedStore(CheckpointStore real) {
@@ -368,11 +351,6 @@ class ReplicaScenariosTest {
         @Override
         public long compactionBacklog() {
             return backlog;
-        }
-
-        @Override
-        public boolean isPinned() {
-            return pinned;
         }
     }
 }

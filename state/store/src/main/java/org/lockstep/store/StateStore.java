@@ -174,11 +174,6 @@ public final class StateStore implements Store {
                 () -> StateFiles.openImport(directory, options, limits, header));
     }
 
-    /** Whether checkpoints are costly for now, because a reader keeps {@code state.mdb} from reusing its pages. */
-    public boolean growsWhilePinned() {
-        return current instanceof LmdbState && isPinned();
-    }
-
     @Override
     public void writeWithoutMerging(Checkpoint checkpoint) {
         if (deferred) {

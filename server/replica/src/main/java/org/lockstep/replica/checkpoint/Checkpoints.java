@@ -63,14 +63,8 @@ public final class Checkpoints {
         this.retention = retention;
         this.trimmer = trimmer;
         this.roomMade = roomMade;
-        checkpointer = new Checkpointer(
-                loop,
-                state,
-                store,
-                options.checkpointMillis(),
-                written -> trimmer.trimBehind(written, view),
-                this::resume,
-                fatal);
+        checkpointer =
+                new Checkpointer(loop, state, store, written -> trimmer.trimBehind(written, view), this::resume, fatal);
         backlog = new Backlog(state, store, checkpointer, flushes, options);
     }
 
@@ -126,9 +120,6 @@ public final class Checkpoints {
     public void workOff() {
         flushes.requestIfDue(applier.applied());
         if (backlog.needsCheckpoint()) {
-            tryBegin();
-        } else if (checkpointer.isDueEarly()) {
-            retention.checkpointComesEarly();
             tryBegin();
         }
     }

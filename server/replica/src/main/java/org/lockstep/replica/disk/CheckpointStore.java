@@ -45,9 +45,4 @@ public interface CheckpointStore {
     default long copiedBytes(int changedNodes) {
         return 0;
     }
-
-    /** Whether somebody reads an earlier checkpoint, so that each further one makes the file grow. On the main event loop. */
-    default boolean isPinned() {
-        return false;
-    }
 }

@@ -23,7 +23,6 @@ public final class Checkpointer {
     private final Runnable done;
     private final FatalHandler fatal;
     private final ExecutorService thread;
-    private final EarlyCheckpoints early;
     private final Compactor compactor;
     private long bytesSinceLast;
     private long currentBytes;
@@ -33,8 +32,7 @@ public final class Checkpointer {
     private Runnable next;
     private boolean ending;
 
-    /** @param checkpointMillis the usual time from one checkpoint to the next */
-    public Checkpointer(MainLoop loop, StateMachine state, CheckpointStore store, long checkpointMillis, Consumer<Position> deleteBelow,
+    public Checkpointer(MainLoop loop, StateMachine state, CheckpointStore store, Consumer<Position> deleteBelow,
             Runnable done, FatalHandler fatal) {
         this.loop = loop;
         this.state = state;
@@ -43,7 +41,6 @@ public final class Checkpointer {
         this.done = done;
         this.fatal = fatal;
         this.thread = loop.newWorker("lockstep-checkpoint", true);
-        this.early = new EarlyCheckpoints(loop::nanoTime, checkpointMillis);
         this.compactor = new Compactor(loop::execute, thread, store, done, fatal);
     }
 
@@ -82,7 +79,6 @@ public final class Checkpointer {
             compactor.resume();
             return;
         }
-        early.began();
         currentPosition = applied;
         onFlushed(flushed);
     }
@@ -118,12 +114,6 @@ public final class Checkpointer {
         return current == null;
     }
 
-    /** Whether none is under way, and one should begin before its time: see {@link EarlyCheckpoints}. */
-    public boolean isDueEarly() {
-        return isIdle() && early.isDue(Math.min(state.changedBytes(), (long) state.changedNodes() * EarlyCheckpoints.MAX_NODE_BYTES))
-                && !store.isPinned();
-    }
-
     /** Whether a checkpoint waits for the log to be flushed. */
     public boolean isWaiting() {
         return current != null && !writing;
@@ -156,7 +146,6 @@ public final class Checkpointer {
             fatal.onFatal("completing a checkpoint failed", e);
             return;
         }
-        early.ended();
         deleteBelow.accept(currentPosition);
         current = null;
         currentBytes = 0;

@@ -2,7 +2,6 @@ package org.lockstep.replica.disk;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.List;
 import org.lockstep.ensemble.core.Position;
 
 /**
@@ -18,17 +17,14 @@ public final class LogRetention {
     private static final int SLOT_OVERHEAD_BYTES = 128;
     /** In so many steps the kept part of the log moves on. */
     private static final int STEPS = 16;
-    /** So many checkpoints span the usual time from one to the next, if they come early; one of them may be the timer's. */
-    private static final int EARLY_SPAN = EarlyCheckpoints.TIME_PARTS + 1;
 
     private final long configuredBytes;
     private long keptBytesMax;
     /** Checkpoints, oldest first, some way apart: the first is where the log begins for those who are away. */
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
-    /** The last checkpoints, oldest first: the first is where the log begins for those who are in the view. */
-    private final ArrayDeque<Position> latest = new ArrayDeque<>(List.of(Position.START));
-    /** For so many more checkpoints an early one is among the last. */
-    private int earlyLeft;
+    /** The checkpoint before the latest: where the log begins for the members of the view. */
+    private Position previous = Position.START;
+    private Position latest = Position.START;
     private long appliedBytes;
 
     private record Step(Position at, long appliedBytes) {}
@@ -48,19 +44,10 @@ public final class LogRetention {
         appliedBytes += payloadBytes + SLOT_OVERHEAD_BYTES;
     }
 
-    /** The next checkpoint comes before its time. Those of the others need not, so the log goes back as far in time as without. */
-    public void checkpointComesEarly() {
-        earlyLeft = EARLY_SPAN;
-    }
-
     /** The state on the medium has reached {@code at}. */
     public void checkpointed(Position at) {
-        latest.add(at);
-        int behind = earlyLeft > 0 ? EARLY_SPAN : 1;
-        earlyLeft = Math.max(0, earlyLeft - 1);
-        while (latest.size() > behind + 1) {
-            latest.poll();
-        }
+        previous = latest;
+        latest = at;
         if (steps.isEmpty() || appliedBytes - steps.getLast().appliedBytes() >= keptBytesMax / STEPS) {
             steps.add(new Step(at, appliedBytes));
         }
@@ -79,7 +66,7 @@ public final class LogRetention {
      * @param holds places behind which somebody is copying a state: these are kept until their holders let go
      */
     public Position floor(boolean complete, boolean alone, Position needed, Collection<Position> holds) {
-        Position recent = alone ? latest.getLast() : latest.getFirst();
+        Position recent = alone ? latest : previous;
         Position kept = steps.isEmpty() ? Position.START : steps.getFirst().at();
         Position wanted = !complete ? kept : needed == null ? recent : needed;
         Position least = lesser(recent, wanted.compareTo(kept) < 0 ? kept : wanted);

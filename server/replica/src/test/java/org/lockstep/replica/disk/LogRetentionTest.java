@@ -38,21 +38,6 @@ class LogRetentionTest {
     }
 
     @Test
-    void earlyCheckpointsKeepTheLogAsLongAsUsualOnes() {
-        applyUpTo(1, 20);
-        for (long index = 21; index <= 30; index++) {
-            retention.checkpointComesEarly();
-            retention.checkpointed(at(index));
-        }
-        assertEquals(at(25), retention.floor(true, false, null, List.of()));
-        assertEquals(at(30), retention.floor(true, true, null, List.of()));
-        retention.checkpointed(at(31)); // the timer's, at once behind
-        assertEquals(at(26), retention.floor(true, false, null, List.of()));
-        applyUpTo(32, 80);
-        assertEquals(at(70), retention.floor(true, false, null, List.of()), "no more come early");
-    }
-
-    @Test
     void aLowDiskKeepsLessForASlowFollower() {
         applyUpTo(1, 100);
         assertEquals(at(20), retention.floor(true, false, at(20), List.of()));
