@@ -60,9 +60,7 @@ class LargeBackupTest {
                 .heapMegabytes(HEAP_MEGABYTES)
                 .jvmFlag(OPTIMIZE)
                 .logLevel("INFO")
-                .set("admin.enableServer", "true")
-                .set("admin.serverAddress", ServerProcess.HOST)
-                .set("admin.serverPort", Integer.toString(adminPort))
+                .adminPort(adminPort)
                 .set("admin.snapshot.ignoreAcls", "true"));
     }
 

@@ -49,8 +49,7 @@ class AdminServerShapeTest {
         int port = FreePorts.next();
         PORTS.add(port);
         return new ServerOptions(Files.createDirectories(directory.resolve(name))).heapMegabytes(192)
-                .set("DigestAuthenticationProvider.superDigest", "super:secret-of-super").set("admin.enableServer", "true")
-                .set("admin.serverAddress", "127.0.0.1").set("admin.serverPort", Integer.toString(port));
+                .set("DigestAuthenticationProvider.superDigest", "super:secret-of-super").adminPort(port);
     }
 
     @AfterAll

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.ApacheProcess;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -128,7 +127,7 @@ class ClosedNodesTest {
     private Map<String, String> wordsAndBeans(ServerProcess server) throws Exception {
         Map<String, String> answers = new TreeMap<>();
         for (String word : WORDS) {
-            answers.put(word, FourLetterWord.ask(server.host(), server.port(), word, 30_000));
+            answers.put(word, server.word(word));
         }
         try (Jmx jmx = new Jmx(jmxPort)) {
             jmx.await(server, "0xN");

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.clients.JavaClients;
 import org.lockstep.compat.servers.ApacheProcess;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -36,7 +35,6 @@ import org.lockstep.compat.servers.ServerProcess;
  */
 @Tag("slow")
 class FourLetterShapeTest {
-    private static final int TIMEOUT_MILLIS = 120_000;
     private static final List<String> MNTR_WELL_KNOWN = List.of("zk_version", "zk_server_state", "zk_avg_latency",
             "zk_min_latency", "zk_max_latency", "zk_packets_received", "zk_packets_sent", "zk_num_alive_connections",
             "zk_outstanding_requests", "zk_znode_count", "zk_watch_count", "zk_ephemerals_count", "zk_approximate_data_size",
@@ -87,7 +85,7 @@ class FourLetterShapeTest {
     }
 
     private static String ask(int server, String word) throws IOException {
-        return FourLetterWord.ask(SERVERS.get(server).host(), SERVERS.get(server).port(), word, TIMEOUT_MILLIS);
+        return SERVERS.get(server).word(word);
     }
 
     private static String shape(String text) {
@@ -195,6 +193,6 @@ class FourLetterShapeTest {
     }
 
     private static Map<String, String> monitor(int server) throws IOException {
-        return FourLetterWord.monitor(SERVERS.get(server).host(), SERVERS.get(server).port(), TIMEOUT_MILLIS);
+        return SERVERS.get(server).mntr();
     }
 }

@@ -203,9 +203,7 @@ class HistoryTest {
     private static ServerProcess launch(int adminPort, Function<ServerOptions, ServerProcess> kind) throws Exception {
         ServerProcess process = kind.apply(new ServerOptions(Files.createTempDirectory(directory, "server"))
                 .heapMegabytes(192)
-                .set("admin.enableServer", "true")
-                .set("admin.serverAddress", "127.0.0.1")
-                .set("admin.serverPort", Integer.toString(adminPort)));
+                .adminPort(adminPort));
         process.start();
         AdminHttp.awaitListening(process, adminPort);
         return process;

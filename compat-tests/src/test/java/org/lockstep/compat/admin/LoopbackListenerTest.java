@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.clients.Await;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.NetworkLab;
 import org.lockstep.compat.servers.ServerOptions;
@@ -61,7 +60,7 @@ class LoopbackListenerTest {
                 .filter(line -> line.matches("warn +other servers .*"))
                 .toList()
                 .toString();
-        for (String text : List.of(first.log(), srvr(first), doctor)) {
+        for (String text : List.of(first.log(), first.word("srvr"), doctor)) {
             assertTrue(text.contains(DIAGNOSIS) && text.contains(REMEDY), text);
         }
 
@@ -70,7 +69,7 @@ class LoopbackListenerTest {
         first.start();
         // The second server still listens on loopback, but can now dial the first.
         servers.get(1).awaitServing(ServerProcess.PATIENCE);
-        assertFalse(srvr(servers.get(1)).contains("loopback"));
+        assertFalse(servers.get(1).word("srvr").contains("loopback"));
     }
 
     private void launch(int host) throws Exception {
@@ -91,9 +90,5 @@ class LoopbackListenerTest {
 
     private String hostsFlag(int host) {
         return "-Djdk.net.hosts.file=" + directory.resolve("hosts" + host);
-    }
-
-    private static String srvr(ServerProcess server) throws Exception {
-        return FourLetterWord.ask(server.host(), server.port(), "srvr", (int) ServerProcess.PATIENCE.toMillis());
     }
 }

@@ -19,7 +19,6 @@ import java.util.regex.Pattern;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.compat.wire.FrameSocket;
@@ -53,9 +52,7 @@ final class ObservedEnsemble implements AutoCloseable {
                     .set("4lw.commands.whitelist", "*")
                     .set("maxSessionTimeout", "900000")
                     .set("nio.sessionlessCnxnTimeout", "900000")
-                    .set("admin.enableServer", "true")
-                    .set("admin.serverAddress", "127.0.0.1")
-                    .set("admin.serverPort", Integer.toString(FreePorts.next()));
+                    .adminPort(FreePorts.next());
         });
         processes.launch();
     }
@@ -130,7 +127,7 @@ final class ObservedEnsemble implements AutoCloseable {
     private List<String> word(int rank, String word) throws IOException {
         List<String> lines = new ArrayList<>();
         String heading = "";
-        String answer = FourLetterWord.ask(server(rank).host(), server(rank).port(), word, TIMEOUT_MILLIS);
+        String answer = server(rank).word(word);
         for (String line : answer.split("\n", -1)) {
             if (!line.startsWith("\t")) {
                 heading = line;

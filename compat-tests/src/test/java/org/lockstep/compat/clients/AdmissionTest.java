@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.SetDataRequest;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,27 +22,22 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
 
-/** Who gets in at a server process whose limits bite. */
+/** Who gets in at a server whose limits bite. */
 @Tag("slow")
 class AdmissionTest {
     private static final int TIMEOUT_MILLIS = 600_000;
 
     @TempDir
     Path directory;
-    private final List<RawClient> clients = new ArrayList<>();
-    private ServerProcess server;
 
-    @AfterEach
-    void end() throws IOException {
-        server.close();
-        for (RawClient client : clients) {
-            client.close();
-        }
-    }
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
+
+    private ServerProcess server;
 
     @Test
     void aFullServerTakesOnlySessionsThatComeBack() throws Exception {
-        server = new LockstepProcess(options().set("maxCnxns", "30")).start();
+        server = cleanup.closeLater(new LockstepProcess(options().set("maxCnxns", "30"))).start();
         ConnectResponse first = client().handshake(TIMEOUT_MILLIS);
         for (int i = 1; i < 30; i++) {
             client().handshake(TIMEOUT_MILLIS);
@@ -56,7 +50,7 @@ class AdmissionTest {
 
     @Test
     void newSessionsDoNotTakeTheTokensOfThoseThatComeBack() throws Exception {
-        server = new LockstepProcess(throttled()).start();
+        server = cleanup.closeLater(new LockstepProcess(throttled())).start();
         ConnectResponse first = client().handshake(TIMEOUT_MILLIS);
         client().handshake(TIMEOUT_MILLIS);
         requireRefused(0, new byte[16]);
@@ -70,7 +64,7 @@ class AdmissionTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void throttlesLookAsZooKeepersDo(boolean apache) throws Exception {
-        server = (apache ? new ApacheProcess(throttled()) : new LockstepProcess(throttled())).start();
+        server = cleanup.closeLater(apache ? new ApacheProcess(throttled()) : new LockstepProcess(throttled())).start();
         List<RawClient> two = List.of(client(), client());
         for (RawClient client : two) {
             client.handshake(TIMEOUT_MILLIS);
@@ -96,13 +90,11 @@ class AdmissionTest {
     }
 
     private ServerOptions options() {
-        return new ServerOptions(directory).heapMegabytes(128).set("maxSessionTimeout", "" + TIMEOUT_MILLIS);
+        return InProcessServer.embed(new ServerOptions(directory)).set("maxSessionTimeout", "" + TIMEOUT_MILLIS);
     }
 
     private RawClient client() throws IOException {
-        RawClient client = new RawClient(server);
-        clients.add(client);
-        return client;
+        return cleanup.closeLater(new RawClient(server));
     }
 
     private void resume(ConnectResponse session) throws IOException {

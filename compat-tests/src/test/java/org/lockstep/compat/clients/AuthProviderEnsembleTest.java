@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -33,15 +32,13 @@ class AuthProviderEnsembleTest {
     private static final int LACKS_IT = 2;
     private static final int WRITES = 400;
     private static final int TEAMS = 6;
-    private static final AtomicInteger SERVERS = new AtomicInteger();
 
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, AuthProviderEnsembleTest::settings);
 
     private static void settings(ServerOptions options) {
-        options.patient();
-        int server = SERVERS.getAndIncrement();
-        if (server == LACKS_IT) {
+        InProcessServer.embed(options).patient();
+        if (options.serverId() - 1 == LACKS_IT) {
             return;
         }
         try {

@@ -23,10 +23,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.providers.HomeProvider;
 import org.lockstep.compat.providers.TeamProvider;
@@ -45,7 +45,9 @@ class AuthProviderTest {
     @TempDir
     static Path directory;
     private static ServerProcess server;
-    private final List<ZooKeeper> clients = new ArrayList<>();
+
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
 
     @BeforeAll
     static void start() throws Exception {
@@ -64,13 +66,6 @@ class AuthProviderTest {
         server.close();
     }
 
-    @AfterEach
-    void closeClients() throws InterruptedException {
-        for (ZooKeeper client : clients) {
-            client.close();
-        }
-    }
-
     private ZooKeeper client(String scheme, String proof) throws Exception {
         return client(server, scheme, proof);
     }
@@ -81,7 +76,7 @@ class AuthProviderTest {
 
     private ZooKeeper client(ServerProcess of, String scheme, String proof, int timeoutMillis) throws Exception {
         ZooKeeper client = JavaClients.connect(of.connectString(), timeoutMillis);
-        clients.add(client);
+        cleanup.closeLater(client);
         if (proof != null) {
             client.addAuthInfo(scheme, proof.getBytes(UTF_8));
         }
@@ -257,7 +252,7 @@ class AuthProviderTest {
     @Test
     void aRestartWithoutTheProviderFindsWhatWasThere() throws Exception {
         ServerOptions options = options("restarted", directory.resolve("lib-ext")).set("checkpointMillis", "3600000");
-        try (ServerProcess restarted = new LockstepProcess(options).start()) {
+        try (ServerProcess restarted = new LockstepProcess(InProcessServer.embed(options)).start()) {
             ZooKeeper ann = client(restarted, "team", "ann:red");
             make(ann, "/red", team("red"));
             make(ann, "/red/a", ZooDefs.Ids.CREATOR_ALL_ACL);
@@ -269,14 +264,13 @@ class AuthProviderTest {
             assertEquals("x", new String(root.getData("/red", false, null), UTF_8));
             assertEquals(team("ann:red"), root.getACL("/red/a", null));
             assertThrows(KeeperException.NoAuthException.class, () -> client(restarted, null, null).getData("/red", false, null));
-            closeClients();
-            clients.clear();
+            cleanup.closeAll();
         }
     }
 
     @Test
     void aProviderSeesTheClientsCertificate() throws Exception {
-        try (TlsServer secure = new TlsServer(directory.resolve("tls"), "pem", options -> options
+        try (TlsServer secure = new TlsServer(directory.resolve("tls"), "pem", options -> InProcessServer.embed(options)
                 .set("authProviderPath", directory.resolve("lib-ext").toString())
                 .set("authProvider.1", TeamProvider.class.getName()))) {
             ZooKeeper ann = secure.client(secure.keys.client("CN=ann"));
@@ -302,7 +296,7 @@ class AuthProviderTest {
     }
 
     private static void assertWarned(ServerOptions options, String... words) throws IOException {
-        try (ServerProcess started = new LockstepProcess(options).start()) {
+        try (ServerProcess started = new LockstepProcess(InProcessServer.embed(options)).start()) {
             String log = started.log();
             for (String word : words) {
                 assertTrue(log.contains(word), word + " is not in " + log);
@@ -325,13 +319,12 @@ class AuthProviderTest {
     void jarsOfOlderZooKeepersDo() throws Exception {
         for (String version : List.of("3.6.4", "3.7.2", "3.8.4")) {
             Path jars = ProviderJars.directory(directory.resolve("jars-" + version), version);
-            try (ServerProcess older = new LockstepProcess(options("server-" + version, jars)).start()) {
+            try (ServerProcess older = new LockstepProcess(InProcessServer.embed(options("server-" + version, jars))).start()) {
                 ZooKeeper ann = client(older, "team", "ann:red");
                 make(ann, "/red", team("red"));
                 assertThrows(KeeperException.NoAuthException.class,
                         () -> client(older, "team", "bob:blue").getData("/red", false, null));
-                closeClients();
-                clients.clear();
+                cleanup.closeAll();
             }
         }
     }

@@ -98,7 +98,7 @@ class AuthRulesTest {
         Path own = Files.createTempDirectory(directory, "server");
         Path jaas = Files.writeString(own.resolve("jaas.conf"),
                 "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_super=\"its\"; };");
-        ServerOptions options = new ServerOptions(own).heapMegabytes(192).jvmFlag("-XX:TieredStopAtLevel=1")
+        ServerOptions options = InProcessServer.embed(new ServerOptions(own)).heapMegabytes(192).jvmFlag("-XX:TieredStopAtLevel=1")
                 .jvmFlag("-Dzookeeper.fips-mode=false") // or ZooKeeper offers no DIGEST-MD5
                 .jvmFlag("-Djava.security.auth.login.config=" + jaas).set("allowSaslFailedClients", Boolean.toString(mayFail))
                 .set("authProvider.1", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.lockstep.compat.servers.ServerProcess;
 
 /** Waits for conditions with a hard bound; a test never sleeps and hopes. */
@@ -95,5 +97,13 @@ public final class Await {
     /** The future's value, or its failure; never waits for ever. */
     static <T> T value(Future<T> future) throws Exception {
         return future.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns once the server is in a view of exactly these members, such as {@code 1,2,3}. */
+    public static void view(ServerProcess server, String members) throws Exception {
+        until(server, () -> {
+            String[] ids = server.status("View: ").replaceFirst(".*?members ([\\d,]+).*", "$1").split(",");
+            return Stream.of(ids).sorted().toList().equals(List.of(members.split(",")));
+        });
     }
 }

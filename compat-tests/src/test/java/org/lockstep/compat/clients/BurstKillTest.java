@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.apache.zookeeper.ZooDefs;
-import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.SetDataRequest;
@@ -70,21 +69,9 @@ class BurstKillTest {
         return options.patient().set("checkpointMillis", String.valueOf(CHECKPOINT_MILLIS));
     }
 
-    private static RawClient connect(ServerProcess server) throws IOException {
-        RawClient client = new RawClient(server);
-        client.handshake(SESSION_MILLIS);
-        return client;
-    }
-
     private static void createZnodes(ServerProcess server) throws IOException {
-        try (RawClient client = connect(server)) {
-            for (int i = 0; i < CLIENTS; i++) {
-                client.send(
-                        1,
-                        ZooDefs.OpCode.create,
-                        new CreateRequest("/" + i, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, 0));
-                assertEquals(0, client.readReply().getErr());
-            }
+        for (int i = 0; i < CLIENTS; i++) {
+            RawClient.create(server, "/" + i, new byte[0]);
         }
     }
 
@@ -92,7 +79,7 @@ class BurstKillTest {
     private void writeBursts(List<ServerProcess> servers, Runnable kill) throws Exception {
         List<RawClient> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(connect(servers.get(random.nextInt(servers.size()))));
+            clients.add(RawClient.withSession(servers.get(random.nextInt(servers.size())).port(), SESSION_MILLIS));
         }
         Thread.sleep(3 * CHECKPOINT_MILLIS); // an idle server empties its write-ahead files
         for (int bursts = random.nextInt(3) > 0 ? 1 : 2 + random.nextInt(12); bursts > 0; bursts--) {
@@ -131,7 +118,7 @@ class BurstKillTest {
     }
 
     private void verify(ServerProcess server, int kill) throws IOException {
-        try (RawClient client = connect(server)) {
+        try (RawClient client = RawClient.withSession(server.port(), SESSION_MILLIS)) {
             for (int i = 0; i < CLIENTS; i++) {
                 client.send(1, ZooDefs.OpCode.getData, new GetDataRequest("/" + i, false));
                 byte[] found = client.readReply(new GetDataResponse()).getData();

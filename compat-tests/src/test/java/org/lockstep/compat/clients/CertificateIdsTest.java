@@ -41,7 +41,7 @@ class CertificateIdsTest {
 
     @Test
     void byAnAlternativeNameOneOfWhichIsTheSuperUser() throws Exception {
-        try (TlsServer server = new TlsServer(directory, "pem", options -> options.set("ssl.x509.clientCertIdType", "SAN")
+        try (TlsServer server = new TlsServer(directory, "pem", options -> InProcessServer.embed(options).set("ssl.x509.clientCertIdType", "SAN")
                 .set("ssl.x509.clientCertIdSanMatchRegex", "^spiffe://shop/")
                 .set("ssl.x509.clientCertIdSanExtractRegex", "/([a-z]+)$")
                 .set("ssl.x509.clientCertIdSanExtractMatcherGroupIndex", "1")
@@ -84,7 +84,7 @@ class CertificateIdsTest {
     @Test
     void aProviderThatIsNotThereIsNamedAtTheStart() {
         IOException refused = assertThrows(IOException.class,
-                () -> new TlsServer(directory, "pem", options -> options.set("ssl.authProvider", "unit")).close());
+                () -> new TlsServer(directory, "pem", options -> InProcessServer.embed(options).set("ssl.authProvider", "unit")).close());
         assertTrue(refused.getMessage().contains("ssl.authProvider=unit: no provider offers"), refused.getMessage());
     }
 }

@@ -23,7 +23,7 @@ class ConnectionLimitsTest {
     private static final int BUFFER_BYTES_MAX = 4_096;
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension(options -> options
+    static final ServerExtension SERVER = ServerExtension.embedded(options -> options
             .set("maxClientCnxns", Integer.toString(CONNECTIONS_MAX))
             .set("globalOutstandingLimit", "10")
             .jvmFlag("-Djute.maxbuffer=" + BUFFER_BYTES_MAX));

@@ -16,9 +16,9 @@ import org.lockstep.compat.servers.ServerProcess;
  * Keeps writes and reads in flight on one connection. Each write names the version that it expects, so the client fails
  * if one is lost, repeated or reordered, and also if the connection closes.
  */
-final class CountingClient implements AutoCloseable {
+public final class CountingClient implements AutoCloseable {
     private static final int WRITES_PER_BURST = 8;
-    private static final int PAUSE_MILLIS = 5;
+    private static final int PAUSE_MILLIS = 10;
 
     private final RawClient client;
     private final String path;
@@ -26,7 +26,7 @@ final class CountingClient implements AutoCloseable {
     private volatile boolean stopping;
     private volatile int version;
 
-    CountingClient(int port, String path) throws IOException {
+    public CountingClient(int port, String path) throws IOException {
         this.path = path;
         client = new RawClient(ServerProcess.HOST, port);
         client.handshake(40_000);
@@ -59,6 +59,14 @@ final class CountingClient implements AutoCloseable {
         Await.until("more writes to " + path, () -> version > before + WRITES_PER_BURST || running.isDone());
         stopping = true;
         Await.value(running);
+    }
+
+    /** As {@link #finish}, and that server must have every write. */
+    public void finishAndCompareWith(ServerProcess server) throws Exception {
+        finish();
+        try (RawClient other = RawClient.withSession(server.port(), 40_000)) {
+            other.call(OpCode.setData, new SetDataRequest(path, null, version));
+        }
     }
 
     @Override

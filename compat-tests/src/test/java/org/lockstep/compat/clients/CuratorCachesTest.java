@@ -23,11 +23,13 @@ import org.apache.curator.framework.recipes.watch.PersistentWatcher;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Curator's caches against a tree that two other clients keep changing: in the end a cache shows what is there. */
 @SuppressWarnings("deprecation") // the older caches are still what most applications run
+@Tag("slow")
 class CuratorCachesTest {
     private static final int CHANGES = 150;
 

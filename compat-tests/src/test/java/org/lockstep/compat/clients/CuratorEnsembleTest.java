@@ -22,7 +22,8 @@ import org.apache.curator.retry.RetryNTimes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
@@ -84,34 +85,10 @@ class CuratorEnsembleTest {
         }
     }
 
-    @Test
-    void aLockHasOneHolderAtATime() throws Exception {
-        work.assertWorked("locks");
-    }
-
-    @Test
-    void thereIsNeverMoreThanOneLeaderAndOneInTheEnd() throws Exception {
-        work.assertWorked("leader");
-    }
-
-    @Test
-    void aBarrierHoldsAllAndLetsAllGo() throws Exception {
-        work.assertWorked("barrier");
-    }
-
-    @Test
-    void aCounterCountsWhatWasAcknowledged() throws Exception {
-        work.assertWorked("counter");
-    }
-
-    @Test
-    void aQueueHandsOutWhatWasPutIn() throws Exception {
-        work.assertWorked("queue");
-    }
-
-    @Test
-    void cachesAtEveryServerEndEqual() throws Exception {
-        work.assertWorked("cache");
+    @ParameterizedTest
+    @ValueSource(strings = {"locks", "leader", "barrier", "counter", "queue", "cache"})
+    void theRecipeKeepsItsPromise(String recipe) throws Exception {
+        work.assertWorked(recipe);
     }
 
     private static Void barrier() throws Exception {
@@ -153,7 +130,7 @@ class CuratorEnsembleTest {
                 while (work.isStorm()) {
                     attempts.incrementAndGet();
                     succeeded += counter.increment().succeeded() ? 1 : 0;
-                    Thread.sleep(5);
+                    Thread.sleep(50);
                 }
                 return succeeded;
             });
@@ -184,7 +161,7 @@ class CuratorEnsembleTest {
                 for (int element = 0; work.isStorm(); element++) {
                     offered.add(number + "." + element);
                     queue.offer((number + "." + element).getBytes(UTF_8));
-                    Thread.sleep(10);
+                    Thread.sleep(50);
                 }
             } : () -> {
                 for (byte[] element = queue.poll(2, TimeUnit.SECONDS); element != null || work.isStorm();

@@ -22,10 +22,12 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Curator's own surface: its builders, its transactions and its ways around lost answers. */
+@Tag("slow")
 class CuratorFrameworkTest {
     @RegisterExtension
     static final ServerExtension SERVER = ServerExtension.embedded();

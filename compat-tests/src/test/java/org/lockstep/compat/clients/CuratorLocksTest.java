@@ -23,10 +23,12 @@ import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.framework.recipes.locks.Revoker;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Curator's locks under contention of several clients. */
+@Tag("slow")
 class CuratorLocksTest {
     private static final int CLIENTS = 3;
     private static final int ROUNDS = 15;

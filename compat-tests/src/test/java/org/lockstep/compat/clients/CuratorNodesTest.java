@@ -28,7 +28,7 @@ class CuratorNodesTest {
     private static final int TICK_MILLIS = 200;
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension(options -> options
+    static final ServerExtension SERVER = ServerExtension.embedded(options -> options
             .tickTimeMillis(TICK_MILLIS)
             .set("maxSessionTimeout", Integer.toString(ServerExtension.SESSION_TIMEOUT_MILLIS))
             .jvmFlag("-Dznode.container.checkIntervalMs=50"));

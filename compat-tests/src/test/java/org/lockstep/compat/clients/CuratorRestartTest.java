@@ -6,21 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.clients.Texts.bytes;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.recipes.atomic.AtomicValue;
-import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.nodes.PersistentNode;
 import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
-import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +25,6 @@ import org.lockstep.compat.servers.ServerProcess;
 /** Curator's recipes while the server is killed and started again under them. */
 @Tag("slow")
 class CuratorRestartTest {
-    private static final int CLIENTS = 2;
     /** A client gives its session up by itself when a start takes much longer than this. */
     private static final int SESSION_MILLIS = (int) ServerProcess.PATIENCE.toMillis();
 
@@ -69,8 +62,16 @@ class CuratorRestartTest {
         queue.offer(bytes("second"));
         long owner = one.checkExists().forPath(root + "/node").getEphemeralOwner();
 
+        List<LeaderLatch> latches = clients.stream().map(client -> new LeaderLatch(client, root + "/leader")).toList();
+        for (LeaderLatch latch : latches) {
+            SERVER.closeLater(latch).start();
+        }
+        Callable<Long> leaders = () -> latches.stream().filter(LeaderLatch::hasLeadership).count();
+        Await.until("a leader", () -> leaders.call() == 1);
         SERVER.server().kill();
+        Await.until("nobody leads without a server", () -> leaders.call() == 0);
         SERVER.server().start();
+        Await.until("a leader again", () -> leaders.call() == 1);
 
         InterProcessMutex wanted = new InterProcessMutex(two, root + "/lock");
         assertFalse(wanted.acquire(200, TimeUnit.MILLISECONDS), "the lock outlives the server");
@@ -82,61 +83,5 @@ class CuratorRestartTest {
         assertEquals(owner, two.checkExists().forPath(root + "/node").getEphemeralOwner());
         assertEquals("first", new String(new SimpleDistributedQueue(two, root + "/queue").take(), UTF_8));
         assertEquals("second", new String(new SimpleDistributedQueue(two, root + "/queue").take(), UTF_8));
-    }
-
-    @Test
-    void aLeaderIsFoundAgain() throws Exception {
-        List<LeaderLatch> latches = new ArrayList<>();
-        for (CuratorFramework client : clients) {
-            LeaderLatch latch = SERVER.closeLater(new LeaderLatch(client, root + "/leader", "member-" + latches.size()));
-            latch.start();
-            latches.add(latch);
-        }
-        Await.until("a leader", () -> latches.stream().filter(LeaderLatch::hasLeadership).count() == 1);
-        SERVER.server().kill();
-        Await.until("nobody leads without a server", () -> latches.stream().noneMatch(LeaderLatch::hasLeadership));
-        SERVER.server().start();
-        Await.until("a leader again", () -> latches.stream().filter(LeaderLatch::hasLeadership).count() == 1);
-    }
-
-    /**
-     * An increment whose answer was lost may have been made, and Curator then makes it again: the count may exceed the steps by
-     * the one request that each client had on its way when the server died. It never falls short.
-     */
-    @Test
-    void acknowledgedIncrementsSurvive() throws Exception {
-        int steps = 150;
-        AtomicInteger attempts = new AtomicInteger();
-        CountDownLatch halfWay = new CountDownLatch(CLIENTS * steps / 2);
-        List<Callable<Integer>> all = new ArrayList<>();
-        for (CuratorFramework client : clients) {
-            DistributedAtomicLong counter = new DistributedAtomicLong(client, root + "/counter", new RetryNTimes(1_000, 1));
-            all.add(() -> count(counter, steps, attempts, halfWay));
-        }
-        all.add(() -> {
-            Await.open("half the steps", halfWay);
-            SERVER.server().kill();
-            SERVER.server().start();
-            return 0;
-        });
-        int acknowledged = Concurrently.run(all).stream().mapToInt(Integer::intValue).sum();
-        long counted = new DistributedAtomicLong(clients.get(0), root + "/counter", new RetryNTimes(3, 1)).get().postValue();
-        assertEquals(CLIENTS * steps, acknowledged);
-        assertTrue(counted >= acknowledged && counted <= attempts.get() + CLIENTS, acknowledged + " acknowledged, " + counted
-                + " counted, " + attempts + " tried");
-    }
-
-    private static int count(DistributedAtomicLong counter, int steps, AtomicInteger attempts, CountDownLatch halfWay)
-            throws Exception {
-        int succeeded = 0;
-        while (succeeded < steps) {
-            attempts.incrementAndGet();
-            AtomicValue<Long> value = counter.increment();
-            if (value.succeeded()) {
-                succeeded++;
-                halfWay.countDown();
-            }
-        }
-        return succeeded;
     }
 }

@@ -1,16 +1,13 @@
 package org.lockstep.compat.clients;
 
-import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,10 +45,10 @@ class DeadlyRequestEnsembleTest {
     void whatNoServerCanBearIsLeftOutByAll() throws Exception {
         try (EnsembleProcesses ensemble = prepare(0)) {
             outlive(ensemble, ensemble.server(0));
-            create(ensemble.server(1), "/after");
+            RawClient.create(ensemble.server(1), "/after", new byte[0]);
             for (int i = 0; i < ensemble.size(); i++) {
                 ServerProcess server = ensemble.server(i);
-                assertTrue(logOf(server).contains("is skipped: multi that begins with /0 of session 0x"), server::logTail);
+                assertTrue(server.log().contains("is skipped: multi that begins with /0 of session 0x"), server::logTail);
                 assertEquals(3, childrenOfRoot(server), "/zookeeper, /before, /after");
             }
         }
@@ -61,7 +58,7 @@ class DeadlyRequestEnsembleTest {
     void whoCannotBearWhatTheOthersAppliedCopiesTheirState() throws Exception {
         try (EnsembleProcesses ensemble = prepare(2)) {
             outlive(ensemble, ensemble.server(2));
-            create(ensemble.server(2), "/after");
+            RawClient.create(ensemble.server(2), "/after", new byte[0]);
             int children = childrenOfRoot(ensemble.server(0));
             assertTrue(children > 1000, "applied: " + children);
             assertEquals(children, childrenOfRoot(ensemble.server(1)));
@@ -83,23 +80,13 @@ class DeadlyRequestEnsembleTest {
     private static void outlive(EnsembleProcesses ensemble, ServerProcess victim) throws Exception {
         ensemble.start();
         ServerProcess first = ensemble.server(0);
-        create(first, "/before");
+        RawClient.create(first, "/before", new byte[0]);
         try (RawClient client = new RawClient(first)) {
             client.handshake(10_000);
             client.write(RawClient.framed(DeadlyRequestRestartTest.multi(REQUEST_BYTES)));
             victim.awaitExit(PATIENCE);
         }
         superviseUntilAllServe(ensemble);
-    }
-
-    private static String logOf(ServerProcess server) throws IOException {
-        return Files.readString(server.logFile());
-    }
-
-    private static void create(ServerProcess server, String path) throws Exception {
-        ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
-        assertEquals(path, zk.create(path, new byte[0], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
-        zk.close();
     }
 
     private static int childrenOfRoot(ServerProcess server) throws Exception {

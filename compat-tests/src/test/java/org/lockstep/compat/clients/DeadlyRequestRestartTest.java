@@ -1,20 +1,14 @@
 package org.lockstep.compat.clients;
 
-import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Assumptions;
@@ -23,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.wire.JuteWriter;
 
 /**
  * A request that needs more memory than its server has ends it, and once more at the next start, as the log holds it. From then
@@ -41,7 +36,7 @@ class DeadlyRequestRestartTest {
                 .set("jute.maxbuffer", Integer.toString(REQUEST_BYTES + 1024));
         try (LockstepProcess server = new LockstepProcess(options)) {
             server.start();
-            create(server, "/before");
+            RawClient.create(server, "/before", new byte[0]);
             try (RawClient client = new RawClient(server)) {
                 client.handshake(10_000);
                 client.write(RawClient.framed(multi(REQUEST_BYTES)));
@@ -49,8 +44,8 @@ class DeadlyRequestRestartTest {
             }
             assertThrows(IOException.class, () -> server.start(PATIENCE), "it is in the log");
             server.start(PATIENCE);
-            create(server, "/after");
-            assertTrue(told(server), server::logTail);
+            RawClient.create(server, "/after", new byte[0]);
+            assertTrue(server.log().contains("is skipped: multi that begins with /0 of session 0x"), server::logTail);
             server.kill();
             server.start(PATIENCE);
             ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
@@ -61,46 +56,14 @@ class DeadlyRequestRestartTest {
         }
     }
 
-    private static boolean told(LockstepProcess server) throws IOException {
-        return Files.readString(server.logFile()).lines()
-                .anyMatch(line -> line.contains("is skipped: multi that begins with /0 of session 0x"));
-    }
-
-    private static void create(LockstepProcess server, String path) throws Exception {
-        ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
-        assertEquals(path, zk.create(path, new byte[0], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
-        zk.close();
-    }
-
     /** As many small nodes as fit into one request. */
     static byte[] multi(int requestBytes) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(requestBytes);
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeInt(1);
-        out.writeInt(OpCode.multi);
-        for (int i = 0; out.size() < requestBytes - 1024; i++) {
-            header(out, OpCode.create, false);
-            string(out, "/" + Integer.toString(i, Character.MAX_RADIX));
-            out.writeInt(-1);
-            out.writeInt(1);
-            out.writeInt(31);
-            string(out, "world");
-            string(out, "anyone");
-            out.writeInt(0);
+        JuteWriter out = new JuteWriter().writeInt(1).writeInt(OpCode.multi);
+        for (int i = 0; out.length() < requestBytes - 1024; i++) {
+            out.writeInt(OpCode.create).writeBoolean(false).writeInt(-1);
+            out.writeString("/" + Integer.toString(i, Character.MAX_RADIX)).writeBuffer(null);
+            out.writeInt(1).writeInt(ZooDefs.Perms.ALL).writeString("world").writeString("anyone").writeInt(0);
         }
-        header(out, -1, true);
-        return bytes.toByteArray();
-    }
-
-    private static void header(DataOutputStream out, int type, boolean done) throws IOException {
-        out.writeInt(type);
-        out.writeBoolean(done);
-        out.writeInt(-1);
-    }
-
-    private static void string(DataOutputStream out, String text) throws IOException {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        out.writeInt(bytes.length);
-        out.write(bytes);
+        return out.writeInt(-1).writeBoolean(true).writeInt(-1).toByteArray();
     }
 }

@@ -1,10 +1,7 @@
 package org.lockstep.compat.clients;
 
-import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.NetworkLab;
 import org.lockstep.compat.servers.ServerOptions;
 
@@ -46,15 +41,16 @@ class EnsembleBrokenLinkTest {
     private static final double SHARE_MIN = 0.95;
     private static final double SHARE_MIN_PUT_OUT = 0.85;
     private static final int WINDOW_WRITES = 20;
+    private static final int SESSION_MILLIS = 10_000;
+    private static final int PACE_MILLIS = 30;
     private static final int VIEWS_MAX = 8;
     private static final int FLAP_SECONDS = 2;
-    private static final int WORD_TIMEOUT_MILLIS = 5000;
     private static final Pattern VIEW = Pattern.compile("(?m)^View: (\\d+) \\(members ([\\d,]+)");
 
     @TempDir
     Path directory;
 
-    private final List<PinnedWriter> writers = new ArrayList<>();
+    private final List<AcknowledgedWrites> writers = new ArrayList<>();
 
     /** What is wrong with the link. */
     enum Trouble { CUT, ONE_WAY, FLAPPING }
@@ -73,16 +69,16 @@ class EnsembleBrokenLinkTest {
                 EnsembleBrokenLinkTest::settings)) {
             ensemble.start();
             if (KIND == Kind.LOCKSTEP) {
-                Await.until("a view of all", () -> members(ensemble, 2) == 3);
+                Await.view(ensemble.server(2), "1,2,3");
             }
             long viewId = viewId(ensemble);
             for (int i = 0; i < ensemble.size(); i++) {
-                writers.add(new PinnedWriter(ensemble.server(i).connectString(), "/at-" + (i + 1)));
+                writers.add(new AcknowledgedWrites(ensemble.server(i).connectString(), "/at-" + (i + 1), SESSION_MILLIS, PACE_MILLIS));
             }
             suffer(ensemble, trouble);
-            List<Double> shares = writers.stream().map(PinnedWriter::share).sorted().toList();
+            List<Double> shares = writers.stream().map(AcknowledgedWrites::share).sorted().toList();
             long views = viewId(ensemble) - viewId;
-            report(trouble, views);
+            System.out.printf("broken link, %s, %s, %d s: %d views; shares %s%n", KIND, trouble, SECONDS, views, shares);
             if (KIND == Kind.LOCKSTEP) {
                 assertTrue(views <= VIEWS_MAX, views + " views");
                 if (IS_LONG_RUN) {
@@ -92,7 +88,7 @@ class EnsembleBrokenLinkTest {
                 check(ensemble);
             }
         } finally {
-            for (PinnedWriter writer : writers) {
+            for (AcknowledgedWrites writer : writers) {
                 writer.close();
             }
         }
@@ -122,7 +118,7 @@ class EnsembleBrokenLinkTest {
 
     /** Whether each client writes at least half as often as the fastest. Unlike the shares, this holds on a machine that stalls. */
     private boolean allKeepPace() throws Exception {
-        long[] before = writers.stream().mapToLong(PinnedWriter::count).toArray();
+        long[] before = writers.stream().mapToLong(AcknowledgedWrites::count).toArray();
         Supplier<LongSummaryStatistics> written = () -> IntStream.range(0, before.length)
                 .mapToLong(i -> writers.get(i).count() - before[i]).summaryStatistics();
         Await.until("writes while the link is cut", () -> written.get().getMax() >= WINDOW_WRITES);
@@ -130,49 +126,17 @@ class EnsembleBrokenLinkTest {
         return 2 * counts.getMin() >= counts.getMax();
     }
 
-    private void report(Trouble trouble, long views) {
-        StringBuilder text = new StringBuilder("broken link, " + KIND + ", " + trouble + ", " + SECONDS + " s: " + views)
-                .append(" views");
-        for (PinnedWriter writer : writers) {
-            text.append(String.format("; %s %.1f %% (longest pause %d ms, %d sessions lost)", writer.path(), 100 * writer.share(),
-                    writer.longestPauseMillis(), writer.lostSessions()));
-        }
-        System.out.println(text);
-    }
-
     private void check(EnsembleProcesses ensemble) throws Exception {
-        for (PinnedWriter writer : writers) {
-            long before = writer.count();
-            Await.until("a write at " + writer.path(), () -> writer.count() > before);
-            assertEquals(0, writer.lostSessions(), "sessions lost at " + writer.path());
+        Await.view(ensemble.server(2), "1,2,3");
+        for (AcknowledgedWrites writer : writers) {
+            writer.awaitMore();
+            assertEquals(List.of(), writer.missing(writer.client()));
         }
-        Await.until("a view of all", PATIENCE, () -> members(ensemble, 2) == 3);
-        for (PinnedWriter writer : writers) {
-            long before = writer.count();
-            Await.until("a write at " + writer.path(), () -> writer.count() > before);
-            assertNotNull(writer.client().exists(writer.path(), false));
-            writer.client().create(writer.path() + "-after", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-            assertEquals(0, writer.lostSessions(), "sessions lost at " + writer.path());
-        }
-    }
-
-    private static Matcher view(EnsembleProcesses ensemble, int server) {
-        try {
-            return VIEW.matcher(FourLetterWord.ask(ensemble.server(server).host(), ensemble.server(server).port(), "srvr",
-                    WORD_TIMEOUT_MILLIS));
-        } catch (IOException closed) {
-            return VIEW.matcher("");
-        }
-    }
-
-    private static int members(EnsembleProcesses ensemble, int server) {
-        Matcher view = view(ensemble, server);
-        return view.find() ? view.group(2).split(",").length : 0;
     }
 
     /** As the third server sees it; 0 elsewhere than at Lockstep. */
-    private static long viewId(EnsembleProcesses ensemble) {
-        Matcher view = view(ensemble, 2);
+    private static long viewId(EnsembleProcesses ensemble) throws IOException {
+        Matcher view = VIEW.matcher(ensemble.server(2).word("srvr"));
         return view.find() ? Long.parseLong(view.group(1)) : 0;
     }
 }

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.ApacheProcess;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -93,7 +92,7 @@ class EnsembleConfigFilesTest {
             int leaders = 0;
             for (ServerProcess server : servers) {
                 server.awaitServing(PATIENCE);
-                String mode = FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_server_state");
+                String mode = server.mntr().get("zk_server_state");
                 assertTrue(List.of("leader", "follower").contains(mode), mode);
                 leaders += mode.equals("leader") ? 1 : 0;
             }

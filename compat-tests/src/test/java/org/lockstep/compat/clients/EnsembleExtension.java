@@ -7,20 +7,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -37,17 +32,15 @@ import org.lockstep.compat.servers.ServerProcess;
  * serve, and know each other. Servers are numbered from 0, their ids from 1. Clients made here are closed after each test; after
  * the last one no Lockstep server's log may hold an error or a stack trace.
  */
-final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+final class EnsembleExtension extends Cleanup implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
     static final Kind KIND = Kind.fromSystemProperty();
     static final int VOTERS = 3;
     static final int TICK_MILLIS = 500;
     static final int SESSION_TIMEOUT_MILLIS = 40_000;
     private static final int WORD_TIMEOUT_MILLIS = 30_000;
-    private static final Pattern VIEW = Pattern.compile("View: (\\d+) \\(members ([0-9,]+);");
 
     private final int observers;
     private final Consumer<ServerOptions> settings;
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private EnsembleProcesses ensemble;
 
     EnsembleExtension(int observers, Consumer<ServerOptions> settings) {
@@ -82,14 +75,7 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
     /** At Lockstep, waits until all voters are members again; elsewhere who serves is one. */
     void awaitViewOfAll() throws Exception {
         if (KIND == Kind.LOCKSTEP) {
-            Await.until("a view of all", () -> members().equals("1,2,3"));
-        }
-    }
-
-    @Override
-    public void afterEach(ExtensionContext context) throws Exception {
-        while (!opened.isEmpty()) {
-            opened.pop().close();
+            Await.view(server(0), "1,2,3");
         }
     }
 
@@ -137,20 +123,9 @@ final class EnsembleExtension implements BeforeAllCallback, BeforeEachCallback, 
         return FourLetterWord.monitor(server(server).host(), server(server).port(), WORD_TIMEOUT_MILLIS).get("zk_" + name);
     }
 
-    /** Of the first server's view, the members' ids in ascending order; Lockstep only. */
-    private String members() {
-        Matcher view = VIEW.matcher(wordIfAny(0, "srvr"));
-        return view.find() ? String.join(",", List.of(view.group(2).split(",")).stream().sorted().toList()) : "";
-    }
-
     /** The line that tells of a server's view; Lockstep only. */
     String viewLine(int server) throws IOException {
         return word(server, "srvr").lines().filter(line -> line.startsWith("View: ")).findFirst().orElse("");
-    }
-
-    synchronized <T extends AutoCloseable> T closeLater(T resource) {
-        opened.push(resource);
-        return resource;
     }
 
     /** A connected client of one server alone. */

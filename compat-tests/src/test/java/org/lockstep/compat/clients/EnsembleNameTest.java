@@ -21,7 +21,7 @@ import org.lockstep.compat.servers.ServerProcess;
 class EnsembleNameTest {
     @Test
     void whoWantsAnotherEnsembleChangesNothingAndGoesOnLooking(@TempDir Path directory) throws Exception {
-        try (ServerProcess server = new LockstepProcess(new ServerOptions(directory).set("ensembleAuthName", "shop, old-shop")
+        try (ServerProcess server = new LockstepProcess(InProcessServer.embed(new ServerOptions(directory)).set("ensembleAuthName", "shop, old-shop")
                 .set("authProvider.1", "org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider")).start()) {
             assertThrows(KeeperException.ConnectionLossException.class, () -> createIn("bank", server));
             assertEquals("/once", createIn("old-shop", server));

@@ -239,7 +239,7 @@ class EnsembleObserverTest {
         return client.readReply().getErr();
     }
 
-    /** Writes without a pause, one at a time, and keeps how long the slowest took. */
+    /** Writes one at a time, and keeps how long the slowest took. */
     private static final class Slowest {
         private final ExecutorService thread = Executors.newSingleThreadExecutor();
         private final ZooKeeper writer;
@@ -254,6 +254,7 @@ class EnsembleObserverTest {
                 for (long begin = System.nanoTime(); !stopped; begin = System.nanoTime()) {
                     version = writer.setData("/count", null, -1).getVersion();
                     slowest = Math.max(slowest, System.nanoTime() - begin);
+                    Thread.sleep(20);
                 }
                 return new long[] {slowest, version};
             };

@@ -18,6 +18,7 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.ReplyHeader;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,6 @@ class HostileInputTest {
             .tickTimeMillis(TICK_MILLIS)
             .set("maxSessionTimeout", "20000").set("nio.sessionlessCnxnTimeout", "3000"));
 
-    private final List<RawClient> clients = new ArrayList<>();
     private Bystander bystander;
 
     @BeforeEach
@@ -43,14 +43,15 @@ class HostileInputTest {
         bystander = new Bystander(SERVER);
     }
 
+    @AfterAll
+    static void revealLeaks() throws Exception {
+        ServerHealth.collectGarbage(SERVER);
+    }
+
     @AfterEach
     void theOthersWereServed() throws Exception {
-        for (RawClient client : clients) {
-            client.close();
-        }
         try {
             bystander.assertServed();
-            ServerHealth.collectGarbage(SERVER);
         } finally {
             bystander.close();
         }
@@ -196,9 +197,7 @@ class HostileInputTest {
     }
 
     private RawClient connect() throws IOException {
-        RawClient client = new RawClient(SERVER.server());
-        clients.add(client);
-        return client;
+        return SERVER.closeLater(new RawClient(SERVER.server()));
     }
 
     private RawClient session() throws IOException {

@@ -15,7 +15,6 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.lockstep.compat.servers.FourLetterWord;
 
 /** Ten thousand clients that are only there. */
 @Tag("slow")
@@ -49,7 +48,7 @@ class IdleConnectionsTest {
             bystander.assertServed();
             long bytesEach = (ServerHealth.residentBytes(SERVER) - before) / CONNECTIONS;
             assertTrue(bytesEach < BYTES_PER_CONNECTION_MAX, bytesEach + " bytes for each idle connection");
-            Map<String, String> monitor = FourLetterWord.monitor(SERVER.server().host(), SERVER.server().port(), 20_000);
+            Map<String, String> monitor = SERVER.server().mntr();
             assertTrue(Integer.parseInt(monitor.get("zk_num_alive_connections")) >= CONNECTIONS, monitor.toString());
             for (SocketChannel channel : channels) {
                 channel.close();

@@ -25,10 +25,12 @@ import org.apache.zookeeper.Watcher.WatcherType;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Every asynchronous operation of the Java client, and the order in which answers come back. */
+@Tag("slow")
 class JavaClientAsyncTest {
     private static final int PIPELINED = 2_000;
 

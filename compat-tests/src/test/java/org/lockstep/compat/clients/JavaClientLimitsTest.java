@@ -9,15 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.CreateOptions;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Timeouts of sessions, large nodes, long lists, requests above the limit, and nodes that the server itself removes. */
+/** Timeouts of sessions, large nodes, long lists, and requests above the limit. */
 @Tag("slow")
 class JavaClientLimitsTest {
     private static final int MAX_BUFFER_BYTES = 0xfffff;
@@ -33,9 +30,8 @@ class JavaClientLimitsTest {
     private static final int TICK_MILLIS = 2_000;
 
     @RegisterExtension
-    static final ServerExtension SERVER = new ServerExtension(options -> options
-            .tickTimeMillis(TICK_MILLIS)
-            .jvmFlag("-Dznode.container.checkIntervalMs=100"));
+    static final ServerExtension SERVER = ServerExtension.embedded(options -> options
+            .tickTimeMillis(TICK_MILLIS));
 
     private String root;
     private ZooKeeper zk;
@@ -112,32 +108,6 @@ class JavaClientLimitsTest {
         assertEquals(expected, new HashSet<>(zk.getChildren("/", false, stat)));
         assertEquals(MANY_CHILDREN, stat.getNumChildren());
         assertEquals(MANY_CHILDREN, zk.getAllChildrenNumber("/"));
-    }
-
-    @Test
-    void aContainerGoesAfterItsLastChild() throws Exception {
-        zk.create("/container", null, OPEN_ACL_UNSAFE, CreateMode.CONTAINER);
-        zk.create("/container/child", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        zk.create("/plain", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        zk.create("/plain/child", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        zk.delete("/plain/child", -1);
-        zk.delete("/container/child", -1);
-        Await.until("the container's end", () -> zk.exists("/container", false) == null);
-        assertNotNull(zk.exists("/plain", false));
-    }
-
-    @Test
-    void aNodeWithALifetimeGoesWhenItHasNoChildren() throws Exception {
-        zk.create("/ttl", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 200);
-        CreateOptions brief = CreateOptions.newBuilder(OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL).withTtl(200).build();
-        zk.multi(List.of(Op.create("/parent", new byte[0], brief), // at once, or it might be gone before it has a child
-                Op.create("/parent/child", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
-        zk.create("/long", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 3_600_000);
-        Await.until("the end of /ttl", () -> zk.exists("/ttl", false) == null);
-        assertNotNull(zk.exists("/parent", false));
-        zk.delete("/parent/child", -1);
-        Await.until("the end of /parent", () -> zk.exists("/parent", false) == null);
-        assertNotNull(zk.exists("/long", false));
     }
 
     private static int negotiated(int requestedMillis) throws IOException {

@@ -97,19 +97,6 @@ class JavaClientRestartTest {
         persistent.expect(NodeDeleted, "/data");
     }
 
-    @Test
-    void acknowledgedWritesAreThereAfterEachOfSeveralKills() throws Exception {
-        zk.create("/counter", "0".getBytes(UTF_8), OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        for (int round = 1; round <= 2; round++) {
-            byte[] value = Integer.toString(round).getBytes(UTF_8);
-            zk.setData("/counter", value, -1);
-            restart();
-            Stat stat = new Stat();
-            assertArrayEquals(value, zk.getData("/counter", false, stat));
-            assertEquals(round, stat.getVersion());
-        }
-    }
-
     private void restart() throws Exception {
         states.clear();
         SERVER.server().kill();

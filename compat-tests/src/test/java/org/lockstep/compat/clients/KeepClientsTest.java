@@ -48,9 +48,9 @@ import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.GetSASLRequest;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.clients.RestartableServer.Takeover;
@@ -71,23 +71,13 @@ class KeepClientsTest {
     @TempDir
     Path directory;
 
-    private final List<AutoCloseable> resources = new ArrayList<>();
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
+
     private final AtomicInteger disconnects = new AtomicInteger();
 
-    @AfterEach
-    void closeAll() throws Exception {
-        for (int i = resources.size() - 1; i >= 0; i--) {
-            resources.get(i).close();
-        }
-    }
-
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        resources.add(resource);
-        return resource;
-    }
-
     private RestartableServer standalone(String name, Consumer<ServerOptions> settings) throws Exception {
-        RestartableServer server = closeLater(new RestartableServer(directory.resolve(name), settings));
+        RestartableServer server = cleanup.closeLater(new RestartableServer(directory.resolve(name), settings));
         server.start();
         return server;
     }
@@ -101,7 +91,7 @@ class KeepClientsTest {
                 connected.countDown();
             }
         };
-        ZooKeeper client = closeLater(new ZooKeeper(HOST + ":" + port, TIMEOUT_MILLIS, states, readOnly, config));
+        ZooKeeper client = cleanup.closeLater(new ZooKeeper(HOST + ":" + port, TIMEOUT_MILLIS, states, readOnly, config));
         Await.open("a connection", connected);
         return client;
     }
@@ -111,7 +101,7 @@ class KeepClientsTest {
     }
 
     private RawClient rawSession(int port) throws Exception {
-        RawClient client = closeLater(new RawClient(HOST, port));
+        RawClient client = cleanup.closeLater(new RawClient(HOST, port));
         client.handshake(TIMEOUT_MILLIS);
         return client;
     }
@@ -167,12 +157,12 @@ class KeepClientsTest {
 
         List<Executable> checks = new ArrayList<>();
         for (String thread : List.of("main", "io")) {
-            checks.add(closeLater(new CountingClient(server.port, "/" + thread))::finish);
+            checks.add(cleanup.closeLater(new CountingClient(server.port, "/" + thread))::finish);
             checks.add(slowReader(server.port, data));
             CreateRequest create = new CreateRequest("/half-" + thread, data, Ids.OPEN_ACL_UNSAFE, 0);
             checks.add(halfSent(rawSession(server.port), RawClient.request(1, OpCode.create, create)));
             byte[] handshake = RawClient.frame(new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, new byte[16], false));
-            checks.add(halfSent(closeLater(new RawClient(HOST, server.port)), handshake));
+            checks.add(halfSent(cleanup.closeLater(new RawClient(HOST, server.port)), handshake));
             for (int i = 0; i < 30; i++) { // later sockets go to the I/O threads
                 rawSession(server.port);
             }
@@ -185,7 +175,7 @@ class KeepClientsTest {
         assertEquals(0, old.awaitExit(ServerProcess.PATIENCE));
         pinging.send(1, OpCode.exists, new ExistsRequest("/", false));
         assertPingIsAnswered(pinging);
-        RawClient newcomer = closeLater(new RawClient(HOST, server.port));
+        RawClient newcomer = cleanup.closeLater(new RawClient(HOST, server.port));
         server.continueFrom(Step.RELEASED);
 
         assertEquals("serving kept=68 reconnecting=0", server.finish(takeover));
@@ -219,9 +209,7 @@ class KeepClientsTest {
                         .set("ssl.keyStore.location", keyStore.toString())
                         .set("ssl.trustStore.location", trustStore.toString())
                         .set("ssl.clientAuth", "none")
-                        .set("admin.enableServer", "true")
-                        .set("admin.serverAddress", HOST)
-                        .set("admin.serverPort", "" + adminPort)
+                        .adminPort(adminPort)
                         .jvmFlag("-Djava.security.auth.login.config=" + jaas));
         ZKClientConfig tls = new ZKClientConfig();
         tls.setProperty("zookeeper.client.secure", "true");
@@ -275,11 +263,11 @@ class KeepClientsTest {
     void theOldProcessKeepsServingIfTheNewOneCannotTakeOver() throws Exception {
         RestartableServer server = standalone("server", options -> {});
         Path dataDir = server.current().dataDir();
-        CountingClient client = closeLater(new CountingClient(server.port, "/counter"));
+        CountingClient client = cleanup.closeLater(new CountingClient(server.port, "/counter"));
         assertEquals(
                 "rwx------",
                 PosixFilePermissions.toString(Files.getPosixFilePermissions(dataDir.resolve("lockstep.handover"))));
-        ServerSocket taken = closeLater(new ServerSocket(0, 1, InetAddress.getByName(HOST)));
+        ServerSocket taken = cleanup.closeLater(new ServerSocket(0, 1, InetAddress.getByName(HOST)));
 
         assertFails("tickTime", server.takeOver(options -> options.set("tickTime", "soon")));
         assertFails("cannot listen", server.takeOver(options -> options.port(taken.getLocalPort())));
@@ -320,14 +308,14 @@ class KeepClientsTest {
 
         Survivor(int port) throws Exception {
             this.port = port;
-            client = closeLater(new RawClient(HOST, port));
+            client = cleanup.closeLater(new RawClient(HOST, port));
             session = client.handshake(TIMEOUT_MILLIS);
             checkAndWrite();
         }
 
         void reconnect() throws Exception {
             assertTrue(client.isClosedByServer());
-            client = closeLater(new RawClient(HOST, port));
+            client = cleanup.closeLater(new RawClient(HOST, port));
             ConnectResponse resumed = client.handshake(0, TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd());
             assertEquals(session.getSessionId(), resumed.getSessionId());
         }
@@ -481,12 +469,12 @@ class KeepClientsTest {
     void clientsMoveToOtherServersIfTheNewProcessDoesNotServeSoon() throws Exception {
         List<RestartableServer> servers = ensemble();
         RestartableServer server = servers.get(0);
-        RawClient client = closeLater(new RawClient(HOST, server.port));
+        RawClient client = cleanup.closeLater(new RawClient(HOST, server.port));
         ConnectResponse session = client.handshake(LONG_TIMEOUT_MILLIS);
 
         Takeover takeover = server.takeOverUntil(Step.RELEASED, options -> options.set("failureTimeout", "1000"));
         assertTrue(client.isClosedByServer());
-        RawClient moved = closeLater(new RawClient(HOST, servers.get(1).port));
+        RawClient moved = cleanup.closeLater(new RawClient(HOST, servers.get(1).port));
         ConnectResponse resumed = moved.handshake(0, TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd());
         assertEquals(session.getSessionId(), resumed.getSessionId());
         assertThrows(ConnectException.class, () -> new Socket(HOST, server.port).close());
@@ -504,7 +492,7 @@ class KeepClientsTest {
         List<RestartableServer> servers = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             int serverId = id;
-            servers.add(closeLater(new RestartableServer(directory.resolve("server" + id), options -> {
+            servers.add(cleanup.closeLater(new RestartableServer(directory.resolve("server" + id), options -> {
                 options.patient().serverId(serverId).set("readonlymode.enabled", "true");
                 options.set("initLimit", "10").set("syncLimit", "5").set("maxSessionTimeout", "" + LONG_TIMEOUT_MILLIS);
                 lines.forEach(line -> options.set("server." + (lines.indexOf(line) + 1), line));
@@ -544,8 +532,8 @@ class KeepClientsTest {
         client.addWatch("/tree", events, AddWatchMode.PERSISTENT_RECURSIVE);
         elsewhere.setData("/persistent", null, 0);
         events.expect(EventType.NodeDataChanged, "/persistent"); // it must not come again
-        CountingClient counting = closeLater(new CountingClient(server.port, "/counter"));
-        RawClient moving = closeLater(new RawClient(HOST, server.port));
+        CountingClient counting = cleanup.closeLater(new CountingClient(server.port, "/counter"));
+        RawClient moving = cleanup.closeLater(new RawClient(HOST, server.port));
         ConnectResponse session = moving.handshake(TIMEOUT_MILLIS);
 
         Takeover takeover = server.takeOverUntil(Step.RELEASED);
@@ -553,7 +541,7 @@ class KeepClientsTest {
         elsewhere.delete("/gone", 0);
         create(elsewhere, "/new", "/parent/child", "/tree/brief");
         elsewhere.delete("/tree/brief", 0);
-        RawClient moved = closeLater(new RawClient(HOST, servers.get(1).port));
+        RawClient moved = cleanup.closeLater(new RawClient(HOST, servers.get(1).port));
         moved.handshake(0, TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd());
         server.continueFrom(Step.RELEASED);
 

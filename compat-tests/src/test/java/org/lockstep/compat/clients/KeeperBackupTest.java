@@ -59,9 +59,7 @@ class KeeperBackupTest {
                 .set("keeperExtensions", "true")
                 .set("checkpointMillis", "3600000")
                 .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS))
-                .set("admin.enableServer", "true")
-                .set("admin.serverAddress", ServerProcess.HOST)
-                .set("admin.serverPort", Integer.toString(adminPort));
+                .adminPort(adminPort);
         Set<String> expected = Set.of("/kept", "/kept/child");
         try (LockstepProcess server = new LockstepProcess(options)) {
             server.start();

@@ -47,7 +47,7 @@ class LongRequestsTest {
 
     /** The writer's server reads as a server alone does: a read that waits to be fresh hardly ever meets half a request. */
     @RegisterExtension
-    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> options.patient().heapMegabytes(256)
+    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> InProcessServer.embed(options).patient()
             .set("minSessionTimeout", Integer.toString(SESSION_MILLIS)).set("maxSessionTimeout", Integer.toString(SESSION_MILLIS))
             .set("reconfigEnabled", "true")
             .set("checkpointMillis", "100").set("reads", options.serverId() == 1 ? "local" : "linearizable"));
@@ -119,18 +119,12 @@ class LongRequestsTest {
         return heard;
     }
 
-    private static void awaitEvents(ZooKeeper zk) throws Exception {
-        CountDownLatch behindThem = new CountDownLatch(1);
-        zk.sync("/", (code, path, context) -> behindThem.countDown(), null);
-        Await.open("the answer to a sync", behindThem);
-    }
-
     @Test
     void aMultiIsSeenWholeAndOneThatFailsNotAtAll() throws Exception {
         ZooKeeper writer = ownerOf("/multi");
         writer.multi(creates("/multi", CreateMode.PERSISTENT));
         ZooKeeper watcher = ENSEMBLE.client(2);
-        awaitEvents(watcher);
+        Events.fence(watcher);
         List<String> heard = watch(watcher, "/multi");
         List<String> expected = new ArrayList<>();
         List<Op> failing = new ArrayList<>(children("/multi").stream().map(path -> Op.delete(path, -1)).toList());
@@ -149,7 +143,7 @@ class LongRequestsTest {
             int last = reader.exists(child("/multi", NODES - 1), false).getVersion();
             assertTrue(known <= first && first <= last, "acknowledged " + known + ", first " + first + ", last " + last);
         }, reader -> assertEquals(NODES, reader.getAllChildrenNumber("/multi")));
-        awaitEvents(watcher);
+        Events.fence(watcher);
         assertEquals(expected, heard);
     }
 
@@ -164,7 +158,7 @@ class LongRequestsTest {
                 assertNull(reader.exists(child("/end", NODES - 1), false));
             }
         }, reader -> assertEquals(0, reader.exists("/end", false).getNumChildren() % NODES));
-        awaitEvents(watcher);
+        Events.fence(watcher);
         assertEquals(children("/end"), heard);
     }
 
@@ -244,7 +238,7 @@ class LongRequestsTest {
                     }
                 }, null);
             }
-            awaitEvents(other);
+            Events.fence(other);
             return served.get();
         });
     }

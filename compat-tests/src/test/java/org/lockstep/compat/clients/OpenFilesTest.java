@@ -76,9 +76,7 @@ class OpenFilesTest {
                 .set("ssl.clientAuth", "none")
                 .set("ssl.keyStore.location", keys.toString())
                 .set("ssl.keyStore.password", PASSWORD)
-                .set("admin.enableServer", "true")
-                .set("admin.serverAddress", HOST)
-                .set("admin.serverPort", Integer.toString(admin))
+                .adminPort(admin)
                 .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                 .set("metricsProvider.httpHost", HOST)
                 .set("metricsProvider.httpPort", Integer.toString(metrics)));

@@ -31,7 +31,7 @@ class OtherLanguagesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        server = new TlsServer(directory, "pem", settings -> { });
+        server = new TlsServer(directory, "pem", InProcessServer::embed);
     }
 
     @AfterAll

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,27 +43,27 @@ class PeerSaslTest {
                 QuorumServer { org.apache.zookeeper.server.auth.DigestLoginModule required user_server="well kept"; };
                 QuorumLearner { org.apache.zookeeper.server.auth.DigestLoginModule required username="server" password="well kept"; };
                 """);
+        options.forEach(InProcessServer::embed);
         options.subList(1, 3).forEach(each -> each.set("quorum.auth.learnerRequireSasl", "true"));
         try (EnsembleProcesses ensemble = made.start();
                 AcknowledgedWrites writes = new AcknowledgedWrites(ensemble.connectString())) {
-            RollingChange change = new RollingChange(ensemble);
-            change.setOn(0, writes, "quorum.auth.learnerRequireSasl", "true");
-            change.setOn(0, writes, "quorum.auth.serverRequireSasl", "true");
-            change.setOn(1, writes, "quorum.auth.serverRequireSasl", "true");
+            writes.acrossRestarts(ensemble, Map.of("quorum.auth.learnerRequireSasl", "true"), 0);
+            writes.acrossRestarts(ensemble, Map.of("quorum.auth.serverRequireSasl", "true"), 0);
+            writes.acrossRestarts(ensemble, Map.of("quorum.auth.serverRequireSasl", "true"), 1);
 
-            ensemble.server(2).kill();
+            ensemble.server(2).stop();
             for (String key : List.of("enableSasl", "learnerRequireSasl", "serverRequireSasl")) {
                 options.get(2).set("quorum.auth." + key, "false");
             }
             ensemble.server(2).launch();
-            change.awaitLine(0, "it claims to be server 3, but it has not authenticated with SASL");
-            change.awaitLine(0, "Cannot reach server 3 at 127.0.0.1");
-            change.awaitLine(0, "it does not accept SASL authentication: set quorum.auth.enableSasl=true there");
-            change.awaitLine(2, "refused this server: it claims to be server 3, but it has not authenticated with SASL");
-            change.awaitLine(2, "it tries to authenticate with SASL: set quorum.auth.enableSasl=true");
+            Await.logged(ensemble.server(0), "it claims to be server 3, but it has not authenticated with SASL");
+            Await.logged(ensemble.server(0), "Cannot reach server 3 at 127.0.0.1");
+            Await.logged(ensemble.server(0), "it does not accept SASL authentication: set quorum.auth.enableSasl=true there");
+            Await.logged(ensemble.server(2), "refused this server: it claims to be server 3, but it has not authenticated with SASL");
+            Await.logged(ensemble.server(2), "it tries to authenticate with SASL: set quorum.auth.enableSasl=true");
             writes.awaitMore();
-            assertEquals("1,2", change.members(0));
-            assertEquals("", change.members(2));
+            assertTrue(ensemble.server(0).word("srvr").matches("(?s).*members (1,2|2,1);.*"));
+            assertFalse(ensemble.server(2).word("srvr").contains("(members "));
             writes.stop();
             assertEquals(List.of(), writes.missing(writes.client()), "acknowledged and not there");
             for (int i = 0; i < 3; i++) {
@@ -93,15 +94,14 @@ class PeerSaslTest {
                 options.get(1).set("quorum.auth.kerberos.servicePrincipal", "zkquorum/_HOST");
                 options.get(1).set("quorum.auth.learner.saslLoginContext", "Stranger");
                 ensemble.launch();
-                RollingChange change = new RollingChange(ensemble);
-                change.awaitLine(0, "principal " + stranger + "@" + Kdc.REALM + " does not match 127.0.0.1");
-                change.awaitLine(0, "Cannot reach server 2");
-                assertEquals("", change.members(0));
+                Await.logged(ensemble.server(0), "principal " + stranger + "@" + Kdc.REALM + " does not match 127.0.0.1");
+                Await.logged(ensemble.server(0), "Cannot reach server 2");
+                assertFalse(ensemble.server(0).word("srvr").contains("(members "));
                 ensemble.killAll();
                 options.get(0).set("quorum.auth.kerberos.servicePrincipal", "zkquorum/_HOST");
                 options.get(1).set("quorum.auth.learner.saslLoginContext", "QuorumLearner");
                 ensemble.start();
-                change.awaitView(0, "1,2");
+                Await.view(ensemble.server(0), "1,2");
                 linksAgainWithANewTicket(kdc, ensemble);
             }
         }

@@ -1,6 +1,7 @@
 package org.lockstep.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.RevocationServer;
@@ -46,7 +47,7 @@ class PeerTlsOptionsTest {
                         .set("ssl.quorum.hostnameVerification", Boolean.toString(checksHosts));
             }
             ensemble.launch();
-            new RollingChange(ensemble).awaitView(0, "1,2");
+            Await.view(ensemble.server(0), "1,2");
         }
     }
 
@@ -63,13 +64,12 @@ class PeerTlsOptionsTest {
                         .set("client.portUnification", "true").set("ssl.keyStore.location", forClients.toString());
             }
             ensemble.launch();
-            RollingChange change = new RollingChange(ensemble);
-            change.awaitView(0, "1,2");
+            Await.view(ensemble.server(0), "1,2");
             keys.keyFile("door", keys.server(), "pem");
             Files.writeString(forServers, "no key");
             ServerProcess server = ensemble.server(0);
             new ProcessBuilder("sh", "-c", "kill -HUP " + server.pid()).start().waitFor();
-            change.awaitLine(0, "Configuration refused");
+            Await.logged(ensemble.server(0), "Configuration refused");
 
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {keys.authority().toTrustManager()}, null);
@@ -96,10 +96,9 @@ class PeerTlsOptionsTest {
                         .set("ssl.quorum.crl", "true").set("bootstrap.expect", "2");
             }
             ensemble.launch();
-            RollingChange change = new RollingChange(ensemble);
-            change.awaitView(0, "1,2");
-            change.awaitLine(0, "TLS handshake failed");
-            assertEquals("1,2", change.members(0));
+            Await.view(ensemble.server(0), "1,2");
+            Await.logged(ensemble.server(0), "TLS handshake failed");
+            assertTrue(ensemble.server(0).word("srvr").matches("(?s).*members (1,2|2,1);.*"));
         }
     }
 }

@@ -34,7 +34,7 @@ class PeerTlsTest {
 
     private EnsembleProcesses ensemble() throws IOException {
         return new EnsembleProcesses(SIZE, directory, each -> {
-            each.patient().heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
+            InProcessServer.embed(each).patient()
                     .jvmFlag("-Dio.netty.leakDetection.level=paranoid");
         });
     }
@@ -45,7 +45,6 @@ class PeerTlsTest {
     }
 
     /** The three rounds of TLS and of SASL (docs/security.md) in one: clients notice nothing but lost connections. */
-    @Tag("release")
     @Test
     void anEnsembleGoesOverToTlsAndSaslWhileItServes() throws Exception {
         Path jaas = Files.writeString(directory.resolve("jaas.conf"), """
@@ -58,10 +57,9 @@ class PeerTlsTest {
                 giveKey(each, keys.server());
                 each.jvmFlag("-Djava.security.auth.login.config=" + jaas);
             }
-            RollingChange change = new RollingChange(ensemble);
-            change.set(writes, Map.of("portUnification", "true", "quorum.auth.enableSasl", "true"));
-            change.set(writes, Map.of("sslQuorum", "true", "quorum.auth.learnerRequireSasl", "true"));
-            change.set(writes, Map.of("portUnification", "false", "quorum.auth.serverRequireSasl", "true"));
+            writes.acrossRestarts(ensemble, Map.of("portUnification", "true", "quorum.auth.enableSasl", "true"), 0, 1, 2);
+            writes.acrossRestarts(ensemble, Map.of("sslQuorum", "true", "quorum.auth.learnerRequireSasl", "true"), 0, 1, 2);
+            writes.acrossRestarts(ensemble, Map.of("portUnification", "false", "quorum.auth.serverRequireSasl", "true"), 0, 1, 2);
             assertTrue(writes.stop() > 0);
             ZooKeeper client = writes.client();
             assertEquals(List.of(), writes.missing(client), "acknowledged and not there");
@@ -85,15 +83,14 @@ class PeerTlsTest {
             // Somebody else vouches for it.
             keys.keyFile("server-3", new TlsKeys(directory.resolve("strangers")).server(), "pem");
             ensemble.launch();
-            RollingChange change = new RollingChange(ensemble);
-            change.awaitView(0, "1,2");
-            change.awaitLine(0, "TLS handshake failed");
+            Await.view(ensemble.server(0), "1,2");
+            Await.logged(ensemble.server(0), "TLS handshake failed");
             // The right authority, but it is the key of another machine. It is read without a restart.
             keys.keyFile("server-3", keys.client("CN=elsewhere.example.org"), "pem");
-            change.awaitLine(0, "elsewhere.example.org) does not match 127.0.0.1");
-            assertEquals("1,2", change.members(0));
+            Await.logged(ensemble.server(0), "elsewhere.example.org) does not match 127.0.0.1");
+            assertTrue(ensemble.server(0).word("srvr").matches("(?s).*members (1,2|2,1);.*"));
             keys.keyFile("server-3", keys.server(), "pem");
-            change.awaitView(0, "1,2,3");
+            Await.view(ensemble.server(0), "1,2,3");
         }
     }
 }

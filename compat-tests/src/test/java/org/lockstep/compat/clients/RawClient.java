@@ -4,18 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
+import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.lockstep.compat.servers.ServerProcess;
@@ -217,23 +219,12 @@ public final class RawClient implements AutoCloseable {
     static byte[] request(int xid, int opCode, Record body) {
         byte[] header = serialize(new RequestHeader(xid, opCode));
         byte[] rest = body == null ? new byte[0] : serialize(body);
-        byte[] whole = new byte[header.length + rest.length];
-        System.arraycopy(header, 0, whole, 0, header.length);
-        System.arraycopy(rest, 0, whole, header.length, rest.length);
-        return framed(whole);
+        return framed(ByteBuffer.allocate(header.length + rest.length).put(header).put(rest).array());
     }
 
     /** A length and these bytes. */
     static byte[] framed(byte[] body) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            DataOutputStream data = new DataOutputStream(bytes);
-            data.writeInt(body.length);
-            data.write(body);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
+        return ByteBuffer.allocate(Integer.BYTES + body.length).putInt(body.length).put(body).array();
     }
 
     private BinaryInputArchive readFrame() throws IOException {
@@ -248,5 +239,12 @@ public final class RawClient implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
+    }
+
+    /** Creates a znode that is open to all, in a session of its own. */
+    public static void create(ServerProcess server, String path, byte[] data) throws IOException {
+        try (RawClient client = withSession(server.port(), ServerExtension.SESSION_TIMEOUT_MILLIS)) {
+            client.call(ZooDefs.OpCode.create, new CreateRequest(path, data, ZooDefs.Ids.OPEN_ACL_UNSAFE, 0));
+        }
     }
 }

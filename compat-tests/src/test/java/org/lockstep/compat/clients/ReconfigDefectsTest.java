@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -27,7 +26,6 @@ import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.ReconfigRequest;
 import org.apache.zookeeper.proto.SetWatches;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.compat.crash.Checkpoints;
@@ -37,32 +35,13 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Reconfigs that once left a server or the whole ensemble unable to serve. Each test fails for a defect of its own. */
 @Tag("slow")
-@Tag("release")
 class ReconfigDefectsTest extends ReconfigFixture {
-    private final List<ZooKeeperAdmin> clients = new ArrayList<>();
-
     ReconfigDefectsTest() {
         super("slowTimeout=30000");
     }
 
-    @AfterEach
-    void closeClients() throws Exception {
-        for (ZooKeeperAdmin client : clients) {
-            client.close(100);
-        }
-    }
-
     private String observer(int id) {
         return line(id).replace("participant", "observer");
-    }
-
-    private void startThree() throws Exception {
-        for (int id = 1; id <= 3; id++) {
-            start(id, 1, 2, 3);
-        }
-        for (int id = 1; id <= 3; id++) {
-            servers.get(id).awaitServing(PATIENCE);
-        }
     }
 
     private void awaitUp(int id) throws Exception {
@@ -79,16 +58,6 @@ class ReconfigDefectsTest extends ReconfigFixture {
         });
     }
 
-    private ZooKeeperAdmin connect(int id) throws Exception {
-        return connect(id, TIMEOUT_MILLIS);
-    }
-
-    private ZooKeeperAdmin connect(int id, int timeoutMillis) throws Exception {
-        ZooKeeperAdmin zk = admin(id, timeoutMillis);
-        clients.add(zk);
-        return zk;
-    }
-
     /** A request with a wrong version changes nothing, and its error tells whether another change is in progress. */
     private static boolean isPending(ZooKeeperAdmin zk) {
         return assertThrows(KeeperException.class, () -> zk.reconfigure((String) null, "99", null, 1, null))
@@ -102,8 +71,7 @@ class ReconfigDefectsTest extends ReconfigFixture {
     /** What is stored must be what can be read again: else every server dies of it, at every start. */
     @Test
     void aListThatCannotBeReadAgainIsRefused() throws Exception {
-        start(1, 1);
-        servers.get(1).awaitServing(PATIENCE);
+        start(1, 1).awaitServing(PATIENCE);
         ZooKeeperAdmin zk = connect(1);
         assertThrows(KeeperException.BadArgumentsException.class, () -> zk.reconfigure(null, null,
                 line(1) + ",server.9=127.0.0.1\\u002cx:1:2:observer;127.0.0.1:5", -1, null));
@@ -123,22 +91,20 @@ class ReconfigDefectsTest extends ReconfigFixture {
     /** 3 and 4 are two of the voters 2, 3 and 4; the file of 3 says where 4 is. */
     @Test
     void whoWasAwayFindsNewServersByItsFile() throws Exception {
-        startThree();
+        startThree(2);
         ZooKeeperAdmin zk = connect(2);
         zk.reconfigure(observer(9), null, null, -1, null); // from here on its disk knows of a membership
         zk.reconfigure((String) null, "9", null, -1, null);
-        connect(3).sync("/", null, null);
+        connect(3).sync("/");
         servers.get(3).awaitServing(PATIENCE);
-        Checkpoints.awaitCurrent(servers.get(3), PATIENCE);
-        servers.get(3).kill();
+        servers.get(3).stop();
         start(4, 1, 2, 3, 4);
         awaitUp(4);
         zk.reconfigure(line(4), "1", null, -1, null);
         servers.get(4).awaitServing(PATIENCE);
-        servers.get(1).kill();
+        servers.get(1).stop();
         servers.get(2).kill();
-        start(3, 2, 3, 4);
-        servers.get(3).awaitServing(PATIENCE);
+        start(3, 2, 3, 4).awaitServing(PATIENCE);
     }
 
     @Test
@@ -161,14 +127,14 @@ class ReconfigDefectsTest extends ReconfigFixture {
     @Test
     void aServerThatWasAloneStartsAgainAmongOthers() throws Exception {
         settings.add("checkpointMillis=600000");
+        killable.add(1);
         start(1, 1);
         start(2, 1, 2);
         servers.get(1).awaitServing(PATIENCE);
         awaitUp(2);
         connect(1).reconfigure(line(2), null, null, -1, null);
         servers.get(1).kill();
-        start(1, 1);
-        servers.get(1).awaitServing(PATIENCE);
+        start(1, 1).awaitServing(PATIENCE);
     }
 
     /** What a server is told of its own ports holds, or it is refused: others dial them from now on. */
@@ -179,9 +145,8 @@ class ReconfigDefectsTest extends ReconfigFixture {
             lines.put(id, "server." + id + "=127.0.0.1:" + FreePorts.next() + ":" + FreePorts.next() + ":participant;127.0.0.1:" + ports.get(id));
         }
         connect(1).reconfigure(line(2) + "," + line(3), null, null, -1, null);
-        servers.get(1).kill();
-        start(1, 1, 2, 3);
-        servers.get(1).awaitServing(PATIENCE);
+        servers.get(1).stop();
+        start(1, 1, 2, 3).awaitServing(PATIENCE);
     }
 
     /** Server 3 cannot listen at the wrong address, because another process does, and the others cannot reach it there. */
@@ -191,9 +156,8 @@ class ReconfigDefectsTest extends ReconfigFixture {
         try (ServerSocket stranger = new ServerSocket(FreePorts.next(), 50, InetAddress.getByName("127.0.0.1"))) {
             String wrong = line(3).replaceFirst(":[0-9]+:", ":" + stranger.getLocalPort() + ":");
             connect(1).reconfigure(wrong, null, null, -1, null);
-            connect(3).sync("/", null, null);
-            Checkpoints.awaitCurrent(servers.get(3), PATIENCE);
-            servers.get(3).kill();
+            connect(3).sync("/");
+            servers.get(3).stop();
             start(3, 1, 2, 3);
             awaitUp(3);
             connect(1).reconfigure(line(3), null, null, -1, null);
@@ -204,7 +168,7 @@ class ReconfigDefectsTest extends ReconfigFixture {
     /** Whoever has asked for it is gone: without the one in charge no other change would ever be taken. */
     @Test
     void aChangeThatNobodyWaitsForIsTakenBack() throws Exception {
-        startThree();
+        startThree(3);
         connect(3).reconfigure(line(4) + "," + line(5) + "," + line(6) + "," + line(7), null, null, -1, (rc, path, context, data, stat) -> { },
                 null);
         ZooKeeperAdmin zk = connect(1);
@@ -223,7 +187,7 @@ class ReconfigDefectsTest extends ReconfigFixture {
     /** 2 and 3 are to be observers, and no view was made for that: without their votes there would never be another. */
     @Test
     void whoIsToBeAnObserverVotesUntilThen() throws Exception {
-        startThree();
+        startThree(1, 2, 3);
         connect(1).reconfigure(observer(2) + "," + observer(3) + "," + line(4) + "," + line(5), null, null, -1,
                 (rc, path, context, data, stat) -> { }, null);
         ZooKeeperAdmin zk = connect(2);
@@ -231,10 +195,7 @@ class ReconfigDefectsTest extends ReconfigFixture {
         Concurrently.run(servers.values().stream() // all at once, before the change is taken back
                 .map(server -> Concurrently.task(() -> Checkpoints.awaitCurrent(server, PATIENCE))).toList());
         servers.values().forEach(ServerProcess::kill);
-        for (int id = 1; id <= 3; id++) {
-            start(id, 1, 2, 3);
-        }
-        servers.get(2).awaitServing(PATIENCE);
+        startThree();
         ZooKeeperAdmin later = connect(2);
         Await.until("the change is taken back", () -> !isPending(later));
         assertTrue(new String(later.getConfig(false, null)).startsWith(line(1) + "\n" + line(2) + "\n" + line(3) + "\nversion="));
@@ -245,28 +206,15 @@ class ReconfigDefectsTest extends ReconfigFixture {
     void serversThatMovedWhileAllStoodStillFindEachOther() throws Exception {
         startThree();
         connect(1).reconfigure(observer(9), null, null, -1, null);
-        connect(2).sync("/", null, null);
-        connect(3).sync("/", null, null);
-        for (ServerProcess server : servers.values()) {
-            Checkpoints.awaitCurrent(server, PATIENCE);
+        connect(2).sync("/");
+        connect(3).sync("/");
+        servers.values().forEach(ServerProcess::close);
+        for (int id = 1; id <= 3; id++) {
+            int before = Integer.parseInt(line(id).split(":")[1]);
+            cleanup.closeLater(new ServerSocket(before, 50, InetAddress.getByName("127.0.0.1")));
+            lines.put(id, line(id).replaceFirst(":" + before + ":", ":" + FreePorts.next() + ":"));
         }
-        servers.values().forEach(ServerProcess::kill);
-        List<ServerSocket> strangers = new ArrayList<>();
-        try {
-            for (int id = 1; id <= 3; id++) {
-                int before = Integer.parseInt(line(id).split(":")[1]);
-                strangers.add(new ServerSocket(before, 50, InetAddress.getByName("127.0.0.1")));
-                lines.put(id, line(id).replaceFirst(":" + before + ":", ":" + FreePorts.next() + ":"));
-            }
-            for (int id = 1; id <= 3; id++) {
-                start(id, 1, 2, 3);
-            }
-            servers.get(3).awaitServing(PATIENCE);
-        } finally {
-            for (ServerSocket stranger : strangers) {
-                stranger.close();
-            }
-        }
+        startThree();
     }
 
     /** The answer takes longer than the session may be silent, and another request waits behind it. */
@@ -291,8 +239,7 @@ class ReconfigDefectsTest extends ReconfigFixture {
     /** Very many watches are set in turns, and what was held with them must not come between. */
     @Test
     void answersKeepTheirOrderBehindAReconfig() throws Exception {
-        start(1, 1);
-        servers.get(1).awaitServing(PATIENCE);
+        start(1, 1).awaitServing(PATIENCE);
         List<String> paths = IntStream.range(0, 3_000).mapToObj(i -> "/absent/" + i).toList();
         try (RawClient client = new RawClient("127.0.0.1", ports.get(1))) {
             client.handshake(30_000);
@@ -314,7 +261,7 @@ class ReconfigDefectsTest extends ReconfigFixture {
             start(id, 1, 2, 3, 4, 5);
             awaitUp(id);
         }
-        servers.get(3).kill();
+        servers.get(3).stop();
         ZooKeeperAdmin zk = connect(1);
         assertThrows(KeeperException.NewConfigNoQuorum.class, () -> zk.reconfigure(line(4) + "," + line(5), "1,2", null, -1, null));
         zk.create("/goes-on", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -337,8 +284,8 @@ class ReconfigDefectsTest extends ReconfigFixture {
 
         connect(3).reconfigure(line(4) + "," + line(5), "1,2", null, -1, null);
 
-        servers.get(1).kill();
-        servers.get(2).kill();
+        servers.get(1).stop();
+        servers.get(2).stop();
         awaitAnswer(4, "srvr", "View: \\d+ \\(members ([35],)*4(,[35])*;");
         servers.get(4).awaitServing(PATIENCE);
         connect(4).create("/goes-on", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -348,7 +295,7 @@ class ReconfigDefectsTest extends ReconfigFixture {
     @Test
     void theLastServerStartsAgainBeforeItIsAlone() throws Exception {
         settings.add("featureLevel=1"); // where the watch fires as soon as the change is ordered
-        startThree();
+        startThree(1, 2, 3);
         ZooKeeperAdmin zk = connect(1);
         Process stop = new ProcessBuilder("bash", "-c", "read x; kill -STOP " + servers.get(2).pid() + " " + servers.get(3).pid()).start();
         zk.getConfig(event -> {
@@ -366,7 +313,6 @@ class ReconfigDefectsTest extends ReconfigFixture {
         servers.get(1).kill();
         servers.get(2).thaw();
         servers.get(3).thaw();
-        start(1, 1, 2, 3);
-        servers.get(1).awaitServing(PATIENCE);
+        start(1, 1, 2, 3).awaitServing(PATIENCE);
     }
 }

@@ -4,13 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -23,6 +25,12 @@ abstract class ReconfigFixture {
 
     @TempDir
     Path directory;
+
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
+
+    /** The servers whose next start is a process, which can be killed or frozen. All other starts are embedded. */
+    final Set<Integer> killable = new HashSet<>();
 
     final Map<Integer, String> lines = new TreeMap<>();
     final Map<Integer, Integer> ports = new TreeMap<>();
@@ -38,11 +46,6 @@ abstract class ReconfigFixture {
     /** @param failureSetting the line of zoo.cfg that keeps a busy machine from looking like a failed server */
     ReconfigFixture(String failureSetting) {
         this.failureSetting = failureSetting;
-    }
-
-    @AfterEach
-    void stopServers() {
-        servers.values().forEach(ServerProcess::close);
     }
 
     String line(int id) {
@@ -66,6 +69,7 @@ abstract class ReconfigFixture {
                 "lagTimeout=off",
                 failureSetting,
                 "heartbeatMillis=125",
+                "bootstrap.wait=0",
                 "dataDir=" + data,
                 "admin.enableServer=false",
                 "4lw.commands.whitelist=*",
@@ -80,15 +84,28 @@ abstract class ReconfigFixture {
                 .heapMegabytes(128)
                 .jvmFlag("-XX:+UseSerialGC")
                 .jvmFlag("-XX:TieredStopAtLevel=1");
-        ServerProcess server = program.apply(options);
+        ServerProcess server = cleanup.closeLater(program.apply(killable.remove(id) ? options : InProcessServer.embed(options)));
         servers.put(id, server);
         server.launch();
         return server;
     }
 
-    /** A connected client, which the caller closes. */
-    ZooKeeperAdmin admin(int id, int timeoutMillis) throws Exception {
+    void startThree(Integer... toBeKilled) throws IOException {
+        killable.addAll(List.of(toBeKilled));
+        for (int id = 1; id <= 3; id++) {
+            start(id, 1, 2, 3);
+        }
+        for (int id = 1; id <= 3; id++) {
+            servers.get(id).awaitServing(ServerProcess.PATIENCE);
+        }
+    }
+
+    ZooKeeperAdmin connect(int id) throws Exception {
+        return connect(id, TIMEOUT_MILLIS);
+    }
+
+    ZooKeeperAdmin connect(int id, int timeoutMillis) throws Exception {
         String address = "127.0.0.1:" + ports.get(id);
-        return JavaClients.connect(address, watcher -> new ZooKeeperAdmin(address, timeoutMillis, watcher));
+        return cleanup.closeLater(JavaClients.connect(address, watcher -> new ZooKeeperAdmin(address, timeoutMillis, watcher)));
     }
 }

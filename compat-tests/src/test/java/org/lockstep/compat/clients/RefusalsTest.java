@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -65,6 +64,6 @@ class RefusalsTest {
     }
 
     static long count(ServerProcess server, String name) throws IOException {
-        return Long.parseLong(FourLetterWord.monitor(server.host(), server.port(), TIMEOUT_MILLIS).get("zk_" + name));
+        return Long.parseLong(server.mntr().get("zk_" + name));
     }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -20,10 +19,10 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -40,7 +39,9 @@ class SaslClientTest {
     static Path directory;
     private static JaasClients sections;
     private static ServerProcess server;
-    private final List<ZooKeeper> clients = new ArrayList<>();
+
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
 
     @BeforeAll
     static void start() throws Exception {
@@ -71,13 +72,6 @@ class SaslClientTest {
         server.close();
     }
 
-    @AfterEach
-    void closeClients() throws InterruptedException {
-        for (ZooKeeper client : clients) {
-            client.close();
-        }
-    }
-
     /** A client with that section; without one when it is null. Returns when {@code state} has come. */
     private ZooKeeper client(ServerProcess of, String section, KeeperState state) throws Exception {
         ZKClientConfig config = new ZKClientConfig();
@@ -91,7 +85,7 @@ class SaslClientTest {
                 reached.countDown();
             }
         }, config);
-        clients.add(client);
+        cleanup.closeLater(client);
         Await.open(state + " of " + section, reached);
         return client;
     }
@@ -126,7 +120,7 @@ class SaslClientTest {
             assertEquals(List.of("zookeeper"), client(strict, "bob", KeeperState.SaslAuthenticated).getChildren("/", false));
             ZooKeeper nobody = client(strict, null, KeeperState.SyncConnected);
             assertThrows(KeeperException.class, () -> nobody.getChildren("/", false));
-            closeClients();
+            cleanup.closeAll();
         }
     }
 
@@ -156,14 +150,14 @@ class SaslClientTest {
                 Thread.sleep(TICKET_LIFE.plusSeconds(1).toMillis()); // all tickets of the server and for it run out
                 assertEquals(only("carol"), carol.getACL("/hers", null));
                 assertEquals(only("carol"), client(kerberized, "carol", KeeperState.SaslAuthenticated).getACL("/hers", null));
-                closeClients();
+                cleanup.closeAll();
             }
             try (ServerProcess hostless = server("hostless", jaas, List.of("-Djava.security.krb5.conf=" + kdc.clientConfig),
                     Map.of("kerberos.removeHostFromPrincipal", "true"))) {
                 ZooKeeper dave = client(hostless, "dave/admin", KeeperState.SaslAuthenticated);
                 dave.create("/his", new byte[0], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
                 assertEquals(only("dave@" + Kdc.REALM), dave.getACL("/his", null));
-                closeClients();
+                cleanup.closeAll();
             }
         } finally {
             System.clearProperty("java.security.krb5.conf");

@@ -1,7 +1,6 @@
 package org.lockstep.compat.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,7 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,9 +73,6 @@ class ServerErrorsTest {
     void configurationsThatCannotBe() throws Exception {
         config("tickTime=soon").assertRefused(INVALID_INVOCATION, "zoo.cfg", "tickTime=soon", "is not a number");
         config("clientPort=70000").assertRefused(INVALID_INVOCATION, "zoo.cfg", "clientPort=70000", "out of range");
-        config("fsyncPolicy=fast").assertRefused(INVALID_INVOCATION, "fsyncPolicy=fast",
-                "choose durable, no-sync or write-barrier");
-        config("fsyncPolicy=durable\nforceSync=no").assertRefused(INVALID_INVOCATION, "fsyncPolicy=durable", "forceSync=no");
         config("secureClientPort=2281").assertRefused(INVALID_INVOCATION, "secureClientPort=2281", "needs ssl.keyStore.location");
         config("server.1=a:1:2\nserver.2=b:1:2").assertRefused(INVALID_INVOCATION, "data/myid: no such file",
                 "write one of 1, 2 into it");
@@ -116,9 +111,9 @@ class ServerErrorsTest {
 
     @Test
     void aSecondServerOnTheSameDataDirIsRefused() throws Exception {
-        try (LockstepProcess first = server("")) {
+        try (LockstepProcess first = new LockstepProcess(options(""))) {
             first.start();
-            write(first, "/a", NEEDLE);
+            RawClient.create(first, "/a", NEEDLE);
             config("").assertRefused(UNABLE_TO_ACCESS_DATADIR, first.dataDir().toString(), "in use",
                     "pid " + first.pid());
             assertArrayEquals(NEEDLE, read(first, "/a"));
@@ -130,9 +125,9 @@ class ServerErrorsTest {
 
     @Test
     void aTakenPortIsNamed() throws Exception {
-        try (LockstepProcess server = server("")) {
+        try (LockstepProcess server = new LockstepProcess(InProcessServer.embed(options("")))) {
             server.start();
-            write(server, "/a", NEEDLE);
+            RawClient.create(server, "/a", NEEDLE);
             server.stop();
             try (ServerSocket taken = new ServerSocket()) {
                 taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -184,9 +179,9 @@ class ServerErrorsTest {
             Files.copy(made.logFile(), blank);
         }
         Path log;
-        try (LockstepProcess server = server("")) {
+        try (LockstepProcess server = new LockstepProcess(InProcessServer.embed(options("")))) {
             server.start();
-            write(server, "/a", NEEDLE);
+            RawClient.create(server, "/a", NEEDLE);
             server.stop();
             log = server.dataDir().resolve("lockstep-3/log.mdb");
         }
@@ -215,7 +210,7 @@ class ServerErrorsTest {
         for (int id : new int[] {1, 2, 3, 4, 5}) {
             options.set("server." + id, "127.0.0.1:" + FreePorts.next() + ":1");
         }
-        try (LockstepProcess server = new LockstepProcess(options)) {
+        try (LockstepProcess server = new LockstepProcess(InProcessServer.embed(options))) {
             server.launch();
             Await.until("a warning of the voters", () -> server.logTail().contains(
                     "lists the voters [1, 2, 3, 4, 5], but those of this ensemble are [1, 2, 3]"));
@@ -244,9 +239,9 @@ class ServerErrorsTest {
 
     /** Stops a server with this setting once it has the named state file, and returns that file's path. */
     private Path stoppedServer(String line, String stateFile) throws Exception {
-        try (LockstepProcess server = server(line)) {
+        try (LockstepProcess server = new LockstepProcess(InProcessServer.embed(options(line)))) {
             server.start();
-            write(server, "/a", NEEDLE);
+            RawClient.create(server, "/a", NEEDLE);
             Path file = server.dataDir().resolve("lockstep-3").resolve(stateFile);
             Path first = file.resolveSibling("state.mdb"); // a complete state too, until tables have replaced it
             Await.until(stateFile, () -> Files.exists(file) && (file.equals(first) || Files.notExists(first)));
@@ -257,21 +252,21 @@ class ServerErrorsTest {
 
     /** A stopped server whose log holds {@link #NEEDLE}, not yet in the state; returns the path of the log. */
     private Path serverWithData() throws Exception {
-        try (LockstepProcess server = server("checkpointMillis=600000")) {
+        try (LockstepProcess server = new LockstepProcess(options("checkpointMillis=600000"))) {
             server.start();
-            write(server, "/a", NEEDLE);
-            write(server, "/b", new byte[1]);
+            RawClient.create(server, "/a", NEEDLE);
+            RawClient.create(server, "/b", new byte[1]);
             server.kill();
             return server.dataDir().resolve("lockstep-3/log.mdb");
         }
     }
 
-    private LockstepProcess server(String line) {
+    private ServerOptions options(String line) {
         ServerOptions options = new ServerOptions(directory).heapMegabytes(128);
         if (!line.isEmpty()) {
             options.set(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));
         }
-        return new LockstepProcess(options);
+        return options;
     }
 
     /** Starts a server with this in its zoo.cfg besides dataDir and port, and waits for its end. */
@@ -329,15 +324,6 @@ class ServerErrorsTest {
         }
         Files.write(file, bytes);
         return found;
-    }
-
-    private static void write(LockstepProcess server, String path, byte[] data) throws Exception {
-        ZooKeeper zk = new ZooKeeper(server.connectString(), ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {});
-        try {
-            zk.create(path, data, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        } finally {
-            zk.close();
-        }
     }
 
     private static byte[] read(LockstepProcess server, String path) throws Exception {

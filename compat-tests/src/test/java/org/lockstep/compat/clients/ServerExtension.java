@@ -6,22 +6,19 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.lockstep.compat.servers.ApacheProcess;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -32,17 +29,14 @@ import org.lockstep.compat.servers.ServerProcess;
  * last one a Lockstep server's log must hold no error, no stack trace and no buffer leak (leak detection is on). Logs stay under
  * {@code target/clients}, data does not.
  */
-final class ServerExtension implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+final class ServerExtension extends Cleanup implements BeforeAllCallback, AfterAllCallback {
     static final int SESSION_TIMEOUT_MILLIS = 20_000;
 
     private static final AtomicInteger ROOTS = new AtomicInteger();
 
     private final Consumer<ServerOptions> settings;
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private Path directory;
-    private boolean isEmbedded;
     private ServerProcess server;
-    private InProcessServer embedded;
 
     ServerExtension() {
         this(options -> {});
@@ -58,20 +52,14 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
         return embedded(options -> {});
     }
 
-    /** @param settings changes zoo.cfg; what it says about the JVM has no effect */
+    /** @param settings changes what the server starts with; see {@link InProcessServer#embed} */
     static ServerExtension embedded(Consumer<ServerOptions> settings) {
-        ServerExtension extension = new ServerExtension(settings);
-        extension.isEmbedded = isLockstep();
-        return extension;
+        return new ServerExtension(settings.andThen(InProcessServer::embed));
     }
 
     /** False when the tests run against Apache ZooKeeper. */
     static boolean isLockstep() {
-        return switch (System.getProperty("compat.server", "lockstep")) {
-            case "lockstep" -> true;
-            case "apache" -> false;
-            default -> throw new IllegalArgumentException("compat.server must be apache or lockstep");
-        };
+        return Kind.fromSystemProperty() == Kind.LOCKSTEP;
     }
 
     @Override
@@ -85,33 +73,12 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
                 .set("extendedTypesEnabled", "true");
         settings.accept(options);
         server = isLockstep() ? new LockstepProcess(options) : new ApacheProcess(options);
-        if (isEmbedded) {
-            embedded = new InProcessServer(options.config(), server.logFile());
-        } else {
-            server.start();
-        }
-    }
-
-    @Override
-    public void afterEach(ExtensionContext context) throws Exception {
-        Exception first = null;
-        while (!opened.isEmpty()) {
-            try {
-                opened.pop().close();
-            } catch (Exception e) {
-                first = first == null ? e : first;
-            }
-        }
-        if (first != null) {
-            throw first;
-        }
+        server.start();
     }
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
-        if (embedded != null) {
-            embedded.close();
-        }
+        closeAll();
         server.close();
         if (isLockstep()) {
             assertEquals(List.of(), complaints(), "in " + server.logFile());
@@ -126,12 +93,6 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
 
     String connectString() {
         return server.connectString();
-    }
-
-    /** Remembers something to be closed after the running test, last made first closed. */
-    synchronized <T extends AutoCloseable> T closeLater(T resource) {
-        opened.push(resource);
-        return resource;
     }
 
     /** A connected client of the whole tree. */
@@ -155,13 +116,8 @@ final class ServerExtension implements BeforeAllCallback, AfterEachCallback, Aft
 
     /** The path of a new node of this name and a number, open to all, for one test alone. */
     String newRoot(String name) throws Exception {
-        ZooKeeper zk = client();
-        try {
-            String path = "/" + name + "-" + ROOTS.incrementAndGet();
-            return zk.create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        } catch (KeeperException e) {
-            throw new IllegalStateException("cannot make a root for a test", e);
-        }
+        String path = "/" + name + "-" + ROOTS.incrementAndGet();
+        return client().create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }
 
     /** Lines of the server's log that a healthy server never writes. */

@@ -26,17 +26,12 @@ final class ServerHealth {
 
     /** Stops the server's process with SIGSTOP for that long. */
     static void standStill(ServerExtension server, Duration pause) throws Exception {
-        signal(server, "STOP");
+        server.server().freeze();
         try {
             TimeUnit.MILLISECONDS.sleep(pause.toMillis());
         } finally {
-            signal(server, "CONT");
+            server.server().thaw();
         }
-    }
-
-    private static void signal(ServerExtension server, String signal) throws Exception {
-        Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(server.server().pid())).inheritIO().start();
-        assertEquals(0, kill.waitFor(), "kill -" + signal);
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
@@ -43,7 +44,7 @@ class SessionSecretTest {
     void noSessionIsLostOnTheWayAndNoneCanBeTakenOverAtTheEnd() throws Exception {
         Path secret = Files.writeString(directory.resolve("secret"), "x7Vd0p3m9sLq2aTz\n");
         EnsembleProcesses made = new EnsembleProcesses(3, directory, each -> {
-            each.patient().heapMegabytes(192).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
+            InProcessServer.embed(each).patient()
                     .set("maxSessionTimeout", "" + TIMEOUT_MILLIS);
         });
         try (EnsembleProcesses ensemble = made.start();
@@ -51,10 +52,9 @@ class SessionSecretTest {
             ZooKeeper owner = JavaClients.connect(ensemble.connectString(), TIMEOUT_MILLIS);
             long session = owner.getSessionId();
             owner.create("/lock", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-            RollingChange change = new RollingChange(ensemble);
-            change.set(writes, "sessionSecretFile", secret.toString());
-            change.set(writes, "sessionSecretUse", "given");
-            change.set(writes, "sessionSecretUse", "required");
+            writes.acrossRestarts(ensemble, Map.of("sessionSecretFile", secret.toString()), 0, 1, 2);
+            writes.acrossRestarts(ensemble, Map.of("sessionSecretUse", "given"), 0, 1, 2);
+            writes.acrossRestarts(ensemble, Map.of("sessionSecretUse", "required"), 0, 1, 2);
             Await.until("the owner is back", () -> owner.getState().isConnected());
             for (int i = 0; i < 3; i++) {
                 assertEquals(0, timeoutGranted(ensemble.server(i), session, guess(session)));

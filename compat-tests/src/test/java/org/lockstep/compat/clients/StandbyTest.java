@@ -117,7 +117,7 @@ class StandbyTest {
             for (int number = 0; !finishing; number++) {
                 window.acquire();
                 createAndRead(number);
-                Thread.sleep(2); // leaves CPU time for the servers
+                Thread.sleep(10); // leaves CPU time for the servers
             }
             return null;
         }

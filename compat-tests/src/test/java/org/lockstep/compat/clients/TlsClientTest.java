@@ -14,17 +14,20 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -38,9 +41,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.AdminHttp;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
-/** ZooKeeper's own client and OpenSSL's, over TLS. */
+/** ZooKeeper's own client, Curator, zkCli and OpenSSL, over TLS. */
 @Tag("slow")
 class TlsClientTest {
     @TempDir
@@ -64,8 +68,7 @@ class TlsClientTest {
 
     /** Its admin server has the key that clients see, too. */
     private static ServerOptions admin(ServerOptions options, String name, int port) {
-        return options.set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")
-                .set("admin.serverPort", Integer.toString(port))
+        return options.adminPort(port)
                 .set("ssl.quorum.keyStore.location", directory.resolve(name).resolve("keys/server.pem").toString());
     }
 
@@ -75,13 +78,8 @@ class TlsClientTest {
     }
 
     private static int status(String url, TlsKeys keys) throws Exception {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        trusted.setCertificateEntry("authority", keys.authority().getCertificate());
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(null, new TrustManager[] {keys.authority().toTrustManager()}, null);
         return HttpClient.newBuilder().sslContext(context).build().send(
                 HttpRequest.newBuilder(URI.create(url)).build(),
                 HttpResponse.BodyHandlers.discarding()).statusCode();
@@ -193,7 +191,7 @@ class TlsClientTest {
     @Test
     void newKeysAreForWhoConnectsFromThenOn() throws Exception {
         try (TlsServer other = new TlsServer(directory.resolve("renewed"), "pem",
-                options -> options.set("ssl.clientAuth", "none"))) {
+                options -> InProcessServer.embed(options).set("ssl.clientAuth", "none"))) {
             ZooKeeper before = other.client((X509Bundle) null);
             X509Bundle next = other.keys.server();
             String partOfIt = next.getCertificatePEM().lines().skip(5).findFirst().orElseThrow();
@@ -228,5 +226,38 @@ class TlsClientTest {
             }
             other.closeClients();
         }
+    }
+
+    @Test
+    void curator() throws Exception {
+        try (CuratorFramework client = Curators.builder(address(), ServerExtension.SESSION_TIMEOUT_MILLIS)
+                .zkClientConfig(server.clientConfig(server.keys.client("CN=curator"))).build()) {
+            client.start();
+            client.create().withACL(ZooDefs.Ids.CREATOR_ALL_ACL).forPath("/lock");
+            assertEquals(new Id("x509", "CN=curator"), client.getACL().forPath("/lock").get(0).getId());
+            CountDownLatch changed = new CountDownLatch(1);
+            client.getChildren().usingWatcher((Watcher) event -> changed.countDown()).forPath("/lock");
+            assertTrue(new InterProcessMutex(client, "/lock").acquire(Await.LIMIT.toSeconds(), TimeUnit.SECONDS));
+            Await.open("the event of the lock's node", changed);
+            assertFalse(new InterProcessMutex(client, "/lock").acquire(0, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void zkCli() throws Exception {
+        Path config = Files.writeString(directory.resolve("client.properties"), """
+                zookeeper.client.secure=true
+                zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
+                zookeeper.ssl.trustStore.location=%s
+                zookeeper.ssl.keyStore.location=%s
+                """.formatted(server.keys.trustFile("pem"), server.keys.keyFile("cli", server.keys.client("CN=cli"), "pem")));
+        try (ZkCli cli = ZkCli.session(address(), "-client-configuration", config.toString())) {
+            cli.expectLine("create /from-cli hello auth::cdrwa", "Created /from-cli");
+            cli.expectLine("get /from-cli", "hello");
+            cli.expectLine("getAcl /from-cli", "'x509,'CN=cli");
+        }
+    }
+    private static String address() {
+        return ServerProcess.HOST + ":" + server.securePort;
     }
 }

@@ -32,7 +32,7 @@ class TlsOptionsTest {
     @ValueSource(strings = {"OPENSSL", "JDK"})
     void whoComesAgainResumesByTicketAndIsWhoItWas(String provider) throws Exception {
         try (TlsServer server = new TlsServer(directory, "pem",
-                options -> options.set("ssl.sslProvider", provider).set("ssl.clientHostnameVerification", "true"))) {
+                options -> InProcessServer.embed(options).set("ssl.sslProvider", provider).set("ssl.clientHostnameVerification", "true"))) {
             X509Bundle key = server.keys.server();
             String session = directory.resolve("session").toString();
             for (String version : List.of("-tls1_2", "-tls1_3")) {
@@ -92,7 +92,7 @@ class TlsOptionsTest {
     @Test
     void whoBeginsHandshakesAndFallsSilentKeepsNobodyOut() throws Exception {
         List<Socket> silent = new ArrayList<>();
-        try (TlsServer server = new TlsServer(directory, "pem", options -> options.set("maxClientCnxns", "50")
+        try (TlsServer server = new TlsServer(directory, "pem", options -> InProcessServer.embed(options).set("maxClientCnxns", "50")
                 .set("netty.server.outstandingHandshake.limit", "4").set("nio.sessionlessCnxnTimeout", "600000"))) {
             for (int i = 0; i <= 50; i++) {
                 silent.add(new Socket(ServerProcess.HOST, server.securePort, InetAddress.getByName("127.0.0.2"), 0));

@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.Command;
 import org.lockstep.wire.door.FreePorts;
 
 /** Whose certificate was revoked is not let in: by the list that it names, or by what its signer answers. */
@@ -81,17 +82,11 @@ class TlsRevocationTest {
         Path key = directory.resolve(name + ".key");
         Path request = directory.resolve(name + ".csr");
         Path certificate = directory.resolve(name + ".crt");
-        run("openssl", "req", "-newkey", "rsa:2048", "-nodes", "-keyout", key.toString(), "-out", request.toString(), "-subj",
+        Command.run("openssl", "req", "-newkey", "rsa:2048", "-nodes", "-keyout", key.toString(), "-out", request.toString(), "-subj",
                 "/CN=" + name);
-        run("openssl", "x509", "-req", "-in", request.toString(), "-CA", authority.toString(), "-CAkey", authority.toString(),
+        Command.run("openssl", "x509", "-req", "-in", request.toString(), "-CA", authority.toString(), "-CAkey", authority.toString(),
                 "-set_serial", Integer.toString(serial), "-days", "30", "-extfile", extensions.toString(), "-out",
                 certificate.toString());
         return Files.writeString(directory.resolve(name + ".pem"), Files.readString(key) + Files.readString(certificate));
-    }
-
-    private static void run(String... words) throws Exception {
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
-        String printed = new String(process.getInputStream().readAllBytes());
-        assertTrue(process.waitFor() == 0, printed);
     }
 }

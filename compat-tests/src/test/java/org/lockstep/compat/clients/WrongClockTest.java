@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.backup.ContinuousBackup;
 import org.lockstep.backup.Verification;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
@@ -111,9 +110,7 @@ class WrongClockTest {
                         "FAKETIME_FORCE_MONOTONIC_FIX", "0",
                         "NO_FAKE_STAT", "1"));
         if (index == 1) {
-            options.set("admin.enableServer", "true")
-                    .set("admin.serverAddress", ServerProcess.HOST)
-                    .set("admin.serverPort", Integer.toString(adminPort))
+            options.adminPort(adminPort)
                     .set("admin.snapshot.enabled", "true");
         }
     }
@@ -132,10 +129,9 @@ class WrongClockTest {
     }
 
     private static void assertSkewIsReported(ServerProcess slow) throws IOException {
-        int timeoutMillis = (int) Await.LIMIT.toMillis();
-        String srvr = FourLetterWord.ask(slow.host(), slow.port(), "srvr", timeoutMillis);
+        String srvr = slow.word("srvr");
         assertTrue(srvr.matches("(?s).*\nClock: 3[56]\\d\\d\\.\\d s behind the ensemble's time\n.*"), srvr);
-        Map<String, String> mntr = FourLetterWord.monitor(slow.host(), slow.port(), timeoutMillis);
+        Map<String, String> mntr = slow.mntr();
         assertEquals(-1000.0 * HOUR_SECONDS, Long.parseLong(mntr.get("zk_clock_skew_ms")), TOLERANCE_MILLIS);
     }
 

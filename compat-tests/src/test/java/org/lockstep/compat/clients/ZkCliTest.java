@@ -73,6 +73,7 @@ class ZkCliTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeTreeIsDeletedAtOnce() throws Exception {
         ZooKeeper zk = SERVER.client();
         zk.create(root + "/many", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -86,6 +87,7 @@ class ZkCliTest {
     }
 
     @Test
+    @Tag("slow")
     void watchesPrintTheirEvents() throws Exception {
         ZooKeeper writing = SERVER.client(root, ServerExtension.SESSION_TIMEOUT_MILLIS);
         writing.create("/w", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -111,6 +113,7 @@ class ZkCliTest {
     }
 
     @Test
+    @Tag("slow")
     void quotasAreSetListedAndDeleted() throws Exception {
         try (ZkCli cli = ZkCli.session(SERVER.connectString())) {
             String path = root + "/q";
@@ -132,6 +135,7 @@ class ZkCliTest {
     }
 
     @Test
+    @Tag("slow")
     void accessListsAreShownAndChanged() throws Exception {
         try (ZkCli cli = session()) {
             cli.expect("create /a x", "Created /a");
@@ -154,6 +158,7 @@ class ZkCliTest {
     }
 
     @Test
+    @Tag("slow")
     void theRestOfTheCommands() throws Exception {
         try (ZkCli cli = session()) {
             cli.expect("create -e /e x", "Created /e");

@@ -16,7 +16,6 @@ import org.lockstep.compat.consistency.Operation.Status;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.NetworkLab;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -103,7 +102,7 @@ class ConsistencyTest {
     private static void assertOneState(EnsembleProcesses ensemble) throws Exception {
         for (int server = 0; server < SERVERS; server++) {
             ServerProcess process = ensemble.server(server);
-            String metrics = FourLetterWord.ask(process.host(), process.port(), "mntr", (int) PATIENCE.toMillis());
+            String metrics = process.word("mntr");
             assertTrue(metrics.contains("zk_settings_differences\t0\n") && metrics.contains("zk_storage_set_aside\t0\n")
                     && !metrics.contains("zk_state_digests_compared\t0\n"), metrics);
         }

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.JavaClients;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -208,7 +207,7 @@ class DeniedFacilitiesTest {
     }
 
     private void queryStatistics(ServerProcess server) throws Exception {
-        assertTrue(FourLetterWord.ask(server.host(), server.port(), "envi", TIMEOUT_MILLIS)
+        assertTrue(server.word("envi")
                 .contains("host.name="));
         Await.logged(server, ":" + metricsPort);
         URI metrics = URI.create("http://" + server.host() + ":" + metricsPort + "/metrics");

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.crash.SmallDisk.FileSystem;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -37,7 +36,6 @@ class OtherPlatformsTest {
     private static final int DISK_MEGABYTES = 512;
     private static final int RESERVE_MEGABYTES = 32;
     private static final int CLIENTS = 4;
-    private static final int TIMEOUT_MILLIS = 60_000;
 
     @TempDir
     Path scratch;
@@ -144,7 +142,7 @@ class OtherPlatformsTest {
         try (LockstepProcess server = new LockstepProcess(options)) {
             loadKillAndCheck(server);
 
-            String environment = FourLetterWord.ask(server.host(), server.port(), "envi", TIMEOUT_MILLIS);
+            String environment = server.word("envi");
             assertTrue(environment.contains("os.arch=aarch64"), environment);
             assertTrue(
                     Files.readString(Path.of("/proc/" + server.pid() + "/maps")).contains("epoll_aarch_64"));

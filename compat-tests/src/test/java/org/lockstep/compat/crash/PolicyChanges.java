@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -112,7 +111,7 @@ final class PolicyChanges implements RecordedEnsemble.Operator {
         ServerProcess server = servers.server(samples.size() % servers.size());
         Thread.sleep(SAMPLE_PAUSE_MILLIS);
         long asked = System.nanoTime();
-        Map<String, String> values = FourLetterWord.monitor(server.host(), server.port(), (int) PATIENCE.toMillis());
+        Map<String, String> values = server.mntr();
         if (!values.containsKey("zk_fsync_policy")) { // a busy machine has put it out of the view
             server.awaitServing(PATIENCE);
             return sample(servers);

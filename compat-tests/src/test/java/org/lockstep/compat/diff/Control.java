@@ -1,6 +1,7 @@
 package org.lockstep.compat.diff;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,12 +22,12 @@ final class Control implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 200_000;
     private static final int HEADER_BYTES = 16;
 
-    private final RawConnection connection;
+    private final FrameSocket connection;
     private final Requests requests = new Requests();
 
     Control(String host, int port) throws IOException {
-        connection = new RawConnection(host, port);
-        connection.write(FrameSocket.sealed(FrameSocket.handshake(0, TIMEOUT_MILLIS, 0, new byte[16])).toByteArray());
+        connection = new FrameSocket(new InetSocketAddress(host, port), Side.TIMEOUT_MILLIS, Side.TIMEOUT_MILLIS);
+        connection.send(FrameSocket.handshake(0, TIMEOUT_MILLIS, 0, new byte[16]));
         receive();
         expectOk(call(List.of(Requests.auth(0, "digest", Requests.bytes(Profile.SUPER_AUTH)))).get(0));
     }
@@ -121,7 +122,7 @@ final class Control implements AutoCloseable {
     private List<byte[]> call(List<Request> batch) throws IOException {
         JuteWriter out = new JuteWriter();
         batch.forEach(request -> request.appendTo(out, 0));
-        connection.write(out.toByteArray());
+        connection.socket().getOutputStream().write(out.toByteArray());
         List<byte[]> replies = new ArrayList<>();
         for (int i = 0; i < batch.size(); i++) {
             replies.add(receive());
@@ -131,9 +132,6 @@ final class Control implements AutoCloseable {
 
     private byte[] receive() throws IOException {
         byte[] frame = connection.readFrame();
-        if (frame == null) {
-            throw new IOException("the server closed the experimenter's connection");
-        }
         return frame;
     }
 
@@ -145,6 +143,6 @@ final class Control implements AutoCloseable {
 
     @Override
     public void close() {
-        connection.close();
+        Side.drop(connection);
     }
 }

@@ -1,5 +1,6 @@
 package org.lockstep.compat.diff;
 
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.ServerOptions;
 
 /** How both servers of a pair are configured. */
@@ -29,7 +30,7 @@ enum Profile {
     /** But for one profile, session timeouts are long and nothing is reaped, so that only steps change the state. */
     void configure(ServerOptions options) {
         options.tickTimeMillis(this == SHORT_LIVED ? 200 : 10_000).heapMegabytes(256).logLevel("ERROR");
-        options.patient().set("forceSync", "no").set("loneClientSpinMicros", "0");
+        InProcessServer.embed(options).patient().set("forceSync", "no").set("loneClientSpinMicros", "0");
         options.set("eventJournalBytes", "0"); // ZooKeeper replays no events
         options.set("DigestAuthenticationProvider.superDigest", SUPER_DIGEST);
         options.jvmFlag("-Dznode.container.checkIntervalMs=" + (this == SHORT_LIVED ? 200 : 3_600_000));

@@ -1,7 +1,10 @@
 package org.lockstep.compat.diff;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.lockstep.compat.wire.FrameSocket;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -25,6 +29,8 @@ import org.lockstep.wire.OpCode;
  * what one server has answered is seen at the others by the next step, as it is where all are one. Its reply is not shown.
  */
 final class Side implements AutoCloseable {
+    /** No answer of a healthy server takes this long, even on a busy machine. */
+    static final int TIMEOUT_MILLIS = 15_000;
     private static final int PASSWORD_BYTES = 16;
     private static final long UNKNOWN_SESSION = 0x0100000000000777L;
 
@@ -34,7 +40,7 @@ final class Side implements AutoCloseable {
     private final List<InetSocketAddress> servers;
     private final Names names = new Names();
     private final AnswerText text = new AnswerText(names);
-    private final RawConnection[] slots = new RawConnection[Program.SLOTS];
+    private final FrameSocket[] slots = new FrameSocket[Program.SLOTS];
     private final Map<Integer, Session> sessions = new HashMap<>();
     private UnaryOperator<byte[]> doctor = UnaryOperator.identity();
     private List<String> lines;
@@ -52,9 +58,9 @@ final class Side implements AutoCloseable {
         this.servers = servers;
     }
 
-    private RawConnection connection(int slot) throws IOException {
+    private FrameSocket connection(int slot) throws IOException {
         InetSocketAddress server = servers.get(slot % servers.size());
-        return new RawConnection(server.getHostString(), server.getPort());
+        return new FrameSocket(server, TIMEOUT_MILLIS, TIMEOUT_MILLIS);
     }
 
     /** Passes every received frame through {@code change}: a server that errs, for tests of the comparison itself. */
@@ -123,7 +129,7 @@ final class Side implements AutoCloseable {
 
     private void drop(int slot) {
         if (slots[slot] != null) {
-            slots[slot].close();
+            drop(slots[slot]);
             slots[slot] = null;
         }
     }
@@ -146,14 +152,14 @@ final class Side implements AutoCloseable {
 
     private void connect(Step.Connect step) throws IOException {
         drop(step.slot());
-        RawConnection connection = connection(step.slot());
+        FrameSocket connection = connection(step.slot());
         slots[step.slot()] = connection;
         JuteWriter out = new JuteWriter();
         connectRequest(step, out);
         for (Request request : step.behind()) {
             request.appendTo(out, names.baseZxid());
         }
-        connection.write(out.toByteArray());
+        write(connection, out.toByteArray());
         byte[] answer = receive(step.slot());
         if (answer == null) {
             return;
@@ -205,7 +211,7 @@ final class Side implements AutoCloseable {
     }
 
     private void burst(Step.Burst step, boolean mayPing) throws IOException {
-        RawConnection connection = slots[step.slot()];
+        FrameSocket connection = slots[step.slot()];
         if (connection == null) {
             lines.add("slot " + step.slot() + " is closed");
             return;
@@ -218,7 +224,7 @@ final class Side implements AutoCloseable {
         for (Request request : requests) {
             request.appendTo(out, names.baseZxid());
         }
-        connection.write(out.toByteArray());
+        write(connection, out.toByteArray());
         readReplies(step.slot(), requests);
     }
 
@@ -230,7 +236,7 @@ final class Side implements AutoCloseable {
             lines.add("slot " + step.slot() + " is closed");
             return;
         }
-        slots[step.slot()].write(step.bytes());
+        write(slots[step.slot()], step.bytes());
         for (byte[] answer = receive(step.slot()); answer != null; answer = receive(step.slot())) {
             add(step.slot(), text.unexpected(answer));
         }
@@ -273,7 +279,7 @@ final class Side implements AutoCloseable {
         for (int slot = 0; slot < slots.length; slot++) {
             asked[slot] = slots[slot] != null && (slot == step.slot() ? !own : others);
             if (asked[slot]) {
-                slots[slot].write(bytes);
+                write(slots[slot], bytes);
             }
         }
         for (int slot = 0; slot < slots.length; slot++) {
@@ -292,8 +298,10 @@ final class Side implements AutoCloseable {
         byte[] frame;
         try {
             frame = slots[slot].readFrame();
+        } catch (EOFException | SocketException closedByServer) {
+            frame = null;
         } catch (SocketTimeoutException e) {
-            throw new SocketTimeoutException("slot " + slot + ", within " + RawConnection.TIMEOUT_MILLIS + " ms");
+            throw new SocketTimeoutException("slot " + slot + ", within " + TIMEOUT_MILLIS + " ms");
         }
         if (frame == null) {
             lines.add("slot " + slot + " was closed by the server");
@@ -312,6 +320,22 @@ final class Side implements AutoCloseable {
     public void close() {
         for (int slot = 0; slot < slots.length; slot++) {
             drop(slot);
+        }
+    }
+
+    private static void write(FrameSocket connection, byte[] bytes) throws IOException {
+        try {
+            connection.write(bytes, 0, bytes.length);
+        } catch (SocketException closedByServer) {
+            // That is an observation, not an error, and the next read records it.
+        }
+    }
+
+    static void drop(FrameSocket connection) {
+        try {
+            connection.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

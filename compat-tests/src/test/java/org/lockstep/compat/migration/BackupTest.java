@@ -43,6 +43,7 @@ import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.SnapshotSource;
 import org.lockstep.compat.admin.AdminHttp;
 import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
@@ -50,6 +51,7 @@ import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
@@ -76,8 +78,7 @@ class BackupTest {
 
     private LockstepProcess server(String name, boolean givesSnapshots) throws Exception {
         return new LockstepProcess(new ServerOptions(Files.createDirectories(directory.resolve(name))).port(port).heapMegabytes(192)
-                .jvmFlag("-Dzookeeper.extendedTypesEnabled=true").jvmFlag("-XX:TieredStopAtLevel=1").set("admin.enableServer", "true")
-                .set("admin.serverAddress", "127.0.0.1").set("admin.serverPort", Integer.toString(adminPort))
+                .jvmFlag("-Dzookeeper.extendedTypesEnabled=true").jvmFlag("-XX:TieredStopAtLevel=1").adminPort(adminPort)
                 .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS))
                 .set("DigestAuthenticationProvider.superDigest", TwoEnsembles.SUPER_DIGEST)
                 .set("admin.snapshot.enabled", Boolean.toString(givesSnapshots)));
@@ -110,6 +111,7 @@ class BackupTest {
                     client.create("/log/" + i, null, OPEN, CreateMode.PERSISTENT);
                     client.setData("/last", Integer.toString(i).getBytes(StandardCharsets.UTF_8), -1);
                     acknowledged.set(i + 1);
+                    Thread.sleep(5); // leaves CPU time for the scripts
                 }
             } catch (KeeperException | InterruptedException e) {
                 throw new AssertionError(e);
@@ -233,9 +235,9 @@ class BackupTest {
     /** A server that is left of an earlier restore of the same backup must not be taken for one of these. */
     private UUID idOfEnsembleFrom(Path restored, String name) throws IOException {
         try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, TwoEnsembles.SERVERS, Place.LOOPBACK,
-                Files.createDirectory(directory.resolve(name)), options -> options.heapMegabytes(128).set("lagTimeout", "off"))) {
+                Files.createDirectory(directory.resolve(name)), options -> InProcessServer.embed(options).set("lagTimeout", "off"))) {
             TwoEnsembles.layOut(restored.resolve("version-2"), ensemble);
-            ensemble.start().killAll();
+            ensemble.start().servers().forEach(ServerProcess::close);
             return ensembleId(ensemble.server(TwoEnsembles.SERVERS - 1).dataDir());
         }
     }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.ApacheProcess;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -39,7 +39,7 @@ class InPlaceTest {
     }
 
     private ServerOptions options() {
-        return new ServerOptions(directory).heapMegabytes(256).set("snapCount", "60")
+        return InProcessServer.embed(new ServerOptions(directory)).heapMegabytes(256).set("snapCount", "60")
                 .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
     }
 
@@ -81,7 +81,7 @@ class InPlaceTest {
                     TreeText.assertSame(before, TreeText.of(client));
                     assertEquals(session, client.getSessionId());
                     client.create("/after", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-                    String mntr = FourLetterWord.ask(newer.host(), newer.port(), "mntr", TIMEOUT_MILLIS);
+                    String mntr = newer.word("mntr");
                     assertTrue(mntr.contains("zk_digest_mismatches_count\t0"), mntr);
                 }
             } finally {

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.admin.ScriptRunner.Run;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.LockstepProcess;
@@ -132,8 +133,7 @@ class RecoverScriptTest {
 
     @Test
     void aMemberOfTheLastViewHasEveryAcknowledgedWriteAndSession() throws Exception {
-        List<ServerOptions> options = new ArrayList<>();
-        create(3, options::add);
+        create(3, each -> {});
         ensemble.start();
         killUnderLoad(2000);
         ServerProcess survivor = ensemble.server(0);
@@ -150,7 +150,8 @@ class RecoverScriptTest {
         assertFalse(report.contains(" 0 slots"), report);
         assertTrue(exported.strip().endsWith(report.replaceFirst("(?s).*Last zxid +(\\S+).*", "$1")), exported);
         succeeded(recover(ensemble.server(2), "--yes", "--join", report.replaceFirst("(?s).*--join (\\S+).*", "$1")));
-        options.forEach(each -> each.set("failureTimeout", "1000")); // admitting voters takes several of these
+        // Admitting voters takes several failure timeouts.
+        ensemble.options().forEach(each -> InProcessServer.embed(each).set("failureTimeout", "1000"));
         ensemble.start();
 
         for (int i = 0; i < clients.size(); i++) {

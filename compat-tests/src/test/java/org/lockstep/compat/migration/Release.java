@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -138,7 +137,7 @@ public record Release(String commit, Path home) {
     /** A value of {@code mntr}, or -1 if the server does not report it now. */
     static long metric(ServerProcess server, String name) throws IOException {
         Map<String, String> values =
-                FourLetterWord.monitor(server.host(), server.port(), (int) ServerProcess.PATIENCE.toMillis());
+                server.mntr();
         return Long.parseLong(values.getOrDefault(name, "-1"));
     }
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.AdminHttp;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
@@ -52,8 +53,9 @@ class RestoreCommandTest {
             options.patient().heapMegabytes(128).jvmFlag("-XX:TieredStopAtLevel=1").jvmFlag("-XX:+UseSerialGC")
                     .set("DigestAuthenticationProvider.superDigest", TwoEnsembles.SUPER_DIGEST).set("extendedTypesEnabled", "true");
             if (options.serverId() == 1) {
-                options.set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")
-                        .set("admin.serverPort", Integer.toString(adminPort));
+                options.adminPort(adminPort);
+            } else {
+                InProcessServer.embed(options);
             }
         });
     }

@@ -16,10 +16,13 @@ import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.Cleanup;
+import org.lockstep.compat.clients.InProcessServer;
+import org.lockstep.compat.clients.JavaClients;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -36,23 +39,16 @@ class UnusualTakeoverTest {
 
     private final List<ServerProcess> apache = new ArrayList<>();
     private final List<ServerProcess> lockstep = new ArrayList<>();
-    private final List<ZooKeeper> clients = new ArrayList<>();
 
-    @AfterEach
-    void stop() throws InterruptedException {
-        for (ZooKeeper client : clients) {
-            client.close();
-        }
-        apache.forEach(ServerProcess::close);
-        lockstep.forEach(ServerProcess::close);
-    }
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
 
     private void prepare() throws IOException {
         List<String> addresses = IDS.stream()
                 .map(id -> ServerProcess.HOST + ":" + FreePorts.next() + ":" + FreePorts.next())
                 .toList();
         for (long id : IDS) {
-            ServerOptions options = new ServerOptions(Files.createDirectory(directory.resolve("server-" + id)))
+            ServerOptions options = InProcessServer.embed(new ServerOptions(Files.createDirectory(directory.resolve("server-" + id))))
                     .patient()
                     .heapMegabytes(192)
                     .jvmFlag("-XX:TieredStopAtLevel=1")
@@ -64,8 +60,8 @@ class UnusualTakeoverTest {
             for (int i = 0; i < IDS.size(); i++) {
                 options.set("server." + IDS.get(i), addresses.get(i));
             }
-            apache.add(ApacheVersions.server("3.4.14", options));
-            lockstep.add(new LockstepProcess(options));
+            apache.add(cleanup.closeLater(ApacheVersions.server("3.4.14", options)));
+            lockstep.add(cleanup.closeLater(new LockstepProcess(options)));
             Path dataDir = Files.createDirectories(apache.get(apache.size() - 1).dataDir());
             Files.writeString(dataDir.resolve("myid"), id + "\n");
             // As after a first election with no writes.
@@ -95,10 +91,7 @@ class UnusualTakeoverTest {
     }
 
     private ZooKeeper connect(ServerProcess server) throws Exception {
-        ZooKeeper client = new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> {});
-        clients.add(client);
-        TwoEnsembles.until("the client is connected", () -> client.getState().isConnected());
-        return client;
+        return cleanup.closeLater(JavaClients.connect(server.connectString(), TIMEOUT_MILLIS));
     }
 
     @Test

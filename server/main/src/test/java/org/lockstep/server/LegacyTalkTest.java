@@ -15,12 +15,14 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.wire.door.FreePorts;
 
 /** Three servers with what ZooKeeper has left agree on whose data is the newest, over real connections. */
+@Tag("slow")
 class LegacyTalkTest {
     private static final Legacy FIRST = new Legacy(1, 4, 4L << 32 | 900, 4, 0);
     /** It has followed a later leader, though that one has written nothing. */

@@ -6,10 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.lockstep.wire.door.FreePorts;
 
@@ -20,7 +18,6 @@ import org.lockstep.wire.door.FreePorts;
  */
 public final class EnsembleProcesses implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(180);
-    private static final int PROBE_TIMEOUT_MILLIS = 2000;
 
     private final List<ServerProcess> servers = new ArrayList<>();
     private final NetworkLab network;
@@ -79,7 +76,7 @@ public final class EnsembleProcesses implements AutoCloseable {
             for (int i = 0; i < size; i++) {
                 all.add(new ServerOptions(Files.createDirectories(directory.resolve("server-" + (i + 1)))).serverId(i + 1));
             }
-            List<String> peers = peerAddresses(size, all);
+            List<String> peers = peerAddresses(size);
             for (int i = 0; i < size; i++) {
                 ServerOptions options = all.get(i).set("initLimit", "10").set("syncLimit", "5");
                 for (int peer = 0; peer < size; peer++) {
@@ -114,28 +111,14 @@ public final class EnsembleProcesses implements AutoCloseable {
         return new EnsembleProcesses(kind.process(options));
     }
 
-    /** {@code host:port:port} of each; no port is used twice, and no port that a server takes clients on. */
-    private List<String> peerAddresses(int size, List<ServerOptions> all) {
-        Set<Integer> used = new HashSet<>();
-        all.forEach(options -> {
-            while (!used.add(options.port())) {
-                options.port(FreePorts.next());
-            }
-        });
+    /** {@code host:port:port} of each. */
+    private List<String> peerAddresses(int size) {
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             String host = network == null ? ServerProcess.HOST : network.peerAddress(i);
-            addresses.add(host + ":" + unused(used) + ":" + unused(used));
+            addresses.add(host + ":" + FreePorts.next() + ":" + FreePorts.next());
         }
         return addresses;
-    }
-
-    private static int unused(Set<Integer> used) {
-        int port = FreePorts.next();
-        while (!used.add(port)) {
-            port = FreePorts.next();
-        }
-        return port;
     }
 
     /** Starts all servers at once and returns when every one serves clients. */
@@ -210,13 +193,7 @@ public final class EnsembleProcesses implements AutoCloseable {
 
     /** What {@code srvr} says behind {@code Mode:}; empty when the server says nothing. */
     public String mode(int index) {
-        ServerProcess server = servers.get(index);
-        try {
-            String answer = FourLetterWord.ask(server.host(), server.port(), "srvr", PROBE_TIMEOUT_MILLIS);
-            return answer.lines().filter(line -> line.startsWith("Mode: ")).findFirst().orElse("Mode: ").substring(6);
-        } catch (IOException silent) {
-            return "";
-        }
+        return servers.get(index).status("Mode: ");
     }
 
     /** Whether servers can be cut off. */

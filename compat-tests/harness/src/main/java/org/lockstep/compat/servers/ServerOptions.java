@@ -1,5 +1,6 @@
 package org.lockstep.compat.servers;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ public final class ServerOptions {
     private String apacheJars;
     private String lockstepJars;
     private boolean plainStart;
+    private Launcher launcher;
     private String classPath = System.getProperty("java.class.path");
 
     /**
@@ -203,7 +205,7 @@ public final class ServerOptions {
         return environment;
     }
 
-    List<String> jvmFlags() {
+    public List<String> jvmFlags() {
         return jvmFlags;
     }
 
@@ -214,5 +216,25 @@ public final class ServerOptions {
         all.setProperty("clientPort", Integer.toString(port));
         all.setProperty("clientPortAddress", host);
         return all;
+    }
+
+    /** Turns the admin server on, on loopback. */
+    public ServerOptions adminPort(int value) {
+        return set("admin.enableServer", "true").set("admin.serverAddress", ServerProcess.HOST).set("admin.serverPort", Integer.toString(value));
+    }
+
+    /** Runs a server in some other way than in a new JVM. */
+    public interface Launcher {
+        Process launch(Path zooCfg, Path logFile) throws IOException;
+    }
+
+    /** Applies from the next start of a Lockstep server. Apache ZooKeeper takes no notice. */
+    public ServerOptions launcher(Launcher value) {
+        launcher = value;
+        return this;
+    }
+
+    Launcher launcher() {
+        return launcher;
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -138,6 +139,10 @@ public abstract class ServerProcess implements AutoCloseable {
         if (process == null) {
             Runtime.getRuntime().addShutdownHook(cleanup);
         }
+        if (options.launcher() != null && this instanceof LockstepProcess) {
+            process = options.launcher().launch(writeConfig(), logFile());
+            return;
+        }
         ProcessBuilder builder = new ProcessBuilder(commandLine(writeConfig(), writeLogback()));
         builder.environment().putAll(options.environment());
         builder.directory(options.directory().toFile());
@@ -166,6 +171,26 @@ public abstract class ServerProcess implements AutoCloseable {
         return isServing(host(), port());
     }
 
+    /** The answer to a four-letter word. */
+    public final String word(String word) throws IOException {
+        return FourLetterWord.ask(host(), port(), word, (int) PATIENCE.toMillis());
+    }
+
+    /** The values of {@code mntr}, by names that begin with {@code zk_}. */
+    public final Map<String, String> mntr() throws IOException {
+        return FourLetterWord.monitor(host(), port(), (int) PATIENCE.toMillis());
+    }
+
+    /** The rest of the line of {@code srvr} that begins with {@code label}. Empty without such a line, or without a prompt answer. */
+    public final String status(String label) {
+        try {
+            return FourLetterWord.ask(host(), port(), "srvr", PROBE_TIMEOUT_MILLIS).lines()
+                    .filter(line -> line.startsWith(label)).findFirst().orElse(label).substring(label.length());
+        } catch (IOException silent) {
+            return "";
+        }
+    }
+
     static boolean isServing(String host, int port) {
         try {
             return FourLetterWord.ask(host, port, "srvr", PROBE_TIMEOUT_MILLIS).contains("Mode: ");
@@ -175,7 +200,10 @@ public abstract class ServerProcess implements AutoCloseable {
     }
 
     /** SIGKILL, and waits for the end. The directory stays, for another {@link #start()}. */
-    public final void kill() {
+    public final synchronized void kill() {
+        if (isAlive()) {
+            process.toHandle().destroyForcibly(); // fails for an embedded server, whose clean stop must not pass for a crash
+        }
         destroy();
     }
 

@@ -22,6 +22,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 
 /** What one client was told is done, the clients of all other servers see at once. */
+@Tag("slow")
 class FreshReadsTest {
     private static final int EPHEMERAL_SEQUENTIAL = 3;
 
@@ -58,7 +59,6 @@ class FreshReadsTest {
         return body.writeInt(-1).writeBoolean(true).writeInt(-1);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync"})
     void everyKindOfWriteIsSeenEverywhereOnceItIsAnswered(String policy) throws Exception {

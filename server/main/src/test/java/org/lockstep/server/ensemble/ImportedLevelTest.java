@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.files.FeatureLevelMark;
@@ -26,6 +27,7 @@ import org.lockstep.zkfiles.io.Progress;
 /**
  * An ensemble starts on ZooKeeper's files, as after a restore. Server 3 imports them, and the others copy its state.
  */
+@Tag("slow")
 class ImportedLevelTest {
     @TempDir
     private Path temp;

@@ -19,6 +19,7 @@ import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
 
 /** Under no-sync, servers are killed and their volumes lose unsynced data while the kernel, and its boot id, stay. */
+@Tag("slow")
 class LostVolumeDataTest {
     private static final String HOLE = "although the machine has not rebooted";
     private static final String SHORTER = "This server had applied the log up to";
@@ -77,7 +78,6 @@ class LostVolumeDataTest {
     }
 
     @Test
-    @Tag("slow")
     void anEnsembleLosesWritesOnlyIfEveryVolumeDoes() throws Exception {
         writeAndKill(3);
         restart(List.of(

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.StorageOptions;
 
 /** A new data directory gets the state format of its ensemble's feature level, and never the other one. */
+@Tag("slow")
 class NewDirectoryTest {
     private final Set<String> seenFiles = new TreeSet<>();
     private final List<WatchKey> watched = new ArrayList<>();

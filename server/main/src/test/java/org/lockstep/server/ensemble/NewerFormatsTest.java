@@ -16,6 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Cursor;
@@ -28,6 +29,7 @@ import org.lockstep.server.StartException;
 import org.lockstep.server.serving.TestClient;
 
 /** A member quarantines damaged files. Sound files of a later release must instead stop it, and stay where they are. */
+@Tag("slow")
 class NewerFormatsTest {
     private static final int CRC_BYTES = 4;
     private static final byte NEWER = 9;
