@@ -6,12 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,53 +16,31 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.clients.Await;
-import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
-import org.lockstep.wire.door.FreePorts;
 
 /** The admin server's answers of both servers, field by field, after the same client has done the same to each. */
 @Tag("slow")
-class AdminServerShapeTest {
-    private static final List<ServerProcess> SERVERS = new ArrayList<>();
-    private static final List<Integer> PORTS = new ArrayList<>();
-    private static final List<ZooKeeper> CLIENTS = new ArrayList<>();
-
-    @TempDir
-    static Path directory;
+class AdminServerShapeTest extends BothServersFixture {
+    @Override
+    void configure(ServerOptions options, int freePort) {
+        options.adminPort(freePort).set("DigestAuthenticationProvider.superDigest", "super:secret-of-super");
+    }
 
     @BeforeAll
-    static void startBoth() throws Exception {
-        SERVERS.add(new ApacheProcess(options("apache")).start());
-        SERVERS.add(new LockstepProcess(options("lockstep")).start());
-        for (int i = 0; i < SERVERS.size(); i++) {
-            AdminHttp.awaitListening(SERVERS.get(i), PORTS.get(i));
-            CLIENTS.add(FourLetterShapeTest.use(SERVERS.get(i)));
+    void connect() throws Exception {
+        for (int i = 0; i < servers.size(); i++) {
+            AdminHttp.awaitListening(servers.get(i), ports.get(i));
         }
     }
 
-    private static ServerOptions options(String name) throws Exception {
-        int port = FreePorts.next();
-        PORTS.add(port);
-        return new ServerOptions(Files.createDirectories(directory.resolve(name))).heapMegabytes(192)
-                .set("DigestAuthenticationProvider.superDigest", "super:secret-of-super").adminPort(port);
+    private JsonNode ask(int server, String command) throws Exception {
+        return AdminHttp.command(ports.get(server), command);
     }
 
-    @AfterAll
-    static void stopBoth() throws Exception {
-        for (ZooKeeper client : CLIENTS) {
-            client.close();
-        }
-        SERVERS.forEach(ServerProcess::close);
-    }
-
-    private static JsonNode ask(int server, String command) throws Exception {
-        return AdminHttp.command(PORTS.get(server), command);
-    }
-
-    private static HttpResponse<String> get(int server, String path, String... headers) throws Exception {
-        return AdminHttp.get(PORTS.get(server), path, headers);
+    private HttpResponse<String> get(int server, String path, String... headers) throws Exception {
+        return AdminHttp.get(ports.get(server), path, headers);
     }
 
     @ParameterizedTest
@@ -158,8 +133,8 @@ class AdminServerShapeTest {
     }
 
     @Test
-    void aTakenPortKeepsNoServerFromServing() throws Exception {
-        ServerOptions options = options("second").set("admin.serverPort", Integer.toString(PORTS.get(1)));
+    void aTakenPortKeepsNoServerFromServing(@TempDir Path directory) throws Exception {
+        ServerOptions options = new ServerOptions(directory).adminPort(ports.get(1));
         try (ServerProcess second = new LockstepProcess(options)) {
             second.start();
             Await.logged(second, "the server runs without it");

@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,16 +13,12 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.JavaClients;
-import org.lockstep.compat.servers.ApacheProcess;
-import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -34,7 +27,7 @@ import org.lockstep.compat.servers.ServerProcess;
  * paths, addresses, session ids) is blanked out; what is left, line by line, must be equal.
  */
 @Tag("slow")
-class FourLetterShapeTest {
+class FourLetterShapeTest extends BothServersFixture {
     private static final List<String> MNTR_WELL_KNOWN = List.of("zk_version", "zk_server_state", "zk_avg_latency",
             "zk_min_latency", "zk_max_latency", "zk_packets_received", "zk_packets_sent", "zk_num_alive_connections",
             "zk_outstanding_requests", "zk_znode_count", "zk_watch_count", "zk_ephemerals_count", "zk_approximate_data_size",
@@ -44,24 +37,9 @@ class FourLetterShapeTest {
     private static final List<String> DETAILED_SUMMARIES = List.of("readlatency", "updatelatency",
             "prep_processor_queue_time_ms", "sync_processor_queue_and_flush_time_ms", "write_commitproc_time_ms");
 
-    private static final List<ServerProcess> SERVERS = new ArrayList<>();
-    private static final List<ZooKeeper> CLIENTS = new ArrayList<>();
-
-    @TempDir
-    static Path directory;
-
-    @BeforeAll
-    static void startBoth() throws Exception {
-        SERVERS.add(new ApacheProcess(options("apache")).start());
-        SERVERS.add(new LockstepProcess(options("lockstep")).start());
-        for (ServerProcess server : SERVERS) {
-            CLIENTS.add(use(server));
-        }
-    }
-
-    private static ServerOptions options(String name) throws IOException {
-        return new ServerOptions(Files.createDirectories(directory.resolve(name))).heapMegabytes(192)
-                .set("4lw.commands.whitelist", "*");
+    @Override
+    void configure(ServerOptions options, int freePort) {
+        InProcessServer.embed(options);
     }
 
     /** One session with an ephemeral, watches of two kinds, and a few requests. */
@@ -76,16 +54,8 @@ class FourLetterShapeTest {
         return client;
     }
 
-    @AfterAll
-    static void stopBoth() throws Exception {
-        for (ZooKeeper client : CLIENTS) {
-            client.close();
-        }
-        SERVERS.forEach(ServerProcess::close);
-    }
-
-    private static String ask(int server, String word) throws IOException {
-        return SERVERS.get(server).word(word);
+    private String ask(int server, String word) throws IOException {
+        return servers.get(server).word(word);
     }
 
     private static String shape(String text) {
@@ -159,7 +129,7 @@ class FourLetterShapeTest {
         assertEquals(partsOf("fsynctime", 0), partsOf("fsynctime", 1));
     }
 
-    private static List<String> partsOf(String summary, int server) throws IOException {
+    private List<String> partsOf(String summary, int server) throws IOException {
         return monitor(server).keySet().stream().filter(key -> key.endsWith("_" + summary)).toList();
     }
 
@@ -167,9 +137,9 @@ class FourLetterShapeTest {
     void readsAndUpdatesAreToldApart() throws Exception {
         for (int server = 0; server < 2; server++) {
             Map<String, String> before = monitor(server);
-            CLIENTS.get(server).setData("/p", new byte[10], -1);
-            CLIENTS.get(server).setData("/p", new byte[10], -1);
-            CLIENTS.get(server).exists("/p", false);
+            clients.get(server).setData("/p", new byte[10], -1);
+            clients.get(server).setData("/p", new byte[10], -1);
+            clients.get(server).exists("/p", false);
             Map<String, String> after = monitor(server);
             assertEquals(2, delta(before, after, "zk_cnt_updatelatency"));
             assertTrue(delta(before, after, "zk_cnt_readlatency") >= 1, "pings are reads, too");
@@ -180,7 +150,7 @@ class FourLetterShapeTest {
     @Test
     void packetsAreCounted() throws Exception {
         Map<String, String> before = monitor(1);
-        CLIENTS.get(1).exists("/p", false);
+        clients.get(1).exists("/p", false);
         ask(1, "ruok");
         Map<String, String> after = monitor(1);
         long received = delta(before, after, "zk_packets_received");
@@ -192,7 +162,7 @@ class FourLetterShapeTest {
         return Long.parseLong(after.get(key)) - Long.parseLong(before.get(key));
     }
 
-    private static Map<String, String> monitor(int server) throws IOException {
-        return SERVERS.get(server).mntr();
+    private Map<String, String> monitor(int server) throws IOException {
+        return servers.get(server).mntr();
     }
 }

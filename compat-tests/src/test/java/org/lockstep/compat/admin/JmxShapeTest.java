@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,61 +18,38 @@ import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.clients.Await;
-import org.lockstep.compat.servers.ApacheProcess;
-import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
-import org.lockstep.compat.servers.ServerProcess;
-import org.lockstep.wire.door.FreePorts;
 
 /** The beans of both servers: what monitors that were made for ZooKeeper ask for is there, under the same names and types. */
 @Tag("slow")
-class JmxShapeTest {
+class JmxShapeTest extends BothServersFixture {
     private static final String CONNECTION = "name1=Connections,name2=127.0.0.1,name3=0xN";
-    private static final List<ServerProcess> SERVERS = new ArrayList<>();
     private static final List<Jmx> BEANS = new ArrayList<>();
-    private static final List<ZooKeeper> CLIENTS = new ArrayList<>();
 
-    @TempDir
-    static Path directory;
+    @Override
+    void configure(ServerOptions options, int freePort) {
+        Jmx.flags(freePort).forEach(options::jvmFlag);
+    }
 
     @BeforeAll
-    static void startBoth() throws Exception {
-        for (String name : List.of("apache", "lockstep")) {
-            int port = FreePorts.next();
-            ServerOptions options = new ServerOptions(Files.createDirectories(directory.resolve(name))).heapMegabytes(192);
-            Jmx.flags(port).forEach(options::jvmFlag);
-            ServerProcess server = name.equals("apache") ? new ApacheProcess(options) : new LockstepProcess(options);
-            SERVERS.add(server.start());
-            CLIENTS.add(FourLetterShapeTest.use(server));
-            BEANS.add(new Jmx(port));
-            BEANS.get(BEANS.size() - 1).await(server, CONNECTION);
+    void connect() throws Exception {
+        for (int i = 0; i < servers.size(); i++) {
+            BEANS.add(cleanup.closeLater(new Jmx(ports.get(i))));
+            name(i, CONNECTION);
         }
     }
 
-    @AfterAll
-    static void stopBoth() throws Exception {
-        for (Jmx beans : BEANS) {
-            beans.close();
-        }
-        for (ZooKeeper client : CLIENTS) {
-            client.close();
-        }
-        SERVERS.forEach(ServerProcess::close);
+    private ObjectName name(int server, String part) throws Exception {
+        return BEANS.get(server).await(servers.get(server), part);
     }
 
-    private static ObjectName name(int server, String part) throws Exception {
-        return BEANS.get(server).await(SERVERS.get(server), part);
-    }
-
-    private static Map<String, String> members(int server, String part) throws Exception {
+    private Map<String, String> members(int server, String part) throws Exception {
         MBeanInfo info = BEANS.get(server).beans().getMBeanInfo(name(server, part));
         Map<String, String> types = new TreeMap<>();
         for (MBeanAttributeInfo attribute : info.getAttributes()) {
@@ -135,7 +110,7 @@ class JmxShapeTest {
         for (int i = 0; i < 2; i++) {
             CountDownLatch connected = new CountDownLatch(1);
             CountDownLatch expired = new CountDownLatch(1);
-            ZooKeeper client = new ZooKeeper(SERVERS.get(i).connectString(), 30_000, event -> {
+            ZooKeeper client = new ZooKeeper(servers.get(i).connectString(), 30_000, event -> {
                 if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
                     connected.countDown();
                 } else if (event.getState() == Watcher.Event.KeeperState.Expired) {
@@ -146,11 +121,11 @@ class JmxShapeTest {
             String id = "0x" + Long.toHexString(client.getSessionId());
             ObjectName bean = new ObjectName(name(i, CONNECTION).toString().replaceAll("0x[0-9a-f]+", id));
             MBeanServerConnection beans = BEANS.get(i).beans();
-            Await.until(SERVERS.get(i), () -> beans.isRegistered(bean));
+            Await.until(servers.get(i), () -> beans.isRegistered(bean));
             BEANS.get(i).beans().invoke(bean, "terminateSession", new Object[0], new String[0]);
             expired.await();
             client.close();
-            Await.until(SERVERS.get(i), () -> !beans.isRegistered(bean)); // it goes a moment later, and no other test may find it
+            Await.until(servers.get(i), () -> !beans.isRegistered(bean)); // it goes a moment later, and no other test may find it
         }
     }
 }

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.ScriptRunner.Run;
-import org.lockstep.wire.door.FreePorts;
+import org.lockstep.compat.clients.Cleanup;
+import org.lockstep.compat.clients.InProcessServer;
+import org.lockstep.compat.servers.EnsembleProcesses;
 
 /** bin/zkMembers.sh: takes a server out of an ensemble that runs, and adds it again. */
 @Tag("slow")
@@ -22,21 +24,22 @@ class ZkMembersScriptTest {
     @TempDir
     Path directory;
 
-    @AfterEach
-    void stop() throws Exception {
-        new ScriptRunner(directory, "zkEnsemble.sh").run("stop", directory.resolve("three").toString());
-    }
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
 
     @Test
     void aServerGoesAndComesBack() throws Exception {
-        int port = FreePorts.next();
-        Run start = new ScriptRunner(directory, "zkEnsemble.sh").run("start", "-n", "3", "-p", Integer.toString(port), "-s",
-                "reconfigEnabled=true", "-s", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=",
-                "-s", "lagTimeout=off", "-s", "failureTimeout=6000", directory.resolve("three").toString());
-        assertEquals(0, start.code(), start.toString());
+        EnsembleProcesses ensemble = new EnsembleProcesses(3, directory, options -> InProcessServer.embed(options).patient()
+                .set("reconfigEnabled", "true").set("DigestAuthenticationProvider.superDigest", "super:lK75jTNcA+U9vtVEw5vB51mj/w4="));
+        for (int i = 0; i < ensemble.size(); i++) {
+            String key = "server." + (i + 1);
+            String line = ensemble.options().get(i).config().getProperty(key) + ";" + ensemble.server(i).connectString();
+            ensemble.options().forEach(options -> options.set(key, line));
+        }
+        cleanup.closeLater(ensemble).start();
         Path password = Files.writeString(Files.createFile(directory.resolve("password"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))), "secret\n");
-        String to = "127.0.0.1:" + port;
+        String to = ensemble.server(0).connectString();
 
         String three = members("list", "--to", to);
         String third = three.lines().filter(line -> line.startsWith("server.3=")).findFirst().orElseThrow();

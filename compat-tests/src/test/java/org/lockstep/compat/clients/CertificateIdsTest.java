@@ -56,7 +56,6 @@ class CertificateIdsTest {
             assertThrows(KeeperException.NoAuthException.class, () -> ambiguous.getData("/cart", false, null));
             assertEquals(List.of(), idsOf(server.client((X509Bundle) null)));
             assertEquals(1, named(server, "spiffe://shop/root").setData("/cart", null, 0).getVersion());
-            server.closeClients();
         }
     }
 
@@ -77,7 +76,6 @@ class CertificateIdsTest {
                     new CountDownLatch(1));
             assertThrows(KeeperException.ConnectionLossException.class, () -> nobody.exists("/", false));
             assertEquals(0, nobody.getSessionId());
-            server.closeClients();
         }
     }
 

@@ -28,28 +28,12 @@ import org.apache.curator.framework.recipes.shared.SharedValue;
 import org.apache.curator.framework.recipes.shared.VersionedValue;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryNTimes;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Curator's barriers, shared values and distributed counters, used by several clients at once. */
 @Tag("slow")
-class CuratorBarriersAndCountersTest {
-    private static final int CLIENTS = 3;
-
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded();
-
-    private String path;
-    private List<CuratorFramework> clients;
-
-    @BeforeEach
-    void connect() throws Exception {
-        path = SERVER.newRoot("shared") + "/it";
-        clients = Curators.many(SERVER, CLIENTS);
-    }
-
+class CuratorBarriersAndCountersTest extends CuratorFixture {
     @Test
     void barrierHoldsAllUntilItIsRemoved() throws Exception {
         DistributedBarrier gate = new DistributedBarrier(clients.get(0), path);

@@ -25,31 +25,24 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Curator's caches against a tree that two other clients keep changing: in the end a cache shows what is there. */
 @SuppressWarnings("deprecation") // the older caches are still what most applications run
 @Tag("slow")
-class CuratorCachesTest {
+class CuratorCachesTest extends CuratorFixture {
     private static final int CHANGES = 150;
 
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded();
-
-    private String root;
     private CuratorFramework watching;
     private List<CuratorFramework> writers;
 
     @BeforeEach
-    void connect() throws Exception {
-        root = SERVER.newRoot("caches");
-        watching = Curators.one(SERVER);
-        writers = Curators.many(SERVER, 2);
+    void assignRoles() {
+        watching = clients.get(0);
+        writers = clients.subList(1, CLIENTS);
     }
 
     @Test
     void nodeCacheFollowsOneNode() throws Exception {
-        String path = root + "/node";
         NodeCache cache = SERVER.closeLater(new NodeCache(watching, path));
         cache.start(true);
         assertNull(cache.getCurrentData());

@@ -18,26 +18,10 @@ import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.leader.LeaderLatchListener;
 import org.apache.curator.framework.recipes.leader.LeaderSelector;
 import org.apache.curator.framework.recipes.leader.LeaderSelectorListenerAdapter;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Curator's leader election: always at most one leader, and the next when it goes. */
-class CuratorLeaderTest {
-    private static final int CLIENTS = 3;
-
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded();
-
-    private String path;
-    private List<CuratorFramework> clients;
-
-    @BeforeEach
-    void connect() throws Exception {
-        path = SERVER.newRoot("leader") + "/election";
-        clients = Curators.many(SERVER, CLIENTS);
-    }
-
+class CuratorLeaderTest extends CuratorFixture {
     @Test
     void latchHasOneLeaderAndTheNextTakesOver() throws Exception {
         List<LeaderLatch> latches = new ArrayList<>();

@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessLock;
 import org.apache.curator.framework.recipes.locks.InterProcessMultiLock;
@@ -22,36 +23,14 @@ import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreMutex;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.framework.recipes.locks.Revoker;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Curator's locks under contention of several clients. */
 @Tag("slow")
-class CuratorLocksTest {
-    private static final int CLIENTS = 3;
+class CuratorLocksTest extends CuratorFixture {
     private static final int ROUNDS = 15;
     private static final long WAIT_SECONDS = Await.LIMIT.toSeconds();
-
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded();
-
-    private String root;
-    private String path;
-    private List<CuratorFramework> clients;
-
-    @BeforeEach
-    void connect() throws Exception {
-        root = SERVER.newRoot("locks");
-        path = root + "/lock";
-        clients = Curators.many(SERVER, CLIENTS);
-    }
-
-    /** Makes a lock for one client. */
-    private interface LockMaker {
-        InterProcessLock make(CuratorFramework client);
-    }
 
     @Test
     void mutexLetsOneInAtATime() throws Exception {
@@ -74,13 +53,13 @@ class CuratorLocksTest {
     }
 
     /** A counter that is read and then written back loses steps unless the lock excludes. */
-    private void assertExcludes(LockMaker maker) throws Exception {
+    private void assertExcludes(Function<CuratorFramework, InterProcessLock> maker) throws Exception {
         String counter = root + "/counter";
         clients.get(0).create().forPath(counter, "0".getBytes(UTF_8));
         AtomicInteger inside = new AtomicInteger();
         List<Callable<Void>> contenders = new ArrayList<>();
         for (CuratorFramework client : clients) {
-            InterProcessLock lock = maker.make(client);
+            InterProcessLock lock = maker.apply(client);
             contenders.add(Concurrently.task(() -> {
                 for (int round = 0; round < ROUNDS; round++) {
                     assertTrue(lock.acquire(WAIT_SECONDS, TimeUnit.SECONDS), "never acquired");

@@ -29,29 +29,13 @@ import org.apache.curator.framework.recipes.queue.QueueConsumer;
 import org.apache.curator.framework.recipes.queue.QueueSerializer;
 import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
 import org.apache.curator.framework.state.ConnectionState;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Curator's queues between several clients: nothing is lost, nothing comes twice, and order is kept where it is promised. */
 @Tag("slow")
-class CuratorQueuesTest {
+class CuratorQueuesTest extends CuratorFixture {
     private static final int ITEMS = 60;
-
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded();
-
-    private String root;
-    private String path;
-    private List<CuratorFramework> clients;
-
-    @BeforeEach
-    void connect() throws Exception {
-        root = SERVER.newRoot("queues");
-        path = root + "/queue";
-        clients = Curators.many(SERVER, 3);
-    }
 
     @Test
     void eachItemReachesOneOfTwoConsumers() throws Exception {

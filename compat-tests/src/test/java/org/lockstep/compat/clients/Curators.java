@@ -2,8 +2,6 @@ package org.lockstep.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -23,14 +21,6 @@ final class Curators {
 
     static CuratorFramework one(ServerExtension server, int sessionTimeoutMillis) throws Exception {
         return started(server, builder(server.connectString(), sessionTimeoutMillis));
-    }
-
-    static List<CuratorFramework> many(ServerExtension server, int count) throws Exception {
-        List<CuratorFramework> clients = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            clients.add(one(server));
-        }
-        return clients;
     }
 
     static CuratorFrameworkFactory.Builder builder(String connectString, int sessionTimeoutMillis) {

@@ -78,7 +78,7 @@ class ForgedLinesTest {
 
     @AfterEach
     void nothingIsForgedOrBetrayed() throws Exception {
-        server.closeClients();
+        server.closeAll();
         String log = newLines();
         checkedChars += log.length();
         assertEquals(List.of(), FORGED.matcher(log).results().map(found -> found.group()).toList());

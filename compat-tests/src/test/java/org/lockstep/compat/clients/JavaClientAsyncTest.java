@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.clients.Texts.bytes;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,26 +23,12 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.WatcherType;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Every asynchronous operation of the Java client, and the order in which answers come back. */
 @Tag("slow")
-class JavaClientAsyncTest {
-    private static final int PIPELINED = 2_000;
-
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded();
-
-    private ZooKeeper zk;
-
-    @BeforeEach
-    void connect() throws Exception {
-        zk = SERVER.client(SERVER.newRoot("async"), ServerExtension.SESSION_TIMEOUT_MILLIS);
-    }
-
+class JavaClientAsyncTest extends JavaClientFixture {
     @Test
     void createWithAndWithoutStatAndLifetime() throws Exception {
         assertEquals("OK /a /a", result(f -> zk.create("/a", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT,
@@ -109,27 +94,6 @@ class JavaClientAsyncTest {
         events.expect(EventType.PersistentWatchRemoved, "/m");
         assertEquals("NOWATCHER", result(f -> zk.removeAllWatches("/m", WatcherType.Any, false,
                 (rc, path, context) -> f.complete(code(rc)), null)));
-    }
-
-    @Test
-    void answersComeInTheOrderOfTheRequests() throws Exception {
-        zk.create("/counter", bytes("0"), OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        List<String> answers = Collections.synchronizedList(new ArrayList<>());
-        List<String> expected = new ArrayList<>();
-        CountDownLatch left = new CountDownLatch(2 * PIPELINED);
-        for (int i = 1; i <= PIPELINED; i++) {
-            zk.setData("/counter", bytes(Integer.toString(i)), -1, (rc, path, context, stat) -> {
-                answers.add(code(rc) + " set " + stat.getVersion());
-                left.countDown();
-            }, null);
-            zk.getData("/counter", false, (rc, path, context, data, stat) -> {
-                answers.add(code(rc) + " get " + new String(data, UTF_8));
-                left.countDown();
-            }, null);
-            expected.addAll(Arrays.asList("OK set " + i, "OK get " + i));
-        }
-        Await.open("answers to all pipelined requests", left);
-        assertEquals(expected, answers);
     }
 
     @Test

@@ -17,30 +17,15 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Timeouts of sessions, large nodes, long lists, and requests above the limit. */
 @Tag("slow")
-class JavaClientLimitsTest {
+class JavaClientLimitsTest extends JavaClientFixture {
     private static final int MAX_BUFFER_BYTES = 0xfffff;
     private static final int MANY_CHILDREN = 20_000;
     private static final int TICK_MILLIS = 2_000;
-
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded(options -> options
-            .tickTimeMillis(TICK_MILLIS));
-
-    private String root;
-    private ZooKeeper zk;
-
-    @BeforeEach
-    void connect() throws Exception {
-        root = SERVER.newRoot("limits");
-        zk = SERVER.client(root, ServerExtension.SESSION_TIMEOUT_MILLIS);
-    }
 
     @Test
     void theTimeoutIsClampedBetweenTwoAndTwentyTicks() throws Exception {

@@ -16,27 +16,12 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
-import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Transactions: all or nothing, one zxid, and an answer for each part. */
-class JavaClientMultiTest {
+class JavaClientMultiTest extends JavaClientFixture {
     private static final byte[] DATA = {1, 2, 3};
-
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded();
-
-    private String root;
-    private ZooKeeper zk;
-
-    @BeforeEach
-    void connect() throws Exception {
-        root = SERVER.newRoot("multi");
-        zk = SERVER.client(root, ServerExtension.SESSION_TIMEOUT_MILLIS);
-    }
 
     @Test
     void everyKindOfPartIsAnswered() throws Exception {

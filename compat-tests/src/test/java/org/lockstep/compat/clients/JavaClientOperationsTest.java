@@ -17,22 +17,10 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Every synchronous operation of the Java client, with the results and failures that applications rely on. */
-class JavaClientOperationsTest {
-    @RegisterExtension
-    static final ServerExtension SERVER = ServerExtension.embedded();
-
-    private ZooKeeper zk;
-
-    @BeforeEach
-    void connect() throws Exception {
-        zk = SERVER.client(SERVER.newRoot("ops"), ServerExtension.SESSION_TIMEOUT_MILLIS);
-    }
-
+class JavaClientOperationsTest extends JavaClientFixture {
     @Test
     void aNodeIsCreatedReadChangedAndDeleted() throws Exception {
         Stat created = new Stat();
@@ -130,7 +118,6 @@ class JavaClientOperationsTest {
     @Test
     void ephemeralsAreListedByPrefix() throws Exception {
         ZooKeeper whole = SERVER.client();
-        String root = SERVER.newRoot("ephemerals");
         List<String> paths = List.of(root + "/x1", root + "/x2", root + "/y");
         for (String path : paths) {
             whole.create(path, null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
@@ -162,22 +149,17 @@ class JavaClientOperationsTest {
         zk.create("/inner", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         zk.create("/inner/leaf", bytes("leaf"), OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         ZooKeeper whole = SERVER.client();
-        String root = whole.getChildren("/", false).stream()
-                .filter(name -> name.startsWith("ops-"))
-                .filter(name -> exists(whole, "/" + name + "/inner"))
-                .findFirst().orElseThrow();
-        ZooKeeper inner = SERVER.client("/" + root + "/inner", ServerExtension.SESSION_TIMEOUT_MILLIS);
+        ZooKeeper inner = SERVER.client(root + "/inner", ServerExtension.SESSION_TIMEOUT_MILLIS);
         Events events = new Events();
         assertEquals(List.of("leaf"), inner.getChildren("/", events));
         assertEquals("/made", inner.create("/made", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
         events.expect(org.apache.zookeeper.Watcher.Event.EventType.NodeChildrenChanged, "/");
-        assertNotNull(whole.exists("/" + root + "/inner/made", false));
+        assertNotNull(whole.exists(root + "/inner/made", false));
         assertThrows(KeeperException.NoNodeException.class, () -> inner.getChildren("/inner", false));
     }
 
     @Test
     void syncAnswersAndSeesWhatOthersWrote() throws Exception {
-        String root = SERVER.newRoot("sync");
         ZooKeeper writer = SERVER.client();
         ZooKeeper reader = SERVER.client();
         for (int round = 0; round < 50; round++) {
@@ -200,13 +182,5 @@ class JavaClientOperationsTest {
         Set<String> identities = new HashSet<>();
         zk.whoAmI().forEach(info -> identities.add(info.getAuthScheme() + ":" + info.getUser()));
         assertEquals(Set.of("ip:127.0.0.1", "digest:ann"), identities);
-    }
-
-    private static boolean exists(ZooKeeper zk, String path) {
-        try {
-            return zk.exists(path, false) != null;
-        } catch (KeeperException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -7,12 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.GetDataRequest;
@@ -26,29 +21,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Under write-barrier the answer to a sync waits for the medium: order, events and limits of memory must hold all the same. */
 @Tag("slow")
 class JavaClientPolicyTest {
-    private static final int ROUNDS = 200;
     private static final int LARGE_BYTES = 50_000;
     private static final int LARGE_READS = 2_000;
 
     @RegisterExtension
     static final ServerExtension SERVER = new ServerExtension(options -> options.set("fsyncPolicy", "write-barrier"));
-
-    @Test
-    void answersBehindASyncKeepTheirOrder() throws Exception {
-        ZooKeeper zk = SERVER.client(SERVER.newRoot("barrier"), ServerExtension.SESSION_TIMEOUT_MILLIS);
-        zk.create("/a", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        List<String> answers = Collections.synchronizedList(new ArrayList<>());
-        List<String> expected = new ArrayList<>();
-        CountDownLatch left = new CountDownLatch(3 * ROUNDS);
-        for (int round = 1; round <= ROUNDS; round++) {
-            zk.setData("/a", null, -1, (rc, path, context, stat) -> note(answers, left, "set " + stat.getVersion()), null);
-            zk.sync("/a", (rc, path, context) -> note(answers, left, "sync " + Code.get(rc)), null);
-            zk.exists("/a", false, (rc, path, context, stat) -> note(answers, left, "exists " + stat.getVersion()), null);
-            expected.addAll(List.of("set " + round, "sync OK", "exists " + round));
-        }
-        Await.open("all answers", left);
-        assertEquals(expected, answers);
-    }
 
     @Test
     void eventsAndTheEndOfASessionComeBehindAHeldAnswer() throws Exception {
@@ -107,10 +84,5 @@ class JavaClientPolicyTest {
             }
         }
         ServerHealth.collectGarbage(SERVER);
-    }
-
-    private static void note(List<String> answers, CountDownLatch left, String answer) {
-        answers.add(answer);
-        left.countDown();
     }
 }

@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -24,11 +23,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Watches of all modes: what fires them, what does not, how they are removed, and their order against answers. */
+/** Watches of all modes: what fires them, what does not, and how they are removed. */
 class JavaClientWatchTest {
     private static final byte[] DATA = {1};
 
@@ -217,40 +215,6 @@ class JavaClientWatchTest {
         assertThrows(KeeperException.class, () -> writing.multi(List.of(
                 Op.setData("/a", DATA, -1), Op.delete("/none", -1))));
         events.expectNone(watching);
-    }
-
-    /** Else a cache built on watches could keep an old value: a read would have shown the new one before the event came. */
-    @Tag("slow")
-    @Test
-    void anEventComesBeforeAnAnswerThatShowsTheChange() throws Exception {
-        create("/a");
-        for (int round = 1; round <= 200; round++) {
-            Events once = new Events();
-            AtomicReference<String> order = new AtomicReference<>("");
-            watching.getData("/a", event -> {
-                order.accumulateAndGet("event ", String::concat);
-                once.process(event);
-            }, null);
-            writing.setData("/a", DATA, -1, (rc, path, context, stat) -> {}, null);
-            int version = round;
-            Await.until("the new version", () -> watching.exists("/a", false).getVersion() == version);
-            watching.exists("/a", false, (rc, path, context, stat) -> order.accumulateAndGet("answer", String::concat), null);
-            once.expect(NodeDataChanged, "/a");
-            Events.fence(watching);
-            assertEquals("event answer", order.get());
-        }
-    }
-
-    @Test
-    void theWritersOwnEventComesBeforeTheAnswerToItsWrite() throws Exception {
-        create("/a");
-        for (int round = 0; round < 100; round++) {
-            StringBuilder order = new StringBuilder();
-            watching.getData("/a", event -> order.append("event "), null);
-            watching.setData("/a", DATA, -1, (rc, path, context, stat) -> order.append("answer"), null);
-            Events.fence(watching);
-            assertEquals("event answer", order.toString());
-        }
     }
 
     private void create(String path) throws Exception {

@@ -124,7 +124,7 @@ class TlsClientTest {
 
     @AfterEach
     void closeClients() throws InterruptedException {
-        server.closeClients();
+        server.closeAll();
     }
 
     @Test
@@ -198,7 +198,6 @@ class TlsClientTest {
             other.keys.keyFile("server", next, "pem");
             Await.until("the new certificate", () -> other.openssl("ruok").contains(partOfIt));
             assertEquals(List.of("zookeeper"), before.getChildren("/", false));
-            other.closeClients();
         }
     }
 
@@ -224,7 +223,6 @@ class TlsClientTest {
             for (String scheme : List.of("http", "https")) {
                 assertEquals(200, status(scheme + "://127.0.0.1:" + metricsPort + "/metrics", other.keys));
             }
-            other.closeClients();
         }
     }
 

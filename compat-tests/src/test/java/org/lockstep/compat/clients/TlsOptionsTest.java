@@ -54,7 +54,6 @@ class TlsOptionsTest {
             assertEquals(List.of("zookeeper"), server.client(server.keys.client("CN=app.example")).getChildren("/", false));
             assertFalse(server.askAs(server.keys.client("CN=other.example")).contains(SERVED));
             Await.until("the reason", () -> server.process.logTail().contains("does not match app.example"));
-            server.closeClients();
         }
     }
 
@@ -100,7 +99,6 @@ class TlsOptionsTest {
             }
             Await.until("the refusal", () -> server.process.logTail().contains("have not completed the TLS handshake yet"));
             assertEquals(List.of("zookeeper"), server.client(server.keys.client("CN=bob")).getChildren("/", false));
-            server.closeClients();
         } finally {
             for (Socket socket : silent) {
                 socket.close();

@@ -4,7 +4,6 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,11 +18,10 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
 /** A server process with a plain port and one for TLS, and ZooKeeper's own client to come to the latter. */
-final class TlsServer implements AutoCloseable {
+final class TlsServer extends Cleanup implements AutoCloseable {
     final TlsKeys keys;
     final int securePort = FreePorts.next();
     final ServerProcess process;
-    private final List<ZooKeeper> clients = new ArrayList<>();
 
     /** @param type of the server's files: pem, jks, p12 or bcfks */
     TlsServer(Path directory, String type, Consumer<ServerOptions> settings) throws Exception {
@@ -62,22 +60,14 @@ final class TlsServer implements AutoCloseable {
         return client;
     }
 
-    /** A client that is closed with the others by {@link #closeClients}. */
+    /** A client that is closed with the others by {@link #closeAll}. */
     ZooKeeper client(ZKClientConfig config, int port, CountDownLatch connected) throws IOException {
         ZooKeeper client = new ZooKeeper(ServerProcess.HOST + ":" + port, ServerExtension.SESSION_TIMEOUT_MILLIS, event -> {
             if (event.getState() == KeeperState.SyncConnected) {
                 connected.countDown();
             }
         }, config);
-        clients.add(client);
-        return client;
-    }
-
-    void closeClients() throws InterruptedException {
-        for (ZooKeeper client : clients) {
-            client.close();
-        }
-        clients.clear();
+        return closeLater(client);
     }
 
     /** Runs {@code openssl s_client} with {@code input}; returns all that it prints. */
@@ -105,6 +95,8 @@ final class TlsServer implements AutoCloseable {
 
     @Override
     public void close() {
-        process.close();
+        try (process) {
+            closeAll();
+        }
     }
 }

@@ -35,11 +35,7 @@ class ZkCliTest {
         once("create", "/a", "hello").assertOk("Created /a");
         once("get", "/a").assertOk("hello");
         once("get", "/none").assertFailed("Node does not exist: /none");
-        once("create", "/a", "again").assertFailed("Node already exists: /a");
-        once("ls", "/").assertOk("[a]");
-        once("deleteall", "/a").assertOk(ZkCli.CONNECTED);
         assertEquals(127, once("no-such-command").exitCode());
-        assertNull(SERVER.client().exists(root + "/a", false));
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,16 +23,12 @@ class DifferentialCheckTest {
     private static final byte[] NODE = Requests.bytes("/p/a");
     @TempDir
     static Path directory;
+    @AutoClose
     private static ServerPair pair;
 
     @BeforeAll
     static void startTwoEqualServers() throws IOException {
         pair = new ServerPair(Profile.STOCK, Kind.APACHE, directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        pair.close();
     }
 
     @Test

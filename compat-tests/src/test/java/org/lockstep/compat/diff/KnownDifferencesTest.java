@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,17 +40,13 @@ class KnownDifferencesTest {
 
     @TempDir
     static Path directory;
+    @AutoClose
     private static ServerPair pair;
     private final Requests requests = new Requests();
 
     @BeforeAll
     static void start() throws IOException {
         pair = new ServerPair(Profile.STOCK, Kind.LOCKSTEP, directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        pair.close();
     }
 
     @Test

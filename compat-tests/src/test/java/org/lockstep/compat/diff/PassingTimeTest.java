@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,17 +24,13 @@ class PassingTimeTest {
 
     @TempDir
     static Path directory;
+    @AutoClose
     private static ServerPair pair;
     private final Requests requests = new Requests();
 
     @BeforeAll
     static void start() throws IOException {
         pair = new ServerPair(Profile.SHORT_LIVED, Kind.LOCKSTEP, directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        pair.close();
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +42,7 @@ class WithoutRightsTest {
 
     @TempDir
     static Path directory;
+    @AutoClose
     private static ServerPair pair;
     private final Requests requests = new Requests();
     private final List<Step> steps = new ArrayList<>();
@@ -50,11 +51,6 @@ class WithoutRightsTest {
     @BeforeAll
     static void start() throws IOException {
         pair = new ServerPair(Profile.STOCK, Kind.LOCKSTEP, directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        pair.close();
     }
 
     /** @param granted to everybody; no right but that to read may show anything */

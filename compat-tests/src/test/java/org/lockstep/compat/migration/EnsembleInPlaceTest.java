@@ -5,17 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.InProcessServer;
+import org.lockstep.compat.clients.JavaClients;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
@@ -36,26 +35,13 @@ class EnsembleInPlaceTest {
                 .jvmFlag("-XX:TieredStopAtLevel=1").jvmFlag("-XX:+UseSerialGC").jvmFlag("-Dzookeeper.extendedTypesEnabled=true"));
     }
 
-    private static ZooKeeper connect(String servers, ZooKeeper before) throws Exception {
-        CountDownLatch connected = new CountDownLatch(1);
-        Watcher watcher = event -> {
-            if (event.getState() != Watcher.Event.KeeperState.Disconnected) {
-                connected.countDown();
-            }
-        };
-        ZooKeeper client = before == null ? new ZooKeeper(servers, TIMEOUT_MILLIS, watcher)
-                : new ZooKeeper(servers, TIMEOUT_MILLIS, watcher, before.getSessionId(), before.getSessionPasswd());
-        connected.await();
-        return client;
-    }
-
     @Test
     void theNewestDataOfAllServersIsTakenOver() throws Exception {
         ZooKeeper client;
         Map<String, String> before;
         try (EnsembleProcesses apache = ensemble(Kind.APACHE).start()) {
             int leader = apache.leader(PATIENCE);
-            client = connect(apache.server(leader).connectString(), null);
+            client = JavaClients.connect(apache.server(leader).connectString(), TIMEOUT_MILLIS);
             EveryKind.make(client, "/early", true);
             // One server misses what comes now, and comes back to ZooKeeper no more.
             apache.server(leader == SERVERS - 1 ? 0 : SERVERS - 1).kill();
@@ -66,11 +52,13 @@ class EnsembleInPlaceTest {
         EnsembleProcesses lockstep = ensemble(Kind.LOCKSTEP);
         try (lockstep) {
             lockstep.start();
-            ZooKeeper again = connect(lockstep.connectString(), client);
+            ZooKeeper again = JavaClients.connect(lockstep.connectString(), watcher ->
+                    new ZooKeeper(lockstep.connectString(), TIMEOUT_MILLIS, watcher, client.getSessionId(), client.getSessionPasswd()));
             assertEquals(client.getSessionId(), again.getSessionId());
             TreeText.assertSame(before, TreeText.of(again));
             again.create("/after", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             lockstep.killAll();
+            lockstep.options().forEach(InProcessServer::embed);
 
             lockstep.start();
             TwoEnsembles.until("the client is back", () -> again.getState().isConnected());

@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.Cleanup;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -46,11 +47,18 @@ class EnsembleUpgradeTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
+
     private final List<ServerOptions> options = new ArrayList<>();
     private final List<Build> builds = new ArrayList<>(List.of(Build.OLD, Build.OLD, Build.OLD));
     private final Set<Build> coordinatorsOfMixedViews = EnumSet.noneOf(Build.class);
     private Release old;
     private EnsembleProcesses ensemble;
+    private ZooKeeper owner;
+    private Map<String, String> app;
+    private LiveClients writers;
+    private LockHolders locks;
 
     private void start(Release release) throws Exception {
         old = release;
@@ -64,47 +72,41 @@ class EnsembleUpgradeTest {
                         .set("extendedTypesEnabled", "true")
                         .set("checkpointMillis", "200")
                         .set("logKeptBytes", "64k")));
-        ensemble.start();
+        cleanup.closeLater(ensemble).start();
     }
 
-    @AfterEach
-    void killServers() {
-        if (ensemble != null) {
-            ensemble.close();
-        }
+    private void startClients() throws Exception {
+        String servers = ensemble.connectString();
+        owner = cleanup.closeLater(TwoEnsembles.connect(servers));
+        writers = cleanup.closeLater(new LiveClients(servers, 3));
+        locks = cleanup.closeLater(new LockHolders(servers, 2));
+        EveryKind.make(owner, "/app", true);
+        app = TreeText.of(owner, "/app");
     }
 
     @Tag("release")
     @Test
     void aRollingUpgradeAndTheWayBackLoseNothingAndActivationShutsTheOldReleaseOut() throws Exception {
         start(Release.lastOfLevel1());
-        String servers = ensemble.connectString();
-        ZooKeeper owner = TwoEnsembles.connect(servers);
-        EveryKind.make(owner, "/app", true);
-        Map<String, String> app = TreeText.of(owner, "/app");
-        try (LiveClients writers = new LiveClients(servers, 3);
-                LockHolders locks = new LockHolders(servers, 2)) {
-            for (Build target : List.of(Build.NEW, Build.OLD)) {
-                // Both peers of the first server run the other build, so its state is copied across releases.
-                replace(0, Stop.WIPE, target, writers, locks);
-                writeThroughEveryServer();
-                replace(1, Stop.KILL, target, writers, locks);
-                replace(2, Stop.CLEAN, target, writers, locks);
-            }
-            assertEquals(EnumSet.allOf(Build.class), coordinatorsOfMixedViews);
-
-            options.get(0).set("featureLevel", "2");
-            for (int index = 0; index < SERVERS; index++) {
-                assertFalse(Files.exists(ensemble.server(0).dataDir().resolve("lockstep-4")), "activated too early");
-                replace(index, Stop.CLEAN, Build.NEW, writers, locks);
-            }
-            awaitFeatureLevel(2);
-            assertWorking(writers, locks);
-
-            assertNothingLost(owner, app, writers, locks);
-        } finally {
-            owner.close();
+        startClients();
+        for (Build target : List.of(Build.NEW, Build.OLD)) {
+            // Both peers of the first server run the other build, so its state is copied across releases.
+            replace(0, Stop.WIPE, target);
+            writeThroughEveryServer();
+            replace(1, Stop.KILL, target);
+            replace(2, Stop.CLEAN, target);
         }
+        assertEquals(EnumSet.allOf(Build.class), coordinatorsOfMixedViews);
+
+        options.get(0).set("featureLevel", "2");
+        for (int index = 0; index < SERVERS; index++) {
+            assertFalse(Files.exists(ensemble.server(0).dataDir().resolve("lockstep-4")), "activated too early");
+            replace(index, Stop.CLEAN, Build.NEW);
+        }
+        awaitFeatureLevel(2);
+        assertWorking();
+
+        assertNothingLost();
         assertOldReleaseIsShutOut(2);
     }
 
@@ -113,35 +115,27 @@ class EnsembleUpgradeTest {
     void aRollingUpgradeAtLevel2TheWayBackAndTheMigrationLoseNothing() throws Exception {
         start(Release.lastOfLevel2());
         awaitFeatureLevel(2);
-        String servers = ensemble.connectString();
-        ZooKeeper owner = TwoEnsembles.connect(servers);
-        try (LiveClients writers = new LiveClients(servers, 3);
-                LockHolders locks = new LockHolders(servers, 2)) {
-            EveryKind.make(owner, "/app", true);
-            Map<String, String> app = TreeText.of(owner, "/app");
-            replace(0, Stop.WIPE, Build.NEW, writers, locks);
-            for (int index = 0; index < SERVERS; index++) {
-                write(ensemble.server(index), 10, 900_000);
-            }
-            replace(1, Stop.KILL, Build.NEW, writers, locks);
-            replace(2, Stop.CLEAN, Build.NEW, writers, locks);
-            write(ensemble.server(0), 10, 900_000);
-            replace(0, Stop.KILL, Build.OLD, writers, locks);
-
-            options.get(1).set("featureLevel", "3");
-            replace(1, Stop.CLEAN, Build.NEW, writers, locks);
-            for (int index = 0; index < SERVERS; index++) {
-                assertFalse(
-                        Files.exists(ensemble.server(index).dataDir().resolve("lockstep-5")), "activated too early");
-            }
-            replace(0, Stop.CLEAN, Build.NEW, writers, locks);
-            awaitTables();
-            assertWorking(writers, locks);
-
-            assertNothingLost(owner, app, writers, locks);
-        } finally {
-            owner.close();
+        startClients();
+        replace(0, Stop.WIPE, Build.NEW);
+        for (int index = 0; index < SERVERS; index++) {
+            write(ensemble.server(index), 10, 900_000);
         }
+        replace(1, Stop.KILL, Build.NEW);
+        replace(2, Stop.CLEAN, Build.NEW);
+        write(ensemble.server(0), 10, 900_000);
+        replace(0, Stop.KILL, Build.OLD);
+
+        options.get(1).set("featureLevel", "3");
+        replace(1, Stop.CLEAN, Build.NEW);
+        for (int index = 0; index < SERVERS; index++) {
+            assertFalse(
+                    Files.exists(ensemble.server(index).dataDir().resolve("lockstep-5")), "activated too early");
+        }
+        replace(0, Stop.CLEAN, Build.NEW);
+        awaitTables();
+        assertWorking();
+
+        assertNothingLost();
         assertOldReleaseIsShutOut(3);
     }
 
@@ -150,27 +144,19 @@ class EnsembleUpgradeTest {
     void aRollingUpgradeAtLevel3AndTheWayBackLoseNothing() throws Exception {
         start(Release.lastOfLevel3());
         awaitTables();
-        String servers = ensemble.connectString();
-        ZooKeeper owner = TwoEnsembles.connect(servers);
-        try (LiveClients writers = new LiveClients(servers, 3);
-                LockHolders locks = new LockHolders(servers, 2)) {
-            EveryKind.make(owner, "/app", true);
-            Map<String, String> app = TreeText.of(owner, "/app");
-            replace(0, Stop.WIPE, Build.NEW, writers, locks);
-            options.get(1).set("featureLevel", "4");
-            replace(1, Stop.KILL, Build.NEW, writers, locks);
-            writeThroughEveryServer();
-            replace(0, Stop.KILL, Build.OLD, writers, locks);
-            replace(2, Stop.CLEAN, Build.NEW, writers, locks);
-            assertFalse(Files.exists(ensemble.server(1).dataDir().resolve("lockstep-6")), "activated too early");
-            replace(0, Stop.CLEAN, Build.NEW, writers, locks);
-            awaitFeatureLevel(4);
-            assertWorking(writers, locks);
+        startClients();
+        replace(0, Stop.WIPE, Build.NEW);
+        options.get(1).set("featureLevel", "4");
+        replace(1, Stop.KILL, Build.NEW);
+        writeThroughEveryServer();
+        replace(0, Stop.KILL, Build.OLD);
+        replace(2, Stop.CLEAN, Build.NEW);
+        assertFalse(Files.exists(ensemble.server(1).dataDir().resolve("lockstep-6")), "activated too early");
+        replace(0, Stop.CLEAN, Build.NEW);
+        awaitFeatureLevel(4);
+        assertWorking();
 
-            assertNothingLost(owner, app, writers, locks);
-        } finally {
-            owner.close();
-        }
+        assertNothingLost();
         assertOldReleaseIsShutOut(4);
     }
 
@@ -178,22 +164,14 @@ class EnsembleUpgradeTest {
     void aRollingUpgradeFromTheLastReleaseAndTheWayBackLoseNothing() throws Exception {
         start(Release.latest());
         awaitFeatureLevel(4);
-        String servers = ensemble.connectString();
-        ZooKeeper owner = TwoEnsembles.connect(servers);
-        try (LiveClients writers = new LiveClients(servers, 3);
-                LockHolders locks = new LockHolders(servers, 2)) {
-            EveryKind.make(owner, "/app", true);
-            Map<String, String> app = TreeText.of(owner, "/app");
-            replace(0, Stop.WIPE, Build.NEW, writers, locks);
-            replace(1, Stop.KILL, Build.NEW, writers, locks);
-            writeThroughEveryServer();
-            replace(2, Stop.CLEAN, Build.NEW, writers, locks);
-            replace(0, Stop.KILL, Build.OLD, writers, locks);
+        startClients();
+        replace(0, Stop.WIPE, Build.NEW);
+        replace(1, Stop.KILL, Build.NEW);
+        writeThroughEveryServer();
+        replace(2, Stop.CLEAN, Build.NEW);
+        replace(0, Stop.KILL, Build.OLD);
 
-            assertNothingLost(owner, app, writers, locks);
-        } finally {
-            owner.close();
-        }
+        assertNothingLost();
     }
 
     /** The releases feed a session's end into the rolling digest in different orders, and server 1 applies it late. */
@@ -213,8 +191,7 @@ class EnsembleUpgradeTest {
         ensemble.start();
         awaitTables();
         writeThroughEveryServer();
-        for (int index = 0; index < SERVERS; index++) {
-            ServerProcess server = ensemble.server(index);
+        for (ServerProcess server : ensemble.servers()) {
             TwoEnsembles.until("states are compared", () -> Release.metric(server, "zk_state_digests_compared") > 0);
         }
         assertNull(assertEqualTreesWithoutRepair().get("/ephemeral"));
@@ -223,8 +200,7 @@ class EnsembleUpgradeTest {
         old.assertRefusesDirectory(ensemble.server(0), options.get(0));
     }
 
-    private void assertNothingLost(ZooKeeper owner, Map<String, String> app, LiveClients writers, LockHolders locks)
-            throws Exception {
+    private void assertNothingLost() throws Exception {
         writers.stop();
         locks.stop();
         assertEqualTreesWithoutRepair();
@@ -238,7 +214,7 @@ class EnsembleUpgradeTest {
                 writers.count(), locks.acquisitions(), writers.takeLongestGapMillis());
     }
 
-    private void replace(int index, Stop how, Build build, LiveClients writers, LockHolders locks) throws Exception {
+    private void replace(int index, Stop how, Build build) throws Exception {
         ServerProcess server = ensemble.server(index);
         assertTrue(server.isAlive(), server::logTail);
         if (how == Stop.KILL) {
@@ -247,7 +223,7 @@ class EnsembleUpgradeTest {
             server.stop();
         }
         // Writes resume once the two others have a view of their own, whose first member coordinates the next one.
-        assertWorking(writers, locks);
+        assertWorking();
         builds.set(index, build);
         if (builds.contains(Build.OLD) && builds.contains(Build.NEW)) {
             coordinatorsOfMixedViews.add(builds.get(ensemble.leader(ServerProcess.PATIENCE)));
@@ -263,7 +239,7 @@ class EnsembleUpgradeTest {
             server.start();
         }
         awaitFullView();
-        assertWorking(writers, locks);
+        assertWorking();
     }
 
     /** A blank server copies a state only once its peers have deleted the start of their logs. */
@@ -278,8 +254,7 @@ class EnsembleUpgradeTest {
     }
 
     private void awaitFullView() throws Exception {
-        for (int index = 0; index < SERVERS; index++) {
-            ServerProcess server = ensemble.server(index);
+        for (ServerProcess server : ensemble.servers()) {
             TwoEnsembles.until("all servers are in the view", () -> {
                 assertTrue(server.isAlive(), server::logTail);
                 return Release.metric(server, "zk_lockstep_view_members") == SERVERS;
@@ -295,13 +270,12 @@ class EnsembleUpgradeTest {
     }
 
     private void awaitFeatureLevel(int level) throws Exception {
-        for (int index = 0; index < SERVERS; index++) {
-            ServerProcess server = ensemble.server(index);
+        for (ServerProcess server : ensemble.servers()) {
             TwoEnsembles.until("the feature level is active", () -> Release.metric(server, FEATURE_LEVEL) == level);
         }
     }
 
-    private static void assertWorking(LiveClients writers, LockHolders locks) throws Exception {
+    private void assertWorking() throws Exception {
         TwoEnsembles.requireWrites("clients write", writers);
         locks.assertWorking();
     }

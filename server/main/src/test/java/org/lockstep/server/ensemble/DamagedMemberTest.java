@@ -56,13 +56,7 @@ class DamagedMemberTest {
 
     private static void write(EmbeddedEnsemble ensemble, int id, String prefix, int bytes) throws Exception {
         try (TestClient client = new TestClient(ensemble.clientPort(id))) {
-            for (int i = 0; i < NODES; i++) {
-                client.gather(OpCode.CREATE, TestClient.createBody("/" + prefix + i, "x".repeat(bytes)));
-            }
-            client.flush();
-            for (int i = 0; i < NODES; i++) {
-                assertEquals(0, client.read().err());
-            }
+            client.createMany(prefix, NODES, bytes);
         }
     }
 
@@ -158,8 +152,7 @@ class DamagedMemberTest {
             ensemble.form();
             write(ensemble, 1, "large", LARGE_BYTES);
             try (TestClient other = new TestClient(ensemble.clientPort(1)); TestClient owner = new TestClient(ensemble.clientPort(1))) {
-                JuteWriter create = TestClient.createBody("/ephemeral", "");
-                create.setInt(create.length() - Integer.BYTES, 1);
+                JuteWriter create = TestClient.createBody("/ephemeral", "", 1);
                 assertEquals(0, owner.call(OpCode.CREATE, create).err());
                 assertEquals(0, other.create("/later", "").err());
                 assertHas(ensemble, 3, "/later");

@@ -149,8 +149,7 @@ class DivergedServerTest {
             ensemble.form();
             createNode(ensemble);
             try (TestClient owner = ensemble.client(1)) {
-                JuteWriter ephemeral = TestClient.createBody("/parent/ephemeral", "");
-                ephemeral.setInt(ephemeral.length() - Integer.BYTES, 1);
+                JuteWriter ephemeral = TestClient.createBody("/parent/ephemeral", "", 1);
                 assertEquals(0, owner.call(OpCode.CREATE, ephemeral).err());
                 assertEquals(RIGHT, data(ensemble, 3));
                 ensemble.stop(3);
@@ -219,9 +218,7 @@ class DivergedServerTest {
 
     private static String data(EmbeddedEnsemble ensemble, int id) throws Exception {
         try (TestClient client = ensemble.client(id)) {
-            TestClient.Frame reply = client.call(OpCode.GET_DATA, TestClient.getBody(PATH, false));
-            assertEquals(0, reply.err());
-            return new String(reply.body().readBuffer(), UTF_8);
+            return client.data(PATH);
         }
     }
 

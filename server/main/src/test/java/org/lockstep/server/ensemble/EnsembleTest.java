@@ -3,7 +3,6 @@ package org.lockstep.server.ensemble;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.serving.TestClient;
-import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
@@ -28,10 +26,7 @@ class EnsembleTest {
     private static String read(TestClient client, String path) throws Exception {
         TestClient.Frame synced = client.call(OpCode.SYNC, new JuteWriter().writeString("/"));
         assertEquals(0, synced.err());
-        TestClient.Frame frame = client.call(OpCode.GET_DATA, TestClient.getBody(path, false));
-        assertEquals(0, frame.err(), path);
-        JuteReader body = frame.body();
-        return new String(body.readBuffer(), StandardCharsets.UTF_8);
+        return client.data(path);
     }
 
     /** Has a client of each server write, and a client of each other read it. */

@@ -1,9 +1,9 @@
 package org.lockstep.server.ensemble;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,10 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.server.serving.TestClient;
 import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
-import org.lockstep.wire.Perms;
 
 /** What one client was told is done, the clients of all other servers see at once. */
 @Tag("slow")
@@ -29,25 +27,10 @@ class FreshReadsTest {
     @TempDir
     Path dir;
 
-    private static String data(TestClient client, String path) throws Exception {
-        TestClient.Frame frame = client.call(OpCode.GET_DATA, TestClient.getBody(path, false));
-        assertEquals(ErrorCode.OK, frame.err(), path);
-        return new String(frame.body().readBuffer(), StandardCharsets.UTF_8);
-    }
-
-    private static int exists(TestClient client, String path) throws Exception {
-        return client.call(OpCode.EXISTS, TestClient.getBody(path, false)).err();
-    }
-
     private static List<String> children(TestClient client, String path) throws Exception {
         TestClient.Frame frame = client.call(OpCode.GET_CHILDREN, TestClient.getBody(path, false));
         assertEquals(ErrorCode.OK, frame.err(), path);
         return frame.body().readStrings();
-    }
-
-    private static JuteWriter sequentialBody(String path) {
-        return new JuteWriter().writeString(path).writeBuffer(new byte[0]).writeInt(1).writeInt(Perms.ALL).writeString("world")
-                .writeString("anyone").writeInt(EPHEMERAL_SEQUENTIAL);
     }
 
     private static JuteWriter multiSetBody(String first, String second, String data) {
@@ -73,25 +56,25 @@ class FreshReadsTest {
                     String node = "/a/n" + i;
                     assertEquals(ErrorCode.OK, writer.create(node, "made").err());
                     for (TestClient reader : readers) {
-                        assertEquals("made", data(reader, node));
+                        assertEquals("made", reader.data(node));
                     }
                     assertEquals(ErrorCode.OK, writer.call(OpCode.SET_DATA, TestClient.setBody(node, "set " + i)).err());
                     for (TestClient reader : readers) {
-                        assertEquals("set " + i, data(reader, node));
+                        assertEquals("set " + i, reader.data(node));
                     }
                     assertEquals(ErrorCode.OK, writer.call(OpCode.MULTI, multiSetBody("/b", node, "both " + i)).err());
                     for (TestClient reader : readers) {
-                        assertEquals("both " + i, data(reader, "/b"));
-                        assertEquals("both " + i, data(reader, node));
+                        assertEquals("both " + i, reader.data("/b"));
+                        assertEquals("both " + i, reader.data(node));
                     }
-                    String given = writer.call(OpCode.CREATE, sequentialBody("/a/s-")).body().readString();
+                    String given = writer.call(OpCode.CREATE, TestClient.createBody("/a/s-", "", EPHEMERAL_SEQUENTIAL)).body().readString();
                     for (TestClient reader : readers) {
-                        assertEquals(ErrorCode.OK, exists(reader, given), given);
+                        assertTrue(reader.exists(given), given);
                     }
                     assertEquals(ErrorCode.OK, writer.call(OpCode.DELETE, new JuteWriter().writeString(node).writeInt(-1)).err());
                     for (TestClient reader : readers) {
                         assertEquals(i + 1, children(reader, "/a").size());
-                        assertEquals(ErrorCode.NO_NODE, exists(reader, node));
+                        assertFalse(reader.exists(node));
                     }
                 }
                 writer.call(OpCode.CLOSE_SESSION, new JuteWriter());
@@ -111,15 +94,15 @@ class FreshReadsTest {
             ensemble.form();
             try (TestClient writer = new TestClient(ensemble.clientPort(1)); TestClient reader = new TestClient(ensemble.clientPort(3))) {
                 writer.create("/n", "old");
-                assertEquals("old", data(reader, "/n"));
-                assertEquals("old", data(reader, "/n"));
+                assertEquals("old", reader.data("/n"));
+                assertEquals("old", reader.data("/n"));
                 ensemble.server(3).onLoop(() -> {
                     assertEquals(ErrorCode.OK, writer.call(OpCode.SET_DATA, TestClient.setBody("/n", "new")).err());
                     reader.gather(OpCode.GET_DATA, TestClient.getBody("/n", false));
                     reader.flush();
                     return null;
                 });
-                assertEquals("new", text(reader.read().body()), "it is standby now, and answers behind a marker");
+                assertEquals("new", reader.read().body().readString(), "it is standby now, and answers behind a marker");
             }
         }
     }
@@ -155,25 +138,21 @@ class FreshReadsTest {
                         assertTrue(frame.zxid() >= lastZxid, "a zxid went back");
                         lastZxid = frame.zxid();
                         if (i % 3 == 0) {
-                            int seen = Integer.parseInt(text(frame.body()));
+                            int seen = Integer.parseInt(frame.body().readString());
                             assertTrue(seen >= lastSeen, "saw " + seen + " after " + lastSeen);
                             lastSeen = seen;
                         } else if (i % 3 == 2) {
-                            assertEquals(round + "." + i / 3, text(frame.body()), "a read does not see its client's own write, or sees a later one");
+                            assertEquals(round + "." + i / 3, frame.body().readString(), "a read does not see its client's own write, or sees a later one");
                         }
                     }
                     while (!writes.isEmpty()) {
                         assertEquals(writes.poll(), writer.read().xid());
                     }
-                    assertEquals(String.valueOf(written), data(mixed, "/hot"));
+                    assertEquals(String.valueOf(written), mixed.data("/hot"));
                     lastSeen = written;
                 }
             }
             assertTrue(ensemble.failures.isEmpty(), ensemble.failures.toString());
         }
-    }
-
-    private static String text(JuteReader body) throws Exception {
-        return new String(body.readBuffer(), StandardCharsets.UTF_8);
     }
 }

@@ -8,9 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.serving.TestClient;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
-import org.lockstep.wire.Perms;
 
 /** Sessions at a server that the members do not list. */
 class GuestSessionTest {
@@ -29,12 +27,12 @@ class GuestSessionTest {
                     .form();
             ensemble.listing(4, 1, 2, 3, 4).start(4);
             try (TestClient active = ensemble.client(4)) {
-                assertEquals(0, active.call(OpCode.CREATE, ephemeral("/active")).err());
+                assertEquals(0, active.call(OpCode.CREATE, TestClient.createBody("/active", "", EPHEMERAL)).err());
                 try (TestClient abandoned = ensemble.client(1)) {
                     assertEquals(
                             0,
                             abandoned
-                                    .call(OpCode.CREATE, ephemeral("/abandoned"))
+                                    .call(OpCode.CREATE, TestClient.createBody("/abandoned", "", EPHEMERAL))
                                     .err());
                     // The younger session expires, so the older one has outlived its timeout on reads alone.
                     ensemble.await(
@@ -49,16 +47,5 @@ class GuestSessionTest {
                 ensemble.await("the guest's session to expire", () -> !ensemble.has(2, "/active"));
             }
         }
-    }
-
-    private static JuteWriter ephemeral(String path) {
-        return new JuteWriter()
-                .writeString(path)
-                .writeBuffer(new byte[0])
-                .writeInt(1)
-                .writeInt(Perms.ALL)
-                .writeString("world")
-                .writeString("anyone")
-                .writeInt(EPHEMERAL);
     }
 }

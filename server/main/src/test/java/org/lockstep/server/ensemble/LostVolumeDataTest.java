@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.serving.TestClient;
-import org.lockstep.wire.ErrorCode;
-import org.lockstep.wire.OpCode;
 
 /** Under no-sync, servers are killed and their volumes lose unsynced data while the kernel, and its boot id, stay. */
 @Tag("slow")
@@ -129,7 +127,7 @@ class LostVolumeDataTest {
     private void assertNothingLost() throws Exception {
         resume(idle).close();
         try (TestClient client = resume(writer)) {
-            assertEquals(ErrorCode.OK, exists(client, "/n" + (WRITES - 1)));
+            assertTrue(client.exists("/n" + (WRITES - 1)));
         }
     }
 
@@ -141,13 +139,9 @@ class LostVolumeDataTest {
         assertEquals(warnings + 1, log.containing("its client has seen zxid").size());
         assertTrue(ensemble.word(size, "mntr").contains("zk_lockstep_refused_lost_writes_total\t1\n"));
         try (TestClient client = resume(idle)) {
-            assertEquals(ErrorCode.OK, exists(client, "/fsynced"));
-            assertEquals(ErrorCode.NO_NODE, exists(client, "/n" + (WRITES - 1)));
+            assertTrue(client.exists("/fsynced"));
+            assertFalse(client.exists("/n" + (WRITES - 1)));
         }
-    }
-
-    private static int exists(TestClient client, String path) throws IOException {
-        return client.call(OpCode.EXISTS, TestClient.getBody(path, false)).err();
     }
 
     private static Session sessionOf(TestClient client, long lastZxid) {

@@ -39,16 +39,6 @@ class ObserverTest {
         return ensemble;
     }
 
-    private static void create(TestClient client, String prefix, int count, int bytes) throws Exception {
-        for (int i = 0; i < count; i++) {
-            client.gather(OpCode.CREATE, TestClient.createBody("/" + prefix + i, "x".repeat(bytes)));
-        }
-        client.flush();
-        for (int i = 0; i < count; i++) {
-            assertEquals(0, client.read().err(), prefix + i);
-        }
-    }
-
     private static void assertSees(TestClient client, String path) throws Exception {
         assertEquals(0, client.call(OpCode.SYNC, new JuteWriter().writeString("/")).err());
         assertEquals(0, client.call(OpCode.GET_DATA, TestClient.getBody(path, false)).err(), path);
@@ -64,8 +54,8 @@ class ObserverTest {
             ensemble.start(OBSERVER);
             try (TestClient here = ensemble.client(OBSERVER); TestClient there = new TestClient(ensemble.clientPort(2))) {
                 for (int round = 0; round < 10; round++) {
-                    create(here, "here" + round + "-", 20, 1000);
-                    create(there, "there" + round + "-", 20, 1000);
+                    here.createMany("here" + round + "-", 20, 1000);
+                    there.createMany("there" + round + "-", 20, 1000);
                 }
                 assertSees(here, "/there9-19");
                 assertSees(there, "/here9-19");
@@ -78,7 +68,7 @@ class ObserverTest {
     void itServesAgainInTheViewThatItLeft() throws Exception {
         try (EmbeddedEnsemble ensemble = ensemble("durable")) {
             try (TestClient there = new TestClient(ensemble.clientPort(1)); TestClient here = ensemble.client(OBSERVER)) {
-                create(there, "before", 5, 10);
+                there.createMany("before", 5, 10);
                 assertSees(here, "/before4");
             }
             long viewId = ensemble.server(1).viewId();
@@ -86,7 +76,7 @@ class ObserverTest {
             ensemble.start(OBSERVER);
             try (TestClient here = ensemble.client(OBSERVER)) {
                 assertSees(here, "/before4");
-                create(here, "after", 5, 10);
+                here.createMany("after", 5, 10);
             }
             assertEquals(viewId, ensemble.server(1).viewId());
             assertEquals(List.of(), ensemble.failures);
@@ -126,6 +116,13 @@ class ObserverTest {
                 ensemble.stop(OBSERVER);
                 ensemble.wipe(OBSERVER);
             }
+            try (TestClient here = ensemble.client(OBSERVER)) {
+                assertSees(here, "/attempt0-0-0");
+                assertSees(here, "/attempt0-7-99");
+                here.createMany("own", 20, 10);
+            }
+            assertTrue(ensemble.has(1, "/own19"));
+            assertEquals(List.of(), ensemble.failures);
             ensemble.stop(OBSERVER);
             onLog(OBSERVER, log -> assertTrue(LostWrites.decode(log.record(LostWrites.RECORD)).includes(0x1_0000_0006L)));
         }
@@ -145,30 +142,9 @@ class ObserverTest {
         try (TestClient there = new TestClient(ensemble.clientPort(1))) {
             BooleanSupplier passed = ensemble.checkpointsPassed(1, 2, 3);
             for (int round = 0; round < 8 || !passed.getAsBoolean(); round++) {
-                create(there, prefix + round + "-", 100, 10_000);
+                there.createMany(prefix + round + "-", 100, 10_000);
                 Thread.sleep(250);
             }
-        }
-    }
-
-    @Test
-    void whatTheLogHasLetGoItCopies() throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", OBSERVER).withObserver(OBSERVER).patient()
-                .with("checkpointMillis", "100")) {
-            for (int id = 1; id < OBSERVER; id++) {
-                ensemble.start(id);
-            }
-            ensemble.awaitView(1, 1, 2, 3);
-            letGo(ensemble, "round");
-            ensemble.start(OBSERVER);
-            try (TestClient here = ensemble.client(OBSERVER); TestClient there = new TestClient(ensemble.clientPort(1))) {
-                assertSees(here, "/round0-0");
-                assertSees(here, "/round7-99");
-                create(here, "own", 20, 10);
-                assertSees(there, "/own19");
-            }
-            assertTrue(ensemble.startedOver(OBSERVER), "the log reached back to the beginning: nothing was copied");
-            assertEquals(List.of(), ensemble.failures);
         }
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,21 +61,11 @@ class RecoveryTest {
         return new TestClient(ensemble.clientPort(id), session.sessionId, session.password, lastZxidSeen);
     }
 
-    private static boolean exists(TestClient client, String path) throws IOException {
-        return client.call(OpCode.EXISTS, TestClient.getBody(path, false)).err() == ErrorCode.OK;
-    }
-
     private static long createEphemeral(TestClient client, String path) throws IOException {
-        JuteWriter body = TestClient.createBody(path, "");
-        body.setInt(body.length() - Integer.BYTES, 1);
+        JuteWriter body = TestClient.createBody(path, "", 1);
         TestClient.Frame reply = client.call(OpCode.CREATE, body);
         assertEquals(ErrorCode.OK, reply.err());
         return reply.zxid();
-    }
-
-    private static String membership(TestClient client) throws Exception {
-        TestClient.Frame reply = client.call(OpCode.GET_DATA, TestClient.getBody("/zookeeper/config", false));
-        return new String(reply.body().readBuffer(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -120,9 +109,9 @@ class RecoveryTest {
         Exception expired = assertThrows(IOException.class, () -> resume(4, sawMore, lostZxid));
         assertEquals("session expired", expired.getMessage());
         try (TestClient resumed = resume(2, kept, keptZxid)) {
-            assertTrue(exists(resumed, "/kept"));
-            assertFalse(exists(resumed, "/lost"));
-            ensemble.await("the expired session's ephemeral is gone", () -> !exists(resumed, "/saw-more"));
+            assertTrue(resumed.exists("/kept"));
+            assertFalse(resumed.exists("/lost"));
+            ensemble.await("the expired session's ephemeral is gone", () -> !resumed.exists("/saw-more"));
             ensemble.stop(1); // the other two are voters
             assertTrue(resumed.create("/after", "").zxid() > lostZxid);
         }
@@ -144,18 +133,10 @@ class RecoveryTest {
                 .with("skipACL", "yes");
         ensemble.startAll();
         try (TestClient client = ensemble.client(3)) {
-            JuteWriter addObserver = new JuteWriter()
-                    .writeString(ensemble.line(9, "observer"))
-                    .writeString(null)
-                    .writeString(null)
-                    .writeLong(-1);
-            try (TestClient admin = ensemble.client(1)) {
-                assertEquals(
-                        ErrorCode.OK, admin.call(OpCode.RECONFIG, addObserver).err());
-            }
+            ensemble.reconfig(1, ensemble.line(9, "observer"), null);
             client.create("/data", "");
             ensemble.await(
-                    "the observer has the change", () -> membership(client).contains("server.9"));
+                    "the observer has the change", () -> client.data("/zookeeper/config").contains("server.9"));
         }
         List.of(3, 1, 2).forEach(ensemble::stop);
 
@@ -169,8 +150,8 @@ class RecoveryTest {
         assertFalse(Files.exists(ensemble.dataDir(3).resolve("lockstep-3/state.mdb")));
         ensemble.start(3);
         try (TestClient client = ensemble.client(3)) {
-            assertTrue(exists(client, "/data"));
-            assertEquals("", membership(client));
+            assertTrue(client.exists("/data"));
+            assertEquals("", client.data("/zookeeper/config"));
         }
         ensemble.stop(3);
 
@@ -183,8 +164,8 @@ class RecoveryTest {
         ensemble.start(1);
         ensemble.start(3);
         try (TestClient client = ensemble.client(1)) {
-            assertTrue(exists(client, "/data"));
-            assertFalse(membership(client).contains("server.9"));
+            assertTrue(client.exists("/data"));
+            assertFalse(client.data("/zookeeper/config").contains("server.9"));
         }
         assertEquals(0, ensemble.server(2).viewId());
         try (LogLines log = new LogLines()) {

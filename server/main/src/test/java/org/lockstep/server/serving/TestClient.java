@@ -1,5 +1,8 @@
 package org.lockstep.server.serving;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -9,6 +12,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -109,9 +113,38 @@ public final class TestClient implements Closeable {
         return call(OpCode.CREATE, createBody(path, data));
     }
 
+    /** The data of a znode that must exist. */
+    public String data(String path) throws Exception {
+        Frame reply = call(OpCode.GET_DATA, getBody(path, false));
+        assertEquals(ErrorCode.OK, reply.err(), path);
+        return reply.body().readString();
+    }
+
+    /** Fails on any error but that the znode is missing. */
+    public boolean exists(String path) throws IOException {
+        int error = call(OpCode.EXISTS, getBody(path, false)).err();
+        assertTrue(error == ErrorCode.OK || error == ErrorCode.NO_NODE, path + ": error " + error);
+        return error == ErrorCode.OK;
+    }
+
+    /** Pipelines the creates of {@code /PREFIX0} and so on, which must succeed. */
+    public void createMany(String prefix, int count, int bytes) throws IOException {
+        for (int i = 0; i < count; i++) {
+            gather(OpCode.CREATE, createBody("/" + prefix + i, "x".repeat(bytes)));
+        }
+        flush();
+        for (int i = 0; i < count; i++) {
+            assertEquals(ErrorCode.OK, read().err(), prefix + i);
+        }
+    }
+
     public static JuteWriter createBody(String path, String data) {
+        return createBody(path, data, 0);
+    }
+
+    public static JuteWriter createBody(String path, String data, int flags) {
         return new JuteWriter().writeString(path).writeBuffer(data.getBytes(java.nio.charset.StandardCharsets.UTF_8))
-                .writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone").writeInt(0);
+                .writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone").writeInt(flags);
     }
 
     public static JuteWriter setBody(String path, String data) {

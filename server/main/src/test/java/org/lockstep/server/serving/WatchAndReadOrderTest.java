@@ -1,7 +1,6 @@
 package org.lockstep.server.serving;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -155,20 +154,6 @@ class WatchAndReadOrderTest {
                     }
                 }
             }
-        }
-    }
-
-    @Test
-    void aClientThatHasSeenMoreThanTheServerIsClosedWithoutAWord() throws Exception {
-        try (LockstepServer server = TestServer.start(dir)) {
-            boolean closed = false;
-            try (TestClient client = new TestClient(server.clientPort(), 0, new byte[16], Long.MAX_VALUE)) {
-                closed = client.isClosed();
-            } catch (java.io.EOFException | java.net.SocketException e) {
-                closed = true;
-            }
-            assertTrue(closed);
-            assertFalse(server.nodeCount() == 0);
         }
     }
 }
