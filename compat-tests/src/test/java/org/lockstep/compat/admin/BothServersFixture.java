@@ -31,7 +31,8 @@ abstract class BothServersFixture {
     @BeforeAll
     void startBoth(@TempDir Path directory) throws Exception {
         for (int port : ports) {
-            ServerOptions options = new ServerOptions(Files.createTempDirectory(directory, "server")).heapMegabytes(192);
+            ServerOptions options =
+                    new ServerOptions(Files.createTempDirectory(directory, "server")).heapMegabytes(192);
             configure(options, port);
             ServerProcess server = servers.isEmpty() ? new ApacheProcess(options) : new LockstepProcess(options);
             servers.add(cleanup.closeLater(server).start());

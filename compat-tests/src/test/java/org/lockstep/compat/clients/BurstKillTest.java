@@ -79,7 +79,8 @@ class BurstKillTest {
     private void writeBursts(List<ServerProcess> servers, Runnable kill) throws Exception {
         List<RawClient> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(RawClient.withSession(servers.get(random.nextInt(servers.size())).port(), SESSION_MILLIS));
+            clients.add(RawClient.withSession(
+                    servers.get(random.nextInt(servers.size())).port(), SESSION_MILLIS));
         }
         Thread.sleep(3 * CHECKPOINT_MILLIS); // an idle server empties its write-ahead files
         for (int bursts = random.nextInt(3) > 0 ? 1 : 2 + random.nextInt(12); bursts > 0; bursts--) {

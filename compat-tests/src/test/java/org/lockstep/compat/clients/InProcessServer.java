@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a Lockstep server in the tests' JVM, which saves about two seconds of CPU time per start. It can be stopped and
- * restarted, but not killed or frozen, and has neither an admin server nor a heap limit. Its log file gets what a process
- * would print: log lines, leaked buffers and uncaught exceptions.
+ * restarted, but not killed or frozen, and has neither an admin server nor a heap limit. Its log file gets what a
+ * process would print: log lines, leaked buffers and uncaught exceptions.
  */
 public final class InProcessServer extends Process {
     private static final Pattern SETTING_FLAG = Pattern.compile("-D(?:zookeeper\\.|(?=jute\\.|znode\\.))(.+?)=(.*)");
@@ -76,7 +76,7 @@ public final class InProcessServer extends Process {
         main.start();
     }
 
-    /** Embeds the server from its next start. Of its JVM flags, only settings, the JAAS file and leak detection count. */
+    /** Applies from the next start. Of the JVM flags, only settings, the JAAS file and leak detection count. */
     public static ServerOptions embed(ServerOptions options) {
         return options.launcher((zooCfg, logFile) -> new InProcessServer(zooCfg, logFile, options.jvmFlags()));
     }
@@ -129,7 +129,9 @@ public final class InProcessServer extends Process {
                 ByteBufAllocator.DEFAULT.directBuffer().release();
             }
         }
-        jvmFlags.stream().filter(flag -> flag.startsWith("-D" + JAAS)).forEach(flag -> useJaasFile(flag.split("=", 2)[1]));
+        jvmFlags.stream()
+                .filter(flag -> flag.startsWith("-D" + JAAS))
+                .forEach(flag -> useJaasFile(flag.split("=", 2)[1]));
         RUNNING.add(server);
         LOCKSTEP.addAppender(server.log);
         LEAKS.addAppender(server.log);

@@ -91,7 +91,8 @@ class KeepClientsTest {
                 connected.countDown();
             }
         };
-        ZooKeeper client = cleanup.closeLater(new ZooKeeper(HOST + ":" + port, TIMEOUT_MILLIS, states, readOnly, config));
+        ZooKeeper client =
+                cleanup.closeLater(new ZooKeeper(HOST + ":" + port, TIMEOUT_MILLIS, states, readOnly, config));
         Await.open("a connection", connected);
         return client;
     }

@@ -84,7 +84,8 @@ abstract class ReconfigFixture {
                 .heapMegabytes(128)
                 .jvmFlag("-XX:+UseSerialGC")
                 .jvmFlag("-XX:TieredStopAtLevel=1");
-        ServerProcess server = cleanup.closeLater(program.apply(killable.remove(id) ? options : InProcessServer.embed(options)));
+        ServerProcess server =
+                cleanup.closeLater(program.apply(killable.remove(id) ? options : InProcessServer.embed(options)));
         servers.put(id, server);
         server.launch();
         return server;
@@ -106,6 +107,7 @@ abstract class ReconfigFixture {
 
     ZooKeeperAdmin connect(int id, int timeoutMillis) throws Exception {
         String address = "127.0.0.1:" + ports.get(id);
-        return cleanup.closeLater(JavaClients.connect(address, watcher -> new ZooKeeperAdmin(address, timeoutMillis, watcher)));
+        return cleanup.closeLater(
+                JavaClients.connect(address, watcher -> new ZooKeeperAdmin(address, timeoutMillis, watcher)));
     }
 }

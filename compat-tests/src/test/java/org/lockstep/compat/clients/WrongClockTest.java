@@ -110,8 +110,7 @@ class WrongClockTest {
                         "FAKETIME_FORCE_MONOTONIC_FIX", "0",
                         "NO_FAKE_STAT", "1"));
         if (index == 1) {
-            options.adminPort(adminPort)
-                    .set("admin.snapshot.enabled", "true");
+            options.adminPort(adminPort).set("admin.snapshot.enabled", "true");
         }
     }
 

@@ -207,8 +207,7 @@ class DeniedFacilitiesTest {
     }
 
     private void queryStatistics(ServerProcess server) throws Exception {
-        assertTrue(server.word("envi")
-                .contains("host.name="));
+        assertTrue(server.word("envi").contains("host.name="));
         Await.logged(server, ":" + metricsPort);
         URI metrics = URI.create("http://" + server.host() + ":" + metricsPort + "/metrics");
         try (InputStream in = metrics.toURL().openStream()) {

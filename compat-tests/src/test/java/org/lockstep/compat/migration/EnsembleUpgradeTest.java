@@ -128,8 +128,7 @@ class EnsembleUpgradeTest {
         options.get(1).set("featureLevel", "3");
         replace(1, Stop.CLEAN, Build.NEW);
         for (int index = 0; index < SERVERS; index++) {
-            assertFalse(
-                    Files.exists(ensemble.server(index).dataDir().resolve("lockstep-5")), "activated too early");
+            assertFalse(Files.exists(ensemble.server(index).dataDir().resolve("lockstep-5")), "activated too early");
         }
         replace(0, Stop.CLEAN, Build.NEW);
         awaitTables();

@@ -136,8 +136,7 @@ public record Release(String commit, Path home) {
 
     /** A value of {@code mntr}, or -1 if the server does not report it now. */
     static long metric(ServerProcess server, String name) throws IOException {
-        Map<String, String> values =
-                server.mntr();
+        Map<String, String> values = server.mntr();
         return Long.parseLong(values.getOrDefault(name, "-1"));
     }
 

@@ -48,7 +48,8 @@ class UnusualTakeoverTest {
                 .map(id -> ServerProcess.HOST + ":" + FreePorts.next() + ":" + FreePorts.next())
                 .toList();
         for (long id : IDS) {
-            ServerOptions options = InProcessServer.embed(new ServerOptions(Files.createDirectory(directory.resolve("server-" + id))))
+            ServerOptions options = InProcessServer.embed(
+                            new ServerOptions(Files.createDirectory(directory.resolve("server-" + id))))
                     .patient()
                     .heapMegabytes(192)
                     .jvmFlag("-XX:TieredStopAtLevel=1")

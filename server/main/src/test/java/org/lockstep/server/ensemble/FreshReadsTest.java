@@ -142,7 +142,8 @@ class FreshReadsTest {
                             assertTrue(seen >= lastSeen, "saw " + seen + " after " + lastSeen);
                             lastSeen = seen;
                         } else if (i % 3 == 2) {
-                            assertEquals(round + "." + i / 3, frame.body().readString(), "a read does not see its client's own write, or sees a later one");
+                            assertEquals(round + "." + i / 3, frame.body().readString(),
+                                "a read does not see its client's own write, or sees a later one");
                         }
                     }
                     while (!writes.isEmpty()) {

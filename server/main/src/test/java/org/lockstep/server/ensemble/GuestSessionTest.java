@@ -27,7 +27,10 @@ class GuestSessionTest {
                     .form();
             ensemble.listing(4, 1, 2, 3, 4).start(4);
             try (TestClient active = ensemble.client(4)) {
-                assertEquals(0, active.call(OpCode.CREATE, TestClient.createBody("/active", "", EPHEMERAL)).err());
+                assertEquals(
+                        0,
+                        active.call(OpCode.CREATE, TestClient.createBody("/active", "", EPHEMERAL))
+                                .err());
                 try (TestClient abandoned = ensemble.client(1)) {
                     assertEquals(
                             0,

@@ -71,9 +71,13 @@ class LargeServerIdsTest {
     /** Returns the id of the session that it used. */
     private static long useEveryKindOfNode(EmbeddedEnsemble ensemble, int id) throws Exception {
         try (TestClient client = ensemble.client(id)) {
-            assertEquals(ErrorCode.OK, create(client, OpCode.CREATE, TestClient.createBody("/ephemeral", "", EPHEMERAL)));
-            assertEquals(ErrorCode.OK, create(client, OpCode.CREATE_CONTAINER, TestClient.createBody("/container", "", CONTAINER)));
-            JuteWriter withTtl = TestClient.createBody("/container/ttl", "", WITH_TTL).writeLong(1);
+            assertEquals(
+                    ErrorCode.OK, create(client, OpCode.CREATE, TestClient.createBody("/ephemeral", "", EPHEMERAL)));
+            assertEquals(
+                    ErrorCode.OK,
+                    create(client, OpCode.CREATE_CONTAINER, TestClient.createBody("/container", "", CONTAINER)));
+            JuteWriter withTtl =
+                    TestClient.createBody("/container/ttl", "", WITH_TTL).writeLong(1);
             assertEquals(ErrorCode.OK, create(client, OpCode.CREATE_TTL, withTtl));
             ensemble.await("the TTL node and its container are deleted", () -> !ensemble.has(1, "/container"));
             assertTrue(ensemble.has(1, "/ephemeral"));

@@ -136,7 +136,8 @@ class RecoveryTest {
             ensemble.reconfig(1, ensemble.line(9, "observer"), null);
             client.create("/data", "");
             ensemble.await(
-                    "the observer has the change", () -> client.data("/zookeeper/config").contains("server.9"));
+                    "the observer has the change",
+                    () -> client.data("/zookeeper/config").contains("server.9"));
         }
         List.of(3, 1, 2).forEach(ensemble::stop);
 
