@@ -131,7 +131,7 @@ spec:
             failureThreshold: 6
             terminationGracePeriodSeconds: 60
           readinessProbe:
-            httpGet: {path: /health/ready, port: admin}
+            httpGet: {path: "/health/ready?balancer=true", port: admin}
             periodSeconds: 2
           resources:
             requests: {cpu: 200m, memory: 384Mi}

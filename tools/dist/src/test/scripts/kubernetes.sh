@@ -180,6 +180,33 @@ scenario_disruptions() {
     uninstall helm uninstall zk
 }
 
+# Every fsync hangs for longer than a session lasts. The clients hang up, and need the Service to come back.
+scenario_hung_disks() {
+    local CLIENT_FLAGS=-DsessionMillis=20000 shim=$PWD/shim
+    mkdir -m 755 "$shim"
+    make -s -C "$DIST/../../compat-tests/src/test/native" "OUT=$shim"
+    cat >shim.yaml <<EOF
+extraVolumes: [{name: shim, hostPath: {path: $shim}}]
+extraVolumeMounts: [{name: shim, mountPath: /shim, readOnly: true}]
+extraEnv:
+  - {name: LD_PRELOAD, value: /shim/libiotrace.so}
+  - {name: LOCKSTEP_SHIM_DIR, value: /datalog}
+  - {name: LOCKSTEP_SHIM_DELAY_US, value: "1000000000"}
+  - {name: LOCKSTEP_SHIM_ARM, value: /shim/hangs}
+EOF
+    install_chart 3 "$CHART" --values shim.yaml
+    say all disks hang
+    touch "$shim/hangs"
+    (sleep 24 && rm "$shim/hangs") &
+    sleep 20
+    is_settled 3 || fail "a pod has left the Service"
+    await_writes
+    ((DISCONNECTIONS > 0 && GAP_MILLIS > 20000)) || fail "the disks did not hang"
+    logged "$name-*" 'no write can commit'
+    assert_no_restarts
+    stop_clients
+}
+
 scenario_scaling() {
     local replicas
     install_chart 1

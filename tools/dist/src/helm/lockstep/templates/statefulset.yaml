@@ -80,7 +80,7 @@ spec:
             failureThreshold: 6
             terminationGracePeriodSeconds: 60
           readinessProbe:
-            httpGet: {path: /health/ready, port: admin{{ $scheme }}}
+            httpGet: {path: "/health/ready?balancer=true", port: admin{{ $scheme }}}
             periodSeconds: 2
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:

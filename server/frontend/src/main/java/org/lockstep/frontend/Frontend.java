@@ -42,6 +42,7 @@ import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
+import org.lockstep.replica.view.Outages;
 import org.lockstep.replica.view.ViewListener;
 import org.lockstep.state.TimedTurns;
 import org.lockstep.state.machine.StateMachine;
@@ -85,6 +86,7 @@ public final class Frontend implements ViewListener {
     private final Replies replies;
     private final EventPositions positions;
     private final Bursts bursts;
+    private final SlowRequests slow;
     private final FullDisks fullDisks;
     private final QueueBudget queueBudget;
     private final ClientMemory clientMemory;
@@ -136,7 +138,7 @@ public final class Frontend implements ViewListener {
         authenticator = new Authenticator(this::options, stats);
         service = new SessionService(order, sessions, limits, authenticator, this::options, clock, lostWrites, tasks, loop);
 
-        SlowRequests slow = new SlowRequests(options.slowRequestMillis(), clock::exactNanos, metrics);
+        slow = new SlowRequests(options.slowRequestMillis(), clock::exactNanos, metrics);
         Flushes flushes = new Flushes(unreadOutput, tasks);
         Admission admission = new Admission(order, options, clock, tasks, this::worstDiskLevel, audit::refused);
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
@@ -204,6 +206,11 @@ public final class Frontend implements ViewListener {
     public void setAudit(AuditLog log) {
         audit.setLog(log);
         sessions.setAudit(log);
+    }
+
+    public void setOutages(Outages outages) {
+        sessions.setOutages(outages);
+        slow.setOutages(outages);
     }
 
     public void setAdminWords(AdminWords words) {

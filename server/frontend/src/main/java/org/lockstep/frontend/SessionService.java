@@ -1,6 +1,8 @@
 package org.lockstep.frontend;
 
 import io.netty.channel.EventLoop;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.admission.ConnectionLimits;
@@ -40,6 +42,9 @@ final class SessionService {
     private final Handshakes handshakes;
     private final ReadOnlySessions readOnlySessions;
     private final ConnectionImport imports;
+    /** The handshakes that wait after a pause of this process. */
+    private Map<Connection, ConnectRequest> held = new LinkedHashMap<>();
+
     private long unservedSinceMillis;
 
     SessionService(
@@ -89,6 +94,8 @@ final class SessionService {
         boolean resumes = handshakes.returns(request);
         if (!isServing() && !isReadOnly()) {
             connection.close(Refusal.NOT_SERVING, "this server is not currently serving");
+        } else if (sessions.holdsHandshake(request.sessionId())) {
+            held.put(connection, request);
         } else if (!limits.admitSession(connection, resumes)) {
             connection.channel.close();
         } else if (isServing()) {
@@ -112,14 +119,21 @@ final class SessionService {
     void tick() {
         sessions.tick();
         readOnlySessions.tick();
+        if (!held.isEmpty()) {
+            Map<Connection, ConnectRequest> waited = held;
+            held = new LinkedHashMap<>();
+            waited.forEach(this::admit);
+        }
     }
 
     void closed(Connection connection) {
+        held.remove(connection);
         handshakeQueue.closed(connection);
     }
 
     /** All clients are dropped. */
     void reset() {
+        held.clear();
         handshakeQueue.reset();
     }
 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.stats.SlowRequests;
+import org.lockstep.replica.view.Outages;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.slf4j.LoggerFactory;
@@ -54,6 +55,19 @@ class SlowRequestsTest {
 
     private long count() {
         return rig.on(() -> rig.server(1).metrics.counter("slow.requests.count").getCount());
+    }
+
+    @Test
+    void aColdServerBlamesItsStateAndNotItsLog() throws Exception {
+        rig.run(() -> rig.server(1).frontend.setOutages(new Outages() {
+            @Override
+            public boolean wasCold(long sinceNanos) {
+                return true;
+            }
+        }));
+        waitFor(1200);
+        String said = lines.list.get(0).getFormattedMessage();
+        assertTrue(said.endsWith("took 1200 ms, while writes waited for this server to read znodes from dataDir"), said);
     }
 
     @Test

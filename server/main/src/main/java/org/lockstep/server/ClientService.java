@@ -67,6 +67,7 @@ final class ClientService {
         DiskRoom room = storage.state().room();
         frontend = new Frontend(
                 main.loop(), replica.requests(), ConfiguredOptions.desk(config), backend.lostWrites(), host.metrics());
+        frontend.setOutages(replica.status().outages());
         credentials.offerTo(frontend, main.loop());
         if (backend.reconfig() != null) {
             frontend.offerReconfig(backend.reconfig());

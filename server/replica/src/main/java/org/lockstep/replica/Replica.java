@@ -141,7 +141,7 @@ public final class Replica {
                 requests::isQuiet);
         log.connect(logEffects, () -> backlog.isBehind() || replay.isUnderWay() || current.get().isBehind());
         Departure departure = new Departure(loop, () -> !current.get().isOver() && current.core().status().isChangingView());
-        WriteStall stall = new WriteStall(current, view, settings);
+        WriteStall stall = new WriteStall(current, view, settings, loop::nanoTime, log::blockedAt);
         SkewLog skewLog = new SkewLog();
         Incarnations.Factory factory = (owner, core, followed) -> {
             SlotDelivery delivery = new SlotDelivery(loop, current, applier, view, requests, own, barriers, checkpoints, held, catchUp,
@@ -150,7 +150,7 @@ public final class Replica {
                     replay, catchUp, departure);
             SlotFetches fetches = new SlotFetches(loop, state, slotReaders, current::scheduleTurn);
             return new Incarnation(loop, core, followed, requests, logEffects, applyEffects, fetches, clock, skewLog,
-                    () -> backlog.isBehind() || held.isHolding(), stall::tick, fatal);
+                    () -> backlog.isBehind() || held.isHolding(), () -> stall.tick(fetches.checkBehind()), fatal);
         };
         incarnations = new Incarnations(loop, current, factory, resources, state, log, applier, view, checkpoints, replay, catchUp, fatal);
 

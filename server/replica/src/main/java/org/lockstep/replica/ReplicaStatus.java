@@ -13,6 +13,7 @@ import org.lockstep.replica.disk.FlushWatch;
 import org.lockstep.replica.intake.OwnBatches;
 import org.lockstep.replica.stats.ReplicaStats;
 import org.lockstep.replica.view.CurrentView;
+import org.lockstep.replica.view.Outages;
 import org.lockstep.replica.view.RoleReport;
 import org.lockstep.replica.view.WriteStall;
 
@@ -120,6 +121,10 @@ public final class ReplicaStatus {
     /** The acknowledged writes that a power loss of all servers could lose now. */
     public Exposure exposure() {
         return barriers.exposure();
+    }
+
+    public Outages outages() {
+        return stall;
     }
 
     public ReplicaStats stats() {

@@ -42,6 +42,7 @@ final class SimFrontend {
         this.order = new CheckedOrder(simulation, machine, backend.replica(), lostWrites);
         this.frontend = SimFrontends.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
                 simulation.config().seed() % TIGHT_SEEDS == 0);
+        frontend.setOutages(backend.replica().status().outages());
         this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
         if (backend.reconfig() != null) {
             frontend.offerReconfig(backend.reconfig());

@@ -59,6 +59,11 @@ final class SimProcess implements MainLoop {
         standsStillUntil = Math.max(standsStillUntil, world.now() + nanos);
     }
 
+    /** Whether the main loop would answer a probe within a second. */
+    boolean isResponsive() {
+        return !dead && Math.max(standsStillUntil, freeAt) < world.now() + World.SECOND;
+    }
+
     long standsStillUntil() {
         return standsStillUntil;
     }

@@ -49,6 +49,14 @@ class SimSocket extends AbstractChannel {
         doBeginRead();
     }
 
+    /** As {@link #end}, but noticed even while reading is paused, as with epoll. */
+    void hangUp() {
+        process.execute(() -> {
+            readAll();
+            process.execute(this::close);
+        });
+    }
+
     @Override
     protected void doBeginRead() {
         if (unread.isReadable() || ended) {

@@ -22,7 +22,7 @@ import org.apache.zookeeper.ZooKeeper;
  */
 final class Clients {
     private static final int COUNT = 6;
-    private static final int SESSION_MILLIS = 40_000;
+    private static final int SESSION_MILLIS = Integer.getInteger("sessionMillis", 40_000);
     private static final int PAUSE_MILLIS = 200;
 
     private final AtomicInteger disconnections = new AtomicInteger();

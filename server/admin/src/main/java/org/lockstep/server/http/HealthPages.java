@@ -11,7 +11,7 @@ import org.lockstep.server.config.EnsembleConfig;
 /**
  * For who starts and stops servers. Alive is a process whose main event loop goes round: to restart a server because it has no view
  * would only make it worse. Ready is one whose clients can write, which takes a view that commits, and that the
- * server has caught up with it.
+ * server has caught up with it. With {@code balancer=true}, a server that cannot commit is also ready while no other is better.
  * Stoppable is a ready one that gives the others no reason to keep it running.
  */
 final class HealthPages {
@@ -31,7 +31,7 @@ final class HealthPages {
     Answer answer(Query query) {
         return switch (query.path()) {
             case LIVE -> live(facts.standsStillMillis());
-            case READY -> ready(facts.ask(HealthPages::readiness));
+            case READY -> ready(facts.ask(server -> readiness(server, "true".equals(query.parameters().get("balancer")))));
             case STOPPABLE -> stoppable(facts.ask(HealthPages::stopAdvice));
             default -> null;
         };
@@ -59,10 +59,10 @@ final class HealthPages {
         return Answer.json(advice.answer() == RestartAdvice.Answer.NO ? 409 : 200, advice.toMap());
     }
 
-    private static Map<String, Object> readiness(ServerFacts server) {
+    private static Map<String, Object> readiness(ServerFacts server, boolean forBalancer) {
         RoleReport role = server.role();
         Map<String, Object> data = new LinkedHashMap<>();
-        data.put("ready", role.ready());
+        data.put("ready", role.wantsClients() && (role.ready() || forBalancer));
         data.put("mode", server.shownMode());
         data.putAll(RoleText.fields(role));
         return data;

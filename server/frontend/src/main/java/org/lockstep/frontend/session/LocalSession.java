@@ -33,8 +33,8 @@ final class LocalSession implements ClientSession {
     boolean timedHere = true;
     /** Whether its owner is another process, which is not in the view. */
     boolean isOrphan;
-    /** For an orphan, whether its owner has reported a sign of life since this server last regained the majority. */
-    boolean isReportedAlive;
+    /** Whether its client has given a sign of life since an outage last restarted its timeout. */
+    boolean heardSinceOutage = true;
     /**
      * Whether it was an orphan when this server joined the view, and has been silent since. See {@link SilenceReports}.
      */
@@ -99,6 +99,7 @@ final class LocalSession implements ClientSession {
     @Override
     public void heard(long nowMillis) {
         lastHeardMillis = nowMillis;
+        heardSinceOutage = true;
         unreported = true;
     }
 

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -15,6 +17,7 @@ import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.apply.Pending;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
+import org.lockstep.replica.view.Outages;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.sessions.DiskLevel;
@@ -37,12 +40,14 @@ import org.slf4j.LoggerFactory;
  * a server that has left, and it reports periodically which ones it has heard from ({@link SessionReports}). A voter may leave the view
  * and return with its clients connected, so each view decides anew whether a session is timed here or reported.
  *
- * <p><b>Time that does not count.</b> A client can be held for silent only while it could have been heard. So the clock of
- * sessions leaves out the time in which this process stood still. And before it expires anybody, this server sends a marker
+ * <p><b>Session time</b> does not run against a client that is still connected, or that the servers may be keeping out. For one that
+ * has left it is real time. So timers stop while this server is cut off or cannot commit ({@link #suspend}), and a pause of this
+ * process counts only against sessions without a connection ({@link ServerPause}).
+ *
+ * <p>Before it expires anybody, this server sends a marker
  * through the order, and looks again when that has come through: a client that came to any server before is ordered before the
  * expiry that follows the marker. A marker that took long says that some server stood still, and that one has yet to read
- * what its clients sent meanwhile: then a second marker goes, a look later, and decides. So a pause of one server costs the
- * silent that pause, and nobody is expired for it.
+ * what its clients sent meanwhile: then a second marker goes, a look later, and decides.
  */
 public final class Sessions implements SessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
@@ -78,10 +83,13 @@ public final class Sessions implements SessionListener {
     private final ExpiryGuard guard;
     private final long tickMillis;
     private final long idleTickMillis;
+    private Outages outages = Outages.NONE;
+    /** Null unless this process has just been paused. */
+    private ServerPause pause;
     private EnsembleView view;
     /** The view since which this server has been a member. */
     private long joinedViewId;
-    /** When this server lost contact with the majority; {@code Long.MAX_VALUE} while it has contact. */
+    /** When this server was cut off or stalled; {@code Long.MAX_VALUE} while the timers run. */
     private long suspendedMillis = Long.MAX_VALUE;
     private boolean confirming;
     /** Whether this process or the order stood still since the last marker went, or right before. */
@@ -115,6 +123,10 @@ public final class Sessions implements SessionListener {
         this.reports = new SessionReports(order, clock);
         this.guard = new ExpiryGuard(order.freshReads(), reports, clock);
         order.setSessionReportListener(report -> SessionReports.decode(report, this::heardDirectly));
+    }
+
+    public void setOutages(Outages value) {
+        outages = value;
     }
 
     /** How often {@link #tick} is to be called without a request. */
@@ -194,6 +206,7 @@ public final class Sessions implements SessionListener {
     private LocalSession ofState(long sessionId, long nowMillis) {
         LocalSession session = new LocalSession(sessionId, state.sessionTimeoutMillis(sessionId), state.attach(sessionId), nowMillis);
         session.isOrphan = !state.sessionOwner(sessionId).equals(self());
+        session.heardSinceOutage = !session.isOrphan;
         return session;
     }
 
@@ -223,20 +236,34 @@ public final class Sessions implements SessionListener {
         }
     }
 
-    /** Clients can be served again. Those that may have lost their connection get a full timeout, and the other timers go on. */
+    /** Clients can be served again. Each gets a full timeout to come back, but only once, or outages would keep dead sessions alive. */
     public void resume() {
         long now = clock.nowMillis();
         long pauseMillis = now - Math.min(now, suspendedMillis);
         suspendedMillis = Long.MAX_VALUE;
         requestTick();
         for (LocalSession session : guarded.values()) {
-            if (session.isOrphan && !session.isReportedAlive) {
-                session.lastHeardMillis = Math.min(now, session.lastHeardMillis + pauseMillis);
-            } else {
-                session.isReportedAlive = false;
+            if (session.heardSinceOutage) {
+                session.heardSinceOutage = false;
                 touch(session, now);
+            } else {
+                session.lastHeardMillis = Math.min(now, session.lastHeardMillis + pauseMillis);
             }
         }
+    }
+
+    /** Stops or restarts the timers as needed, and returns whether they are stopped. */
+    private boolean checkOutage() {
+        if (!order.role().servesClients()) {
+            return true;
+        }
+        boolean stalled = outages.isStalled();
+        if (stalled) {
+            suspendedMillis = Math.min(suspendedMillis, clock.nowMillis());
+        } else if (suspendedMillis != Long.MAX_VALUE) {
+            resume();
+        }
+        return stalled;
     }
 
     /** The view by which sessions are timed here; null if there is none. */
@@ -293,7 +320,7 @@ public final class Sessions implements SessionListener {
             // Also where the owner is this server, and a moment later its client may be welcomed: a request that was made before
             // this server came into the view is answered to nobody.
             LocalSession session = ofState(sessionId, clock.nowMillis());
-            session.isReportedAlive = true;
+            session.heardSinceOutage = true;
             guard(session);
         }
     }
@@ -302,7 +329,7 @@ public final class Sessions implements SessionListener {
     public void sessionHeard(long sessionId) {
         LocalSession session = guarded.get(sessionId);
         if (session != null && session.timedHere) { // a server learns nothing from its own report
-            session.isReportedAlive = true;
+            session.heardSinceOutage = true;
             touch(session, clock.nowMillis());
         }
     }
@@ -419,18 +446,14 @@ public final class Sessions implements SessionListener {
             return; // one of several that were missed and come at once: sockets are read before the next
         }
         stoodStill &= confirming;
-        long lateMillis = clock.nowMillis() - tickDueMillis;
-        if (lateMillis > LATE_MILLIS_MAX) {
-            if (lateMillis > WORTH_A_WARNING_MILLIS) {
-                LOG.warn("This server was paused for {} ms. It expires no session for that, but servers that went on without it may have",
-                        lateMillis);
-            }
-            leaveOut(elapsedMillis - tickMillis); // the pause may have begun right after the last tick
-        }
+        noticePause();
         long now = clock.nowMillis();
         lastTickMillis = now;
         tickDueMillis = now + idleTickMillis;
         tickRequested = false;
+        if (pause != null) {
+            settlePause(now);
+        }
         if (view == null || !order.role().servesClients()) {
             return;
         }
@@ -439,7 +462,7 @@ public final class Sessions implements SessionListener {
         }
         reports.sendOverdue(view, now);
         guard.tick(guarded.values(), view.isMember(), options.get().minSessionTimeoutMillis());
-        if (view.isMember() && !confirming) {
+        if (!checkOutage() && view.isMember() && !confirming) {
             findSilent(now);
         }
         boolean expiresSoon = view.isMember() && (confirming || expiry.hasDueBy(now + idleTickMillis + LATE_MILLIS_MAX));
@@ -448,14 +471,66 @@ public final class Sessions implements SessionListener {
         }
     }
 
-    /** This process stood still, which is not its clients' silence. */
-    private void leaveOut(long millis) {
+    /** If the tick is overdue, this process was paused. That time is left out until it is known who has left. */
+    private void noticePause() {
+        long lateMillis = clock.nowMillis() - tickDueMillis;
+        if (lateMillis <= LATE_MILLIS_MAX) {
+            return;
+        }
+        if (lateMillis > WORTH_A_WARNING_MILLIS) {
+            LOG.warn("This server was paused for {} ms. Clients that have disconnected meanwhile may lose their sessions", lateMillis);
+        }
         stoodStill = true;
-        clock.leaveOut(millis);
+        long leftOutMillis = clock.nowMillis() - lastTickMillis - tickMillis; // the pause may have begun right after the last tick
+        clock.leaveOut(leftOutMillis);
         long now = clock.nowMillis();
         for (LocalSession session : guarded.values()) {
             session.lastHeardMillis = Math.min(now, session.lastHeardMillis); // who was heard of since, too
         }
+        if (pause == null || pause.minMillis < lateMillis) {
+            pause = new ServerPause(clock.exactNanos() - TimeUnit.MILLISECONDS.toNanos(leftOutMillis), now, lateMillis, leftOutMillis);
+        }
+    }
+
+    private void settlePause(long now) {
+        requestTick();
+        if (view == null || !view.isMember() || suspendedMillis != Long.MAX_VALUE || outages.mayHaveKeptClientsOut(pause.beganNanos)) {
+            pause = null;
+        } else if (pause.finishReading(now)) {
+            chargePause();
+        } else if (!pause.isRecent(now) && !hasDueBy(pause.endMillis)) {
+            pause = null;
+        }
+    }
+
+    private boolean hasDueBy(long millis) {
+        return expiry.hasDueBy(millis) || suspects.stream().anyMatch(session -> expiry.dueMillis(session) <= millis);
+    }
+
+    private void chargePause() {
+        stoodStill = true; // the handshakes that have waited, here or elsewhere, go before the second marker
+        Set<LocalSession> beingChecked = Set.copyOf(suspects);
+        expiry.clear();
+        for (LocalSession session : guarded.values()) {
+            if (session.connection == null) {
+                pause.charge(session, options.get().tickTimeMillis());
+            }
+            if (!beingChecked.contains(session)) {
+                expiry.add(session);
+            }
+        }
+    }
+
+    /** Whether a handshake for this session, or for a new one (0), must wait for a later tick. See {@link ServerPause}. */
+    public boolean holdsHandshake(long sessionId) {
+        noticePause();
+        if (pause == null) {
+            return false;
+        }
+        if (sessionId == 0) {
+            return pause.outlasts(options.get().minSessionTimeoutMillis());
+        }
+        return pause.isReading() && state.hasSession(sessionId) && pause.outlasts(state.sessionTimeoutMillis(sessionId));
     }
 
     private void findSilent(long now) {
@@ -495,6 +570,8 @@ public final class Sessions implements SessionListener {
             return;
         }
         confirming = false;
+        noticePause();
+        boolean keptOut = checkOutage();
         long now = clock.nowMillis();
         boolean late = stoodStill || now - askedMillis > MARKER_MILLIS_MAX;
         List<LocalSession> silent = List.copyOf(suspects);
@@ -507,7 +584,7 @@ public final class Sessions implements SessionListener {
             if (session.isKeptWaiting()) {
                 touch(session, now);
             }
-            if (!order.role().servesClients() || expiry.dueMillis(session) > now) {
+            if (keptOut || expiry.dueMillis(session) > now) {
                 expiry.add(session);
             } else if (late && session.doubtedMillis != session.lastHeardMillis) {
                 session.doubtedMillis = session.lastHeardMillis;

@@ -6,6 +6,7 @@ import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.lockstep.replica.apply.AppliedRequest;
+import org.lockstep.replica.view.Outages;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientLog;
@@ -23,6 +24,7 @@ public final class SlowRequests {
     private final LongSupplier nanoTime;
     private final Counter count;
     private final RequestPath path = new RequestPath();
+    private Outages outages = Outages.NONE;
     private long limitNanos;
     /** Until then the event loop was busy with requests that are answered. */
     private long lastNanos;
@@ -36,6 +38,10 @@ public final class SlowRequests {
         this.nanoTime = nanoTime;
         this.count = metrics.counter("slow.requests.count");
         setLimit(limitMillis);
+    }
+
+    public void setOutages(Outages value) {
+        outages = value;
     }
 
     public void setLimit(int millis) {
@@ -104,10 +110,15 @@ public final class SlowRequests {
             return;
         }
         long now = nanoTime.getAsLong();
-        if (now - receivedNanos >= limitNanos) {
+        boolean isSlow = now - receivedNanos >= limitNanos;
+        if (isSlow && outages.wasCold(receivedNanos)) {
+            count.inc(); // the backlog holds up every stage, so their times would mislead
+            LOG.warn("Slow request: {}, client {}, took {} ms, while writes waited for this server to read znodes from dataDir",
+                    request.text(), client, millis(now - receivedNanos));
+        } else if (isSlow) {
             count.inc();
             long appliedFrom = Math.max(lastNanos, beganNanos);
-            long secured = request.securedNanos() == 0 ? appliedFrom : request.securedNanos();
+            long secured = request.securedNanos() == 0 ? request.orderedNanos() : request.securedNanos();
             LOG.warn("Slow request: {}, client {}, took {} ms: {} waiting for a log position, {} writing to this server's log, {} "
                     + "waiting for the other servers and earlier requests, {} to apply and respond",
                     request.text(), client, millis(now - receivedNanos), millis(request.orderedNanos() - receivedNanos),

@@ -32,6 +32,7 @@ public final class LogSide implements LogThread.Listener {
 
     /** Slots that were held back go on in records of about this size. */
     private static final int TAKEN_BYTES = 1 << 20;
+    private static final long BLOCKED_NANOS = 1_000_000_000;
 
     private final MainLoop loop;
     private final Supplier<MemberLog> opener;
@@ -50,6 +51,7 @@ public final class LogSide implements LogThread.Listener {
     private LogThread thread;
     private GroupCommit groupCommit;
     private int unstoredLosses;
+    private long blockedAt = Long.MIN_VALUE;
     private volatile ExecutorService reopening;
 
     /**
@@ -124,11 +126,20 @@ public final class LogSide implements LogThread.Listener {
             log.sync();
             watch.flushEnds();
         }
+        long endNanos = loop.nanoTime();
+        if (endNanos - startNanos > BLOCKED_NANOS) {
+            blockedAt = endNanos;
+        }
         if (!lazy && !flushesHere) {
             groupCommit.add(slots);
             return false;
         }
         return true;
+    }
+
+    /** When the main loop last returned from waiting over a second for the disk, by the monotonic clock. */
+    public long blockedAt() {
+        return blockedAt;
     }
 
     /** Takes what was held back, if there is room. */

@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.time.StallTimer;
 import org.lockstep.replica.loop.Alarm;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.machine.StateMachine;
@@ -26,6 +28,7 @@ public final class SlotFetches {
     private static final int STEPS_PER_TURN = 4096;
 
     private static final int OVERDUE_SECONDS = 2;
+    private static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MainLoop loop;
     private final StateMachine state;
@@ -38,6 +41,11 @@ public final class SlotFetches {
     private final Deque<Long> deadlines = new ArrayDeque<>();
 
     private final Alarm alarm;
+    private final StallTimer sampleWait;
+    /** The slot whose wait is being measured. */
+    private Position sample = Position.START;
+
+    private boolean behind;
     private boolean overdue;
     private boolean adding;
     private boolean closed;
@@ -50,6 +58,7 @@ public final class SlotFetches {
         this.alarm = new Alarm(loop, this::checkDeadline);
         this.queue = new FetchQueue(this::run, DiskReaders.THREADS, STEPS_PER_TURN, task -> loop.schedule(task, 0));
         this.ready = ready;
+        this.sampleWait = new StallTimer(loop::nanoTime);
     }
 
     /** Begins to fetch for the next slot of the log. */
@@ -107,6 +116,22 @@ public final class SlotFetches {
     /** Whether no slot waits for the disk. */
     public boolean isIdle() {
         return overdue || waiting.isEmpty();
+    }
+
+    /** Returns whether slots wait for over a second, however quick each fetch is. To be called periodically. */
+    public boolean checkBehind() {
+        boolean waitedLong = sampleWait.nanos() > BEHIND_NANOS;
+        if (waiting.isEmpty()) {
+            behind = false;
+            sampleWait.setWaiting(false);
+        } else if (waiting.getFirst().position().compareTo(sample) <= 0) {
+            behind |= waitedLong;
+        } else {
+            behind &= waitedLong;
+            sample = waiting.getLast().position();
+            sampleWait.restart();
+        }
+        return behind;
     }
 
     /** From now on no slot waits. */

@@ -1,5 +1,8 @@
 package org.lockstep.replica.view;
 
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ServerSettings;
@@ -12,28 +15,101 @@ import org.slf4j.LoggerFactory;
 /**
  * Knows whether a server that keeps its clients is unable to commit their writes. Only members can tell, because a
  * stalled view still feeds its followers. So each member announces a stall, and a follower repeats its feeder's.
+ *
+ * <p>A server is <em>cold</em> while it applies committed writes late, because their znodes are not in memory. One that
+ * is stalled or cold asks load balancers to avoid it, but only if another announces that it is healthy: a client that
+ * reaches no server gives its session up.
  */
 @NullMarked
-public final class WriteStall {
+public final class WriteStall implements Outages {
     private static final Logger LOG = LoggerFactory.getLogger(WriteStall.class);
     private static final String KEY = "stall";
+    private static final String HEALTHY_KEY = "healthy";
+    /** A server is healthy this long after its last trouble, so that one that wakes from a pause still learns of it. */
+    private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long COLD_WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final RunningCore current;
     private final CurrentView view;
     private final ReplicaSettings settings;
+    private final LongSupplier nanoTime;
+    private final LongSupplier logBlockedAt;
     private String announced = "";
+    private boolean healthy;
+    private boolean cold;
+    private long coldAt = NEVER;
+    private long troubleAt = NEVER;
 
-    public WriteStall(RunningCore current, CurrentView view, ReplicaSettings settings) {
+    /** @param logBlockedAt when the main loop last returned from a long wait for the log's disk */
+    public WriteStall(
+            RunningCore current,
+            CurrentView view,
+            ReplicaSettings settings,
+            LongSupplier nanoTime,
+            LongSupplier logBlockedAt) {
+        this.nanoTime = nanoTime;
+        this.logBlockedAt = logBlockedAt;
         this.current = current;
         this.view = view;
         this.settings = settings;
     }
 
-    /** The role with the stall, or null if there is none. */
+    /** The role with the cause, or null if this server is neither stalled nor cold. */
     @Nullable
     public RoleReport report() {
         String cause = cause();
-        return cause == null ? null : reportOf(cause);
+        if (cause != null) {
+            return reportOf(cause);
+        }
+        return cold && view.role().servesClients() ? coldReport() : null;
+    }
+
+    @Override
+    public boolean isStalled() {
+        return cause() != null;
+    }
+
+    @Override
+    public boolean mayHaveKeptClientsOut(long sinceNanos) {
+        return lastTroubleAt() >= sinceNanos
+                || wasCold(sinceNanos)
+                || !otherVoters().allMatch(this::isHealthy);
+    }
+
+    @Override
+    public boolean wasCold(long sinceNanos) {
+        return cold || coldAt >= sinceNanos;
+    }
+
+    private long lastTroubleAt() {
+        return Math.max(troubleAt, logBlockedAt.getAsLong());
+    }
+
+    private Stream<Integer> otherVoters() {
+        EnsembleMember core = current.core();
+        return core.status().countedVoterIds().stream()
+                .filter(id -> id != core.self().serverId());
+    }
+
+    /** False for a server that is unreachable, or runs a release that does not announce it. */
+    private boolean isHealthy(int serverId) {
+        ServerSettings other = settings.announced(serverId);
+        return other != null && Boolean.parseBoolean(other.details().get(HEALTHY_KEY));
+    }
+
+    private boolean isLastResort() {
+        return otherVoters().noneMatch(this::isHealthy);
+    }
+
+    private RoleReport coldReport() {
+        return new RoleReport(
+                view.role().label(),
+                "it applies writes late, because it has to read their znodes from disk",
+                "If this lasts, give it more memory for the page cache, or a faster disk for dataDir.",
+                true,
+                isLastResort());
     }
 
     private RoleReport reportOf(String cause) {
@@ -41,11 +117,31 @@ public final class WriteStall {
         String nextStep = record != null && record.voters().size() == 1
                 ? "Check its disk."
                 : "Start any missing voter, and check the disks and network of the members.";
-        return new RoleReport(view.role().label(), "no write can commit, because " + cause, nextStep, false);
+        return new RoleReport(
+                view.role().label(), "no write can commit, because " + cause, nextStep, false, isLastResort());
     }
 
-    /** Announces and logs a stall that this server has noticed itself. To be called after each tick of the core. */
-    public void tick() {
+    /** To be called after each tick of the core. */
+    public void tick(boolean isCold) {
+        long now = nanoTime.getAsLong();
+        if (isCold && !wasCold(now - COLD_WARNING_NANOS)) {
+            LOG.warn(coldReport().sentences("This server"));
+        }
+        coldAt = cold ? now : coldAt;
+        cold = isCold;
+        if (cold || !view.role().servesClients() || isStalled()) {
+            troubleAt = now;
+        }
+        boolean recovered = now - lastTroubleAt() >= RECOVERY_NANOS;
+        if (recovered != healthy) {
+            healthy = recovered;
+            settings.announce(HEALTHY_KEY, Boolean.toString(healthy));
+        }
+        announceStall();
+    }
+
+    /** Announces and logs a stall that this server has noticed itself. */
+    private void announceStall() {
         String own = view.role().servesClients() ? current.core().stall() : null;
         String cause = own == null ? "" : own;
         if (cause.equals(announced)) {

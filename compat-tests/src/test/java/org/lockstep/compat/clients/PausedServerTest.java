@@ -1,0 +1,67 @@
+package org.lockstep.compat.clients;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.state.ConnectionState;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.CreateMode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
+import org.lockstep.compat.servers.ServerProcess;
+
+/** Every server gets SIGSTOP for so long that Curator gives its session up. */
+@Tag("slow")
+class PausedServerTest {
+    private static final int SESSION_MILLIS = 3_000;
+    private static final String PATH = "/instance";
+
+    @ParameterizedTest
+    @CsvSource({"LOCKSTEP,1", "LOCKSTEP,3", "APACHE,1"})
+    void aClientThatGaveItsSessionUpCanRegisterAgain(Kind kind, int size, @TempDir Path directory) throws Exception {
+        try (EnsembleProcesses servers = EnsembleProcesses.standaloneOrEnsemble(
+                        kind,
+                        size,
+                        directory,
+                        options -> options.tickTimeMillis(500).patient());
+                CuratorFramework client = CuratorFrameworkFactory.newClient(
+                        servers.connectString(), SESSION_MILLIS, SESSION_MILLIS, new RetryNTimes(100, 100))) {
+            AtomicReference<ConnectionState> state = new AtomicReference<>();
+            client.getConnectionStateListenable().addListener((source, next) -> state.set(next));
+            servers.start();
+            client.start();
+            long oldSession = register(client);
+            if (size > 1) {
+                Thread.sleep(SESSION_MILLIS); // a server that has only just begun to serve may have kept clients out
+            }
+
+            for (ServerProcess server : servers.servers()) {
+                server.freeze();
+            }
+            Thread.sleep(2 * SESSION_MILLIS);
+            Await.until("Curator gives the session up", () -> state.get() == ConnectionState.LOST);
+            for (ServerProcess server : servers.servers()) {
+                server.thaw();
+            }
+            Await.until("Curator has a new session", () -> state.get() == ConnectionState.RECONNECTED);
+
+            long newSession = register(client);
+            assertNotEquals(oldSession, newSession);
+            assertEquals(client.getZookeeperClient().getZooKeeper().getSessionId(), newSession);
+        }
+    }
+
+    /** Returns the session that owns the znode. */
+    private static long register(CuratorFramework client) throws Exception {
+        client.create().withMode(CreateMode.EPHEMERAL).forPath(PATH);
+        return client.checkExists().forPath(PATH).getEphemeralOwner();
+    }
+}
