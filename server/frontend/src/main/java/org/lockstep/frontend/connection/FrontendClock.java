@@ -1,6 +1,8 @@
 package org.lockstep.frontend.connection;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.lockstep.ensemble.core.time.RunningClock;
 
 /**
  * The front end's time. For requests and replies it is read once per burst instead of once per request; deadlines go by
@@ -11,9 +13,9 @@ public final class FrontendClock {
 
     private final LongSupplier nanoTime;
     private final LongSupplier wallTime;
+    private final RunningClock running;
     private long nanos;
     private long wallMillis;
-    private long leftOutMillis;
     private Runnable tickRequests = () -> {};
 
     /** {@code nanoTime} is monotonic, as {@link System#nanoTime}. */
@@ -26,6 +28,7 @@ public final class FrontendClock {
         this.nanoTime = nanoTime;
         this.wallTime = wallTime;
         refresh();
+        this.running = new RunningClock(nanos);
     }
 
     public void setTickRequests(Runnable listener) {
@@ -59,17 +62,17 @@ public final class FrontendClock {
 
     /** Monotonic; now, without what was left out. */
     public long nowMillis() {
-        return nanoTime.getAsLong() / NANOS_PER_MILLI - leftOutMillis;
+        return running.at(nanoTime.getAsLong()) / NANOS_PER_MILLI;
     }
 
     /** As {@link #nowMillis}; when the current burst began. */
     public long burstMillis() {
-        return nanos / NANOS_PER_MILLI - leftOutMillis;
+        return running.at(nanos) / NANOS_PER_MILLI;
     }
 
-    /** {@link #nowMillis} goes back by that: it was time in which this process stood still. */
-    public void leaveOut(long millis) {
-        leftOutMillis += millis;
+    /** At most {@code stepMillisMax} of the time since the last call count. Returns the rest, by which {@link #nowMillis} goes back. */
+    public long advance(long stepMillisMax) {
+        return running.advance(nanoTime.getAsLong(), TimeUnit.MILLISECONDS.toNanos(stepMillisMax)) / NANOS_PER_MILLI;
     }
 
     /** The wall clock that stands for a point of {@link #nowMillis}. */

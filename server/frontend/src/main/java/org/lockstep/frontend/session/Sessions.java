@@ -447,6 +447,7 @@ public final class Sessions implements SessionListener {
         }
         stoodStill &= confirming;
         noticePause();
+        clock.advance(Long.MAX_VALUE);
         long now = clock.nowMillis();
         lastTickMillis = now;
         tickDueMillis = now + idleTickMillis;
@@ -481,8 +482,7 @@ public final class Sessions implements SessionListener {
             LOG.warn("This server was paused for {} ms. Clients that have disconnected meanwhile may lose their sessions", lateMillis);
         }
         stoodStill = true;
-        long leftOutMillis = clock.nowMillis() - lastTickMillis - tickMillis; // the pause may have begun right after the last tick
-        clock.leaveOut(leftOutMillis);
+        long leftOutMillis = clock.advance(tickMillis); // the pause may have begun right after the last tick
         long now = clock.nowMillis();
         for (LocalSession session : guarded.values()) {
             session.lastHeardMillis = Math.min(now, session.lastHeardMillis); // who was heard of since, too
