@@ -94,7 +94,7 @@ final class SessionService {
         boolean resumes = handshakes.returns(request);
         if (!isServing() && !isReadOnly()) {
             connection.close(Refusal.NOT_SERVING, "this server is not currently serving");
-        } else if (sessions.holdsHandshake(request.sessionId())) {
+        } else if (sessions.holdsHandshake(request.sessionId(), request.timeoutMillis())) {
             held.put(connection, request);
         } else if (!limits.admitSession(connection, resumes)) {
             connection.channel.close();

@@ -32,12 +32,14 @@ final class SessionOutages {
         }
     }
 
+    private final Simulation simulation;
     private final World world;
     private final Scenario scenario;
     private final List<Machine> machines;
     private final List<RegisteredClient> clients = new ArrayList<>();
 
     private SessionOutages(Simulation simulation, Scenario scenario) {
+        this.simulation = simulation;
         this.world = simulation.world();
         this.scenario = scenario;
         machines = IntStream.rangeClosed(1, simulation.servers())
@@ -58,7 +60,7 @@ final class SessionOutages {
         };
         long seed = (number % 2 == 0 ? 0 : SimConfig.FIRST_STANDBY_SEED) + 16 * number;
         Simulation simulation =
-                new Simulation(SimConfig.scriptedWithSeed(seed, voters, 0, FsyncPolicy.DURABLE, 0, SECOND), null);
+                new Simulation(SimConfig.scriptedWithSeed(seed, voters, 0, FsyncPolicy.DURABLE, 0, 60 * MILLI), null);
         if (scenario == Scenario.TABLES_ARE_COLD) {
             simulation.withColdCaches();
         }
@@ -118,6 +120,10 @@ final class SessionOutages {
     }
 
     private void coolTables() {
+        for (int i = 0; i < 4; i++) {
+            simulation.addClient().moveTo(2); // they write znodes that are not on the heap
+        }
+        pass(SECOND);
         Machine cold = machines.get(2);
         cold.hangStateReads(1900 * MILLI);
         require(world.runTo(() -> !Balancer.isReady(cold), 1900 * MILLI), "a cold server is ready");
@@ -129,6 +135,7 @@ final class SessionOutages {
         pass(1850 * MILLI);
         require(machines.stream().anyMatch(SessionOutages::blamesColdTables), "no server is cold");
         require(machines.stream().anyMatch(Balancer::isReady), "no server is ready");
+        simulation.clients().forEach(Client::fallSilent);
     }
 
     private static boolean blamesColdTables(Machine machine) {

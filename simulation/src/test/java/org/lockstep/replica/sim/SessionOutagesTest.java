@@ -31,7 +31,10 @@ class SessionOutagesTest {
                 Scenario.CLIENTS_DIE_BEFORE_A_SHORT_PAUSE, "live too long", SESSIONS, "pause.finishReading(now)"),
         AN_OLD_HANDSHAKE_REVIVES_A_SESSION(Scenario.ALL_PAUSE, IN_THE_WAY, SESSIONS, "pause.isReading()"),
         NEW_SESSIONS_DO_NOT_WAIT(
-                Scenario.ALL_PAUSE, IN_THE_WAY, SESSIONS, "pause.outlasts(options.get().minSessionTimeoutMillis())"),
+                Scenario.ALL_PAUSE,
+                IN_THE_WAY,
+                SESSIONS,
+                "pause.outlasts(options.get().negotiate(requestedTimeoutMillis))"),
         COLD_TABLES_GO_UNNOTICED(
                 Scenario.TABLES_ARE_COLD, "a cold server is ready", STALL, "cold && view.role().servesClients()");
 

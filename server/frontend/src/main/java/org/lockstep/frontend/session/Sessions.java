@@ -522,13 +522,13 @@ public final class Sessions implements SessionListener {
     }
 
     /** Whether a handshake for this session, or for a new one (0), must wait for a later tick. See {@link ServerPause}. */
-    public boolean holdsHandshake(long sessionId) {
+    public boolean holdsHandshake(long sessionId, int requestedTimeoutMillis) {
         noticePause();
         if (pause == null) {
             return false;
         }
         if (sessionId == 0) {
-            return pause.outlasts(options.get().minSessionTimeoutMillis());
+            return pause.outlasts(options.get().negotiate(requestedTimeoutMillis));
         }
         return pause.isReading() && state.hasSession(sessionId) && pause.outlasts(state.sessionTimeoutMillis(sessionId));
     }
