@@ -442,6 +442,22 @@ class SessionTimeTest {
         }
     }
 
+    /** An earlier answer would promise a full timeout, although the session could still expire for the pause. */
+    @Test
+    void aHandshakeAfterALongPauseWaitsAndThenSavesItsSession() throws Exception {
+        RawClient client = abandoned();
+        rig.leap(2 * TIMEOUT_MILLIS);
+        int ordered = rig.orderedCount();
+        try (RawClient after = two.resume(client)) {
+            FrontendRig.await(() -> rig.on(() -> two.frontend.stats().receivedCount()) > 0);
+            rig.advance(TICK_MILLIS);
+            assertEquals(ordered, rig.orderedCount());
+            rig.advance(TICK_MILLIS);
+            assertEquals(client.sessionId, after.welcomed().sessionId);
+        }
+        assertExpiresIn(TIMEOUT_MILLIS, client);
+    }
+
     @Test
     void whoIsNotReadFromDoesNotExpire() throws Exception {
         try (RawClient client = one.connect()) {

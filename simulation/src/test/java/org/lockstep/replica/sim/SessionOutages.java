@@ -77,7 +77,7 @@ final class SessionOutages {
             case DISKS_HANG -> hangDisks(29 * TIMEOUT_NANOS / 20);
             case DISKS_HANG_AND_NOBODY_IS_READY -> hangDisks(3 * TIMEOUT_NANOS);
             case DISK_BLOCKS_THE_MAIN_LOOP -> blockMainLoop();
-            case ALL_PAUSE -> pause(machines, 2 * TIMEOUT_NANOS);
+            case ALL_PAUSE -> pauseAll();
             case A_MAJORITY_PAUSES -> pause(machines.subList(0, 2), 2 * TIMEOUT_NANOS);
             case CLIENTS_DIE_BEFORE_A_SHORT_PAUSE -> killClients(TIMEOUT_NANOS / 2);
             case TABLES_ARE_COLD -> coolTables();
@@ -100,9 +100,21 @@ final class SessionOutages {
     private void blockMainLoop() {
         Machine machine = machines.get(0);
         machine.setFsyncNanos(2 * TIMEOUT_NANOS);
-        pass(SECOND);
+        boolean blocks = world.runTo(() -> !machine.process().isResponsive(), SECOND);
         machine.setFsyncNanos(0);
+        if (blocks) { // otherwise the log thread does
+            machine.standStill(2 * TIMEOUT_NANOS); // tasks that are already scheduled must wait too
+        }
         pass(2 * TIMEOUT_NANOS);
+    }
+
+    private void pauseAll() {
+        pause(machines, 2 * TIMEOUT_NANOS);
+        if (machines.size() == 1) { // with a slow disk, the expiries take longer than any fixed wait
+            machines.get(0).setFsyncNanos(400 * MILLI);
+            pass(2 * SECOND);
+            machines.get(0).setFsyncNanos(0);
+        }
     }
 
     private void pause(List<Machine> paused, long nanos) {

@@ -29,7 +29,8 @@ class SessionOutagesTest {
                 Scenario.A_MAJORITY_PAUSES, LOST, STALL, "!otherVoters().allMatch(this::isHealthy)"),
         A_PAUSE_NEVER_COUNTS(
                 Scenario.CLIENTS_DIE_BEFORE_A_SHORT_PAUSE, "live too long", SESSIONS, "pause.finishReading(now)"),
-        AN_OLD_HANDSHAKE_REVIVES_A_SESSION(Scenario.ALL_PAUSE, IN_THE_WAY, SESSIONS, "pause.isReading()"),
+        AN_OLD_PING_REVIVES_A_SESSION(
+                Scenario.ALL_PAUSE, IN_THE_WAY, "frontend/session/ServerPause", "outlasts(session.timeoutMillis)"),
         NEW_SESSIONS_DO_NOT_WAIT(
                 Scenario.ALL_PAUSE,
                 IN_THE_WAY,

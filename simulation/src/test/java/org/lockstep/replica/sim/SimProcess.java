@@ -59,9 +59,9 @@ final class SimProcess implements MainLoop {
         standsStillUntil = Math.max(standsStillUntil, world.now() + nanos);
     }
 
-    /** Whether the main loop would answer a probe within a second. */
+    /** Whether the main loop would answer a probe promptly. */
     boolean isResponsive() {
-        return !dead && Math.max(standsStillUntil, freeAt) < world.now() + World.SECOND;
+        return !dead && Math.max(standsStillUntil, freeAt) < world.now() + 100 * World.MILLI;
     }
 
     long standsStillUntil() {
