@@ -487,6 +487,7 @@ public final class Sessions implements SessionListener {
         for (LocalSession session : guarded.values()) {
             session.lastHeardMillis = Math.min(now, session.lastHeardMillis); // who was heard of since, too
         }
+        lastReportMillis -= leftOutMillis; // the members may count the pause against the clients that are connected here
         if (pause == null || pause.minMillis < lateMillis) {
             pause = new ServerPause(clock.exactNanos() - TimeUnit.MILLISECONDS.toNanos(leftOutMillis), now, lateMillis, leftOutMillis);
         }
