@@ -87,6 +87,7 @@ final class SessionService {
 
     /** Answers a handshake, or closes the connection. */
     void connect(Connection connection, ConnectRequest request) {
+        sessions.connectionChanged();
         authenticator.checkCertificate(connection, () -> admit(connection, request));
     }
 
@@ -127,6 +128,7 @@ final class SessionService {
     }
 
     void closed(Connection connection) {
+        sessions.connectionChanged();
         held.remove(connection);
         handshakeQueue.closed(connection);
     }

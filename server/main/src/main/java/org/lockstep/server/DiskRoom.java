@@ -136,6 +136,9 @@ final class DiskRoom implements AutoCloseable {
         DiskLevel reported = level();
         while (true) {
             boolean nearFull = before.leastBytes() <= Math.max(NEAR_FULL_BYTES, FAR_FROM_FULL * before.reserveBytes());
+            if (flushes != null) {
+                flushes.sleepBegins();
+            }
             LockSupport.parkNanos(nearFull ? SHORT_PAUSE_NANOS : PAUSE_NANOS);
             if (thread.isInterrupted()) {
                 return; // the store may be closed

@@ -16,6 +16,8 @@ final class SessionOutages {
     enum Scenario {
         /** It ends just before Curator would give up, so the clients must have stayed in reach of a server. */
         DISKS_HANG(Balancer::wantsClients),
+        /** No server can store its promise, so they all stop serving. */
+        DISKS_HANG_IN_A_VIEW_CHANGE(Balancer::wantsClients),
         DISKS_HANG_AND_NOBODY_IS_READY(Balancer::isReady),
         /** A standalone server with one client calls fsync on its main loop, so this looks like a pause. */
         DISK_BLOCKS_THE_MAIN_LOOP(Balancer::wantsClients),
@@ -55,7 +57,7 @@ final class SessionOutages {
     static void run(Scenario scenario, long number) {
         int voters = switch (scenario) {
             case DISK_BLOCKS_THE_MAIN_LOOP -> 1;
-            case A_MAJORITY_PAUSES, TABLES_ARE_COLD -> 3;
+            case DISKS_HANG_IN_A_VIEW_CHANGE, A_MAJORITY_PAUSES, TABLES_ARE_COLD -> 3;
             default -> number % 3 == 0 ? 1 : 3;
         };
         long seed = (number % 2 == 0 ? 0 : SimConfig.FIRST_STANDBY_SEED) + 16 * number;
@@ -77,6 +79,7 @@ final class SessionOutages {
             case DISKS_HANG -> hangDisks(29 * TIMEOUT_NANOS / 20);
             case DISKS_HANG_AND_NOBODY_IS_READY -> hangDisks(3 * TIMEOUT_NANOS);
             case DISK_BLOCKS_THE_MAIN_LOOP -> blockMainLoop();
+            case DISKS_HANG_IN_A_VIEW_CHANGE -> hangDisksInAViewChange();
             case ALL_PAUSE -> pauseAll();
             case A_MAJORITY_PAUSES -> pause(machines.subList(0, 2), 2 * TIMEOUT_NANOS);
             case CLIENTS_DIE_BEFORE_A_SHORT_PAUSE -> killClients(TIMEOUT_NANOS / 2);
@@ -95,6 +98,12 @@ final class SessionOutages {
         machines.forEach(machine -> machine.disk().stick(true));
         pass(nanos);
         machines.forEach(machine -> machine.disk().stick(false));
+    }
+
+    private void hangDisksInAViewChange() {
+        world.after(1500 * MILLI, () -> machines.get(2).standStill(SECOND));
+        hangDisks(3 * TIMEOUT_NANOS);
+        require(machines.stream().anyMatch(Balancer::wantsClients), "no server is in reach");
     }
 
     private void blockMainLoop() {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ServerPause {
     private static final int READING_MILLIS = 200;
+    private static final int READING_MILLIS_MAX = 2_000;
     /** Lets other servers that were paused too expire their sessions. */
     private static final int EXPIRING_MILLIS = 600;
 
@@ -24,11 +25,13 @@ final class ServerPause {
     final long minMillis;
 
     private final long leftOutMillis;
+    private long readUntilMillis;
     private boolean reading = true;
 
     ServerPause(long beganNanos, long endMillis, long minMillis, long leftOutMillis) {
         this.beganNanos = beganNanos;
         this.endMillis = endMillis;
+        this.readUntilMillis = endMillis + READING_MILLIS;
         this.minMillis = minMillis;
         this.leftOutMillis = leftOutMillis;
     }
@@ -37,15 +40,21 @@ final class ServerPause {
         return reading;
     }
 
+    void extendReading(long nowMillis) {
+        if (reading) {
+            readUntilMillis = Math.min(nowMillis + READING_MILLIS, endMillis + READING_MILLIS_MAX);
+        }
+    }
+
     /** Returns true once, when the sockets have been read. */
     boolean finishReading(long nowMillis) {
-        boolean finishes = reading && nowMillis - endMillis >= READING_MILLIS;
+        boolean finishes = reading && nowMillis >= readUntilMillis;
         reading &= !finishes;
         return finishes;
     }
 
     boolean isRecent(long nowMillis) {
-        return nowMillis - endMillis < READING_MILLIS + EXPIRING_MILLIS;
+        return nowMillis < readUntilMillis + EXPIRING_MILLIS;
     }
 
     boolean outlasts(int timeoutMillis) {

@@ -522,6 +522,13 @@ public final class Sessions implements SessionListener {
         }
     }
 
+    /** A handshake or a hang-up was read, so more may be left from a pause. Members of an ensemble must finish reading together. */
+    public void connectionChanged() {
+        if (pause != null && view != null && isAlone()) {
+            pause.extendReading(clock.nowMillis());
+        }
+    }
+
     /** Whether a handshake for this session, or for a new one (0), must wait for a later tick. See {@link ServerPause}. */
     public boolean holdsHandshake(long sessionId, int requestedTimeoutMillis) {
         noticePause();

@@ -13,16 +13,22 @@ public final class FlushWatch {
     /** Under ZooKeeper's name, as {@code mntr} shows it. */
     static final String EXCEEDED = "fsync.threshold.exceed.count";
     private static final Logger LOG = LoggerFactory.getLogger(FlushWatch.class);
+    /** A longer sleep of the watching thread means that the whole process was paused. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final long thresholdNanos;
     private final long thresholdMillis;
     private final Counter exceeded;
     private final StallTimer flush;
+    private final StallTimer sleep;
+    private final StallTimer sincePause;
     private volatile boolean warned;
 
     /** @param thresholdMillis {@code fsync.warningthresholdms}: what takes longer is counted and logged */
     public FlushWatch(long thresholdMillis, LongSupplier nanoTime, MetricRegistry registry) {
         this.flush = new StallTimer(nanoTime);
+        this.sleep = new StallTimer(nanoTime);
+        this.sincePause = new StallTimer(nanoTime);
         this.thresholdMillis = thresholdMillis;
         this.thresholdNanos = TimeUnit.MILLISECONDS.toNanos(thresholdMillis);
         this.exceeded = registry.counter(EXCEEDED);
@@ -47,6 +53,10 @@ public final class FlushWatch {
      * medium itself, as the main event loop may.
      */
     public void look() {
+        if (sleep.nanos() > PAUSE_NANOS) {
+            sincePause.restart();
+        }
+        sleep.setWaiting(false);
         long nanos = flush.nanos();
         if (!warned && nanos > thresholdNanos) {
             warned = true;
@@ -55,6 +65,16 @@ public final class FlushWatch {
                     TimeUnit.NANOSECONDS.toMillis(nanos),
                     thresholdMillis);
         }
+    }
+
+    /** The watching thread will call {@link #look} within a second. */
+    public void sleepBegins() {
+        sleep.restart();
+    }
+
+    /** Whether the watching thread was stopped too within the last {@code nanos}, so that the disk is not to blame. */
+    boolean wasPausedWithin(long nanos) {
+        return sleep.nanos() > PAUSE_NANOS || sincePause.isWaiting() && sincePause.nanos() < nanos;
     }
 
     /** Notes a commit to the log that took {@code nanos}, its flush included. */

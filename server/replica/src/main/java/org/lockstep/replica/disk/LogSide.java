@@ -127,7 +127,7 @@ public final class LogSide implements LogThread.Listener {
             watch.flushEnds();
         }
         long endNanos = loop.nanoTime();
-        if (endNanos - startNanos > BLOCKED_NANOS) {
+        if (endNanos - startNanos > BLOCKED_NANOS && !watch.wasPausedWithin(endNanos - startNanos)) {
             blockedAt = endNanos;
         }
         if (!lazy && !flushesHere) {
