@@ -111,13 +111,14 @@ groups:
           max by (job, namespace) (lockstep_memory_watches_bytes) / (sum by (job, namespace) (lockstep_serving) - 1 > 0)
           or 0 * max by (job, namespace) (lockstep_memory_watches_bytes)
       - alert: WatchesNearLimit
+        # The tables of paths with the same watchers all double at once, so one more client can add three quarters.
         expr: >-
           (lockstep_memory_watches_bytes + on (job, namespace) group_left () job:lockstep_watch_bytes:failover)
-          / lockstep_memory_watches_limit_bytes > 0.8
+          / lockstep_memory_watches_limit_bytes > 0.55
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Watches would take over 80% of their memory on {{ $labels.instance }} if another server failed; raise the heap or watchBytes"
+          summary: "Watches would take over 55% of their memory on {{ $labels.instance }} if another server failed; raise the heap or watchBytes"
       - alert: EphemeralsNearLimit
         expr: lockstep_memory_ephemerals_bytes / lockstep_memory_ephemerals_limit_bytes > 0.8
         for: 5m

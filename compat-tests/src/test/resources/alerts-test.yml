@@ -457,16 +457,16 @@ tests:
       # Server a has memory for its own watches, but not for half of those of b as well.
       - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x30}
       - {series: 'lockstep_memory_watches_bytes{job="zk", instance="a"}', values: 50x30}
-      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="a"}', values: 100x30}
+      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="a"}', values: 145x30}
       - {series: 'lockstep_serving{job="zk", instance="b"}', values: 1x30}
       - {series: 'lockstep_memory_watches_bytes{job="zk", instance="b"}', values: 50x9 70x20}
-      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="b"}', values: 200x30}
+      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="b"}', values: 290x30}
       - {series: 'lockstep_serving{job="zk", instance="c"}', values: 1x30}
       - {series: 'lockstep_memory_watches_bytes{job="zk", instance="c"}', values: 10x30}
-      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="c"}', values: 100x30}
+      - {series: 'lockstep_memory_watches_limit_bytes{job="zk", instance="c"}', values: 145x30}
       - {series: 'lockstep_serving{job="standalone", instance="a"}', values: 1x30}
       - {series: 'lockstep_memory_watches_bytes{job="standalone", instance="a"}', values: 75x9 85x20}
-      - {series: 'lockstep_memory_watches_limit_bytes{job="standalone", instance="a"}', values: 100x30}
+      - {series: 'lockstep_memory_watches_limit_bytes{job="standalone", instance="a"}', values: 145x30}
       - {series: 'lockstep_memory_ephemerals_bytes{job="zk", instance="a"}', values: 75x9 85x20}
       - {series: 'lockstep_memory_ephemerals_limit_bytes{job="zk", instance="a"}', values: 100x30}
       - {series: 'lockstep_memory_largest_client_percent{job="zk", instance="a"}', values: 75x9 85x20}
@@ -479,10 +479,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: zk, instance: a}
             exp_annotations:
-              summary: "Watches would take over 80% of their memory on a if another server failed; raise the heap or watchBytes"
+              summary: "Watches would take over 55% of their memory on a if another server failed; raise the heap or watchBytes"
           - exp_labels: {severity: warning, job: standalone, instance: a}
             exp_annotations:
-              summary: "Watches would take over 80% of their memory on a if another server failed; raise the heap or watchBytes"
+              summary: "Watches would take over 55% of their memory on a if another server failed; raise the heap or watchBytes"
       - {eval_time: 9m, alertname: EphemeralsNearLimit, exp_alerts: []}
       - eval_time: 17m
         alertname: EphemeralsNearLimit

@@ -38,7 +38,7 @@ import org.lockstep.compat.wire.BulkSession;
 @Tag("slow")
 @SuppressWarnings("deprecation") // applications still use TreeCache and PathChildrenCache
 class RefusedWatchTest {
-    private static final int ZNODES = 300;
+    private static final int ZNODES = 150;
 
     @RegisterExtension
     static final ServerExtension SERVER = ServerExtension.embedded(options -> options.set("watchBytes", "256k"));
@@ -52,7 +52,7 @@ class RefusedWatchTest {
         bystander.multi(IntStream.range(0, ZNODES)
                 .mapToObj(i -> Op.create(root + "/" + i, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                 .toList());
-        List<BulkSession> greedy = fillBudget();
+        fillBudget();
 
         CuratorFramework curator = SERVER.closeLater(CuratorFrameworkFactory.builder()
                 .connectString(SERVER.connectString())
@@ -66,9 +66,7 @@ class RefusedWatchTest {
         Await.until("the application learns of the refusal", () -> states.contains(ConnectionState.SUSPENDED));
         assertEquals(null, bystander.exists("/modest", true));
 
-        for (BulkSession session : greedy) {
-            session.close();
-        }
+        // The server disconnects the client with the most watches.
         Await.until("the cache is complete", () -> cachedChildren.getAsInt() == ZNODES);
         bystander.delete(root + "/0", -1);
         Await.until("the cache follows changes", () -> cachedChildren.getAsInt() == ZNODES - 1);
@@ -76,7 +74,7 @@ class RefusedWatchTest {
     }
 
     /** Leaves less than 200 bytes beside the reserve. A refusal would close a connection, and free its watches. */
-    private static List<BulkSession> fillBudget() throws Exception {
+    private static void fillBudget() throws Exception {
         Await.until("earlier watches are gone", () -> gauge("zk_memory_watches_bytes") == 0);
         List<BulkSession> sessions = new ArrayList<>();
         long free;
@@ -87,7 +85,6 @@ class RefusedWatchTest {
                     List.of(), BulkSession.paths(sessions.size() * 1000L, (int) Math.min(1000, free / 200))));
             sessions.add(session);
         }
-        return sessions;
     }
 
     private static long gauge(String name) throws IOException {

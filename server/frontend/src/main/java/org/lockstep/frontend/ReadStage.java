@@ -336,7 +336,9 @@ final class ReadStage implements Stage {
 
     private void replyToSetWatches(Request request, int error, boolean watchWasRefused) {
         if (!request.silent) {
-            request.connection.channel.reply(request.xid(), ReplayStage.replyZxid(request, state), error, null);
+            // A client that adopted a newer zxid would miss the changes of the paths that were not reached.
+            long zxid = watchWasRefused ? 0 : ReplayStage.replyZxid(request, state);
+            request.connection.channel.reply(request.xid(), zxid, error, null);
         }
         finish(request, state.lastZxid(), watchWasRefused);
     }

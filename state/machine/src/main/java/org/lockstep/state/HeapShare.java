@@ -18,7 +18,6 @@ public record HeapShare(long ofOneBytesMax, long ofAllBytesMax, long sharedBytes
     public static final HeapShare UNLIMITED = new HeapShare(Long.MAX_VALUE, Long.MAX_VALUE);
 
     private static final int RESERVE_PARTS = 16;
-    private static final int LITTLE_BYTES_MAX = 64 * 1024;
     /** Nobody gets a larger part of what is left in the reserve. */
     private static final int LITTLE_PARTS = 64;
     private static final long LINKED_ENTRY_BYTES = HeapSizes.MAP_ENTRY + 2L * HeapSizes.REFERENCE;
@@ -45,7 +44,11 @@ public record HeapShare(long ofOneBytesMax, long ofAllBytesMax, long sharedBytes
 
     /** As {@link #hardLimit}, without the reserve. Refusals begin here. */
     public long softLimit(long otherBytes) {
-        long limit = hardLimit(otherBytes);
+        long sharedBytes = withoutReserve(sharedBytesMax) - otherBytes;
+        return Math.min(withoutReserve(ofAllBytesMax), Math.max(withoutReserve(guaranteedBytes), sharedBytes));
+    }
+
+    private static long withoutReserve(long limit) {
         return limit - limit / RESERVE_PARTS;
     }
 
@@ -57,6 +60,6 @@ public record HeapShare(long ofOneBytesMax, long ofAllBytesMax, long sharedBytes
     /** As {@link #haveRoom}, without the limit for one client. */
     public boolean haveRoomInAll(long cost, long ofOne, long ofAll, long otherBytes) {
         return ofAll + cost <= softLimit(otherBytes)
-                || ofOne + cost <= Math.min(LITTLE_BYTES_MAX, (hardLimit(otherBytes) - ofAll) / LITTLE_PARTS);
+                || ofOne + cost <= (hardLimit(otherBytes) - ofAll) / LITTLE_PARTS;
     }
 }

@@ -94,7 +94,8 @@ class SettingsFilesTest {
         for each ephemeral, because they are all deleted in one step.
 
         A create beyond a limit fails with BADARGUMENTS. A watch beyond a limit closes its connection, because Curator's caches would ignore an error.
-        The session survives, and the client retries, possibly at another server. A server also closes the connections with the most watches if ephemerals
+        The session survives, and the client retries, possibly at another server. If the connection with the most watches has over twice as many, it is closed to make room.
+        A server also closes the connections with the most watches if ephemerals
         that other servers have admitted need their memory.
 
         ## Built-in limits

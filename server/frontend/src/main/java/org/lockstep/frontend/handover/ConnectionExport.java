@@ -20,6 +20,8 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MemoryShare;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientConnection.Pause;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detaches connections for the server's next process. Reading stops, and each connection goes as soon as it is
@@ -28,6 +30,7 @@ import org.lockstep.wire.door.ClientConnection.Pause;
  */
 @NullMarked
 public final class ConnectionExport {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionExport.class);
     private static final int CHECK_MILLIS = 1;
     /** All clients wait for the last one, so a client that is slow to read or to authenticate must reconnect. */
     private static final int SLOW_CHECKS = 300;
@@ -73,6 +76,7 @@ public final class ConnectionExport {
 
     /** Detaches or drains each of the connections. */
     public void begin(List<Connection> connections) {
+        int overLimit = 0;
         long freeBytes = MAX_WATCH_BYTES;
         for (Connection connection : connections) {
             long watchBytes = order.state().watchBytesOf(connection);
@@ -81,8 +85,12 @@ public final class ConnectionExport {
                 connection.channel.awaitDetach();
                 unsettled.add(connection);
             } else {
+                overLimit += connection.channel.canDetach() ? 1 : 0;
                 giveUp(connection);
             }
+        }
+        if (overLimit > 0) {
+            LOG.warn("{} clients must reconnect: passing their watches on would need a larger heap", overLimit);
         }
         sessions.confirmConnected(() -> sessionsConfirmed = true);
         scheduleCheck();

@@ -11,10 +11,8 @@ import org.jspecify.annotations.NullMarked;
 /** Estimates from both sides' {@code mntr} whether the new servers' limits hold the old ensemble's clients. */
 @NullMarked
 final class CapacityCheck {
-    /** A watch on a path that many clients share, and its most compact case. */
+    /** A watch on a path that many clients share. */
     private static final int WATCH_BYTES = 25;
-
-    private static final int MIN_WATCH_BYTES = 15;
     /** A watched path of 80 characters. ZooKeeper does not report their lengths. */
     private static final int PATH_BYTES = 135;
 
@@ -36,12 +34,11 @@ final class CapacityCheck {
         long servers = Math.max(youngCount, values(young, "zk_quorum_size").getMax());
         long survivors = Math.max(1, servers - 1);
         long watches = Math.round(values(old, WATCH_COUNT).getAverage() * oldCount);
-        long paths =
-                Math.min(watches / survivors, 2 * values(old, "zk_znode_count").getMax()); // data and children
+        long znodes = values(old, "zk_znode_count").getMax();
         compare(
                 watches + " watches",
-                watches / servers * MIN_WATCH_BYTES,
-                watches / survivors * WATCH_BYTES + paths * PATH_BYTES,
+                watchBytes(watches / servers, znodes),
+                watchBytes(watches / survivors, znodes),
                 values(young, WATCH_LIMIT).getMin(),
                 REMEDY);
 
@@ -72,17 +69,22 @@ final class CapacityCheck {
         return lines;
     }
 
-    /** Whether clients would be refused even in the best case, with all servers up. */
+    /** Whether clients would probably be refused even with all servers up. */
     boolean isExceeded() {
         return isExceeded;
     }
 
-    private void compare(String what, long atLeast, long afterFailure, long limit, String remedy) {
-        isExceeded |= atLeast > limit;
+    private void compare(String what, long withAllUp, long afterFailure, long limit, String remedy) {
+        isExceeded |= withAllUp > limit;
         long percent = 100 * afterFailure / Math.max(1, limit);
         String line =
                 what + " would take about " + percent + "% of a new server's limit, allowing for one failed server";
         lines.add(percent > WARNING_PERCENT ? "WARNING: " + line + "; " + remedy : line);
+    }
+
+    private static long watchBytes(long watches, long znodes) {
+        long paths = Math.min(watches, 2 * znodes); // data and children
+        return watches * WATCH_BYTES + paths * PATH_BYTES;
     }
 
     private static LongSummaryStatistics values(List<Map<String, Long>> servers, String key) {
