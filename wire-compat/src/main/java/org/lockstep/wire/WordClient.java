@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /** Sends a four-letter word to a plain client port. */
 @NullMarked
 public final class WordClient {
-    private static final int RESPONSE_BYTES_MAX = 1 << 16;
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
     private WordClient() {}
 

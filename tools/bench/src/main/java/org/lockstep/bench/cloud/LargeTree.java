@@ -66,8 +66,8 @@ public final class LargeTree {
 
     private void measure() throws IOException {
         Path built = build();
-        Command.run("cp", "-r", built.toString(), volume.dataDir(0).toString());
-        Command.run("sync", "-f", volume.dataDir(0).toString());
+        Command.runSlow("cp", "-r", built.toString(), volume.dataDir(0).toString());
+        Command.runSlow("sync", "-f", volume.dataDir(0).toString());
         double mebibytes = ProcessFigures.fileBytes(built, "(state|snapshot)\\..*") / (double) (1 << 20);
         contender.add(String.format(Locale.ROOT, "state of %,d znodes", tree.size()), "MiB", mebibytes);
         int memory = (int) Math.max(MIN_MEMORY_MEBIBYTES, mebibytes / 2);

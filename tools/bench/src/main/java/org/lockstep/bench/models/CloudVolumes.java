@@ -68,7 +68,7 @@ public final class CloudVolumes implements Closeable {
             for (int server = 1; server <= servers; server++) {
                 Path mountPoint = directory.resolve("volume-" + server).toAbsolutePath();
                 Path image = Path.of(mountPoint + ".img");
-                Command.run("truncate", "-s", mebibytes + "M", image.toString());
+                Command.runSlow("truncate", "-s", mebibytes + "M", image.toString());
                 made.formatAndMount(image, mountPoint);
             }
         } catch (IOException e) {
@@ -101,8 +101,8 @@ public final class CloudVolumes implements Closeable {
     /** Empties a volume's page cache, as a reboot does. No process may be using it. */
     public void remount(int server) throws IOException {
         String mountPoint = volumes.get(server).mountPoint().toString();
-        Command.run("sh", "-c", EVICT, "sh", mountPoint);
-        Command.run("sh", "-c", REMOUNT, "sh", mountPoint);
+        Command.runSlow("sh", "-c", EVICT, "sh", mountPoint);
+        Command.runSlow("sh", "-c", REMOUNT, "sh", mountPoint);
     }
 
     @Override
@@ -117,7 +117,7 @@ public final class CloudVolumes implements Closeable {
 
     private synchronized void add(Path model, Path mountPoint) throws IOException {
         Path image = Files.createFile(Path.of(mountPoint + ".img"));
-        Command.run(model.toString(), "-o", "max_threads=64", image.toString());
+        Command.runSlow(model.toString(), "-o", "max_threads=64", image.toString());
         mounts.push(image);
         formatAndMount(image, mountPoint);
     }
@@ -125,9 +125,9 @@ public final class CloudVolumes implements Closeable {
     /** Without -m 0, root could use blocks that are not reported as usable. */
     private synchronized void formatAndMount(Path image, Path mountPoint) throws IOException {
         String eager = "nodiscard,lazy_itable_init=0,lazy_journal_init=0";
-        Command.run("mkfs.ext4", "-q", "-F", "-b", "4096", "-m", "0", "-N", "4096", "-E", eager, image.toString());
+        Command.runSlow("mkfs.ext4", "-q", "-F", "-b", "4096", "-m", "0", "-N", "4096", "-E", eager, image.toString());
         mounts.push(Files.createDirectory(mountPoint));
-        Command.run("sh", "-c", MOUNT, "sh", image.toString(), mountPoint.toString());
+        Command.runSlow("sh", "-c", MOUNT, "sh", image.toString(), mountPoint.toString());
         FileStore store = Files.getFileStore(mountPoint);
         volumes.add(new Volume(mountPoint, store, store.getUnallocatedSpace()));
     }
@@ -137,7 +137,7 @@ public final class CloudVolumes implements Closeable {
         IOException failure = null;
         while (!mounts.isEmpty()) {
             try {
-                Command.run(
+                Command.runSlow(
                         "sh",
                         "-c",
                         "! findmnt \"$1\" || umount -l \"$1\"",

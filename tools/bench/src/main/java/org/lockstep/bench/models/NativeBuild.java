@@ -28,7 +28,7 @@ public final class NativeBuild {
         List<String> command = new ArrayList<>(List.of("cc", "-o", result.toString(), source.toString()));
         command.addAll(List.of(flags));
         try {
-            Command.run(command.toArray(String[]::new));
+            Command.runSlow(command.toArray(String[]::new));
         } catch (IOException e) {
             throw new IOException(
                     name + " needs a C compiler. Install gcc, or leave the benchmark out with --skip: "

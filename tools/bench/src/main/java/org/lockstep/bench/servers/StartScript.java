@@ -62,7 +62,7 @@ public record StartScript(Path file, String classPath) {
         if (flags == null) {
             List<String> lines = List.of("dataDir=" + directory, isEnsemble ? "server.1=" : "");
             Path config = Files.write(directory.resolve("flags.cfg"), lines);
-            Command.run("bash", script, "prepare");
+            Command.runSlow("bash", script, "prepare");
             String command = Command.output("bash", script, "print-cmd", config.toString());
             flags = Stream.of(command.split("(?<!\\\\)\\s"))
                     .filter(word -> word.startsWith("-XX:") && !word.matches(".*(OutOfMemory|HeapDump).*"))

@@ -28,9 +28,9 @@ public final class TlsPorts {
         certificate = directory.resolve("tls.pem");
         if (!Files.exists(certificate)) {
             String keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-            Command.run(keytool, "-genkeypair", "-alias", "server", "-keyalg", "RSA", "-keysize", "2048", "-dname", "CN=localhost",
+            Command.runSlow(keytool, "-genkeypair", "-alias", "server", "-keyalg", "RSA", "-keysize", "2048", "-dname", "CN=localhost",
                     "-ext", "SAN=ip:127.0.0.1", "-storetype", "PKCS12", "-keystore", keys.toString(), "-storepass", PASSWORD);
-            Command.run(keytool, "-exportcert", "-rfc", "-alias", "server", "-file", certificate.toString(), "-keystore",
+            Command.runSlow(keytool, "-exportcert", "-rfc", "-alias", "server", "-file", certificate.toString(), "-keystore",
                     keys.toString(), "-storepass", PASSWORD);
         }
     }
