@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
-import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.directory.DirectoryReplacement;
 
 /**
  * Curator's recipes with their sessions on different servers, while each server in turn is killed and comes back. All recipes run
@@ -55,7 +55,7 @@ class CuratorEnsembleTest {
     @BeforeAll
     static void runAllThroughTheKills() throws Exception {
         Path directory = Path.of("target", "clients", CuratorEnsembleTest.class.getSimpleName());
-        FileTrees.delete(directory);
+        DirectoryReplacement.deleteTree(directory);
         Files.createDirectories(directory);
         ensemble = new EnsembleProcesses(KIND, 3, Place.LOOPBACK, directory, CuratorEnsembleTest::settings).start();
         work = new CuratorAtWork(ensemble.addresses().stream().map(at -> at.getHostString() + ":" + at.getPort()).toList(), CLIENTS,

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
-import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.directory.DirectoryReplacement;
 
 /**
  * An ensemble of server processes for a test class: three voters, and observers behind them. Before each test all of them run,
@@ -59,7 +59,7 @@ final class EnsembleExtension extends Cleanup implements BeforeAllCallback, Befo
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         Path directory = Path.of("target", "clients", context.getRequiredTestClass().getSimpleName());
-        FileTrees.delete(directory);
+        DirectoryReplacement.deleteTree(directory);
         Files.createDirectories(directory);
         ensemble = new EnsembleProcesses(KIND, VOTERS + observers, observers, Place.LOOPBACK, directory, this::allSettings);
         ensemble.start();
@@ -87,7 +87,7 @@ final class EnsembleExtension extends Cleanup implements BeforeAllCallback, Befo
                 Path log = ensemble.server(server).logFile();
                 assertEquals(List.of(), ServerExtension.complaints(log), "in " + log);
             }
-            FileTrees.delete(ensemble.server(server).dataDir());
+            DirectoryReplacement.deleteTree(ensemble.server(server).dataDir());
         }
     }
 

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
-import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.directory.DirectoryReplacement;
 
 /**
  * One server for a test class: a process, unless it is {@link #embedded}. Clients made here are closed after each test; after the
@@ -65,7 +65,7 @@ final class ServerExtension extends Cleanup implements BeforeAllCallback, AfterA
     @Override
     public void beforeAll(ExtensionContext context) throws Exception {
         directory = Path.of("target", "clients", context.getRequiredTestClass().getSimpleName());
-        FileTrees.delete(directory);
+        DirectoryReplacement.deleteTree(directory);
         Files.createDirectories(directory);
         ServerOptions options = new ServerOptions(directory)
                 .heapMegabytes(256)
@@ -83,7 +83,7 @@ final class ServerExtension extends Cleanup implements BeforeAllCallback, AfterA
         if (isLockstep()) {
             assertEquals(List.of(), complaints(), "in " + server.logFile());
         }
-        FileTrees.delete(server.dataDir());
+        DirectoryReplacement.deleteTree(server.dataDir());
     }
 
     /** For an embedded server, this has its address and its files, but no process. */

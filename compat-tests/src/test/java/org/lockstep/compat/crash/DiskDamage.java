@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.lockstep.compat.servers.FileTrees;
+import org.lockstep.directory.DirectoryReplacement;
 
 /**
  * What happens to the disk of a server that does not run.
@@ -128,7 +128,7 @@ record DiskDamage(int victim, Kind kind, String file, long at) {
                 }
             }
             case DELETED -> Files.delete(target);
-            case BLANK -> FileTrees.delete(dataDir);
+            case BLANK -> DirectoryReplacement.deleteTree(dataDir);
         }
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.compat.servers.FastStart;
-import org.lockstep.compat.servers.FileTrees;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -41,7 +41,7 @@ class DiskDamageTest {
 
     @AfterEach
     void removeScratch() throws IOException {
-        FileTrees.delete(scratch);
+        DirectoryReplacement.deleteTree(scratch);
     }
 
     /** The states on the medium have everything, so the log with the damage is behind them. */
@@ -83,7 +83,7 @@ class DiskDamageTest {
 
     private Process start(KilledEnsemble killed, long seed, long rounds, String which, Path output) throws IOException {
         Path own = Files.createDirectories(scratch.resolve("round"));
-        FileTrees.delete(own);
+        DirectoryReplacement.deleteTree(own);
         Files.createDirectories(own);
         List<String> flags = List.of("-Xmx512m",
                 "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-CreateCoredumpOnCrash",

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.compat.crash.RecordedEnsemble.Trouble;
-import org.lockstep.compat.servers.FileTrees;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -44,7 +44,7 @@ class EnsemblePowerLossTest {
     @AfterEach
     void removeScratch() throws IOException {
         System.clearProperty(BOOT_ID);
-        FileTrees.delete(scratch);
+        DirectoryReplacement.deleteTree(scratch);
     }
 
     /** Each time the servers start on what the last cut has left, and that start, too, is cut short. */
@@ -90,7 +90,7 @@ class EnsemblePowerLossTest {
             System.setProperty(BOOT_ID, "after the power cut " + seed + "." + i);
             assertNull(restarted.check(recorded.knownAt(cuts[i])), "seed " + seed + ", cut " + i + ", " + kind);
             if (images != last) {
-                FileTrees.delete(images);
+                DirectoryReplacement.deleteTree(images);
             }
         }
         return cuts[cuts.length - 1];

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.RawClient;
-import org.lockstep.compat.servers.FileTrees;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.wire.Acl;
@@ -191,7 +191,7 @@ final class ImageChecker {
             images.write(cuts.get(i), new Loss(kind, seed + i), image);
             String bootId = kill ? Recording.BOOT_ID : "boot-" + i;
             checker.check(image, cuts.get(i), kind, bootId).forEach(text -> System.out.println("BROKEN " + label + ": " + text));
-            FileTrees.delete(image);
+            DirectoryReplacement.deleteTree(image);
             done++;
         }
         System.out.println("DONE " + done + " " + checker.emptyImages + " " + checker.lossyImages);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.lockstep.compat.servers.FastStart;
-import org.lockstep.compat.servers.FileTrees;
+import org.lockstep.directory.DirectoryReplacement;
 
 /** Runs {@link ImageChecker} in processes of their own, each with a share of the images. */
 final class ImageCheckers {
@@ -47,7 +47,7 @@ final class ImageCheckers {
             }
             return new Outcome(sums[0], sums[1], sums[2], broken);
         } finally {
-            FileTrees.delete(images);
+            DirectoryReplacement.deleteTree(images);
         }
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.compat.crash.PolicyChanges.Sample;
-import org.lockstep.compat.servers.FileTrees;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -58,7 +58,7 @@ class PolicyPowerLossTest {
     @AfterAll
     static void removeScratch() throws IOException {
         System.clearProperty(BOOT_ID);
-        FileTrees.delete(scratch);
+        DirectoryReplacement.deleteTree(scratch);
     }
 
     /** Server 2 has forceSync=no, and returns before server 1. */

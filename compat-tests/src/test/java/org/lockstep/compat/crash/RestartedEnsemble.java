@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.RawClient;
-import org.lockstep.compat.servers.FileTrees;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.StartException;
@@ -114,7 +114,7 @@ final class RestartedEnsemble {
                 servers[id].close();
                 servers[id] = null;
             }
-            FileTrees.delete(dataDir(id));
+            DirectoryReplacement.deleteTree(dataDir(id));
         }
     }
 

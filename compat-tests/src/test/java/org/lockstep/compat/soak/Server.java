@@ -20,9 +20,9 @@ import org.lockstep.compat.admin.ScriptRunner.Run;
 import org.lockstep.compat.admin.ScriptRunner.Running;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.Command;
-import org.lockstep.compat.servers.FileTrees;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.NetworkLab;
+import org.lockstep.directory.DirectoryReplacement;
 
 /** One server on a host of its own, run by {@code bin/zkServer.sh} from the packaged jars. */
 final class Server implements AutoCloseable {
@@ -106,7 +106,7 @@ final class Server implements AutoCloseable {
     }
 
     void replaceDisk() throws IOException {
-        FileTrees.delete(dataDir());
+        DirectoryReplacement.deleteTree(dataDir());
         Files.writeString(Files.createDirectories(dataDir()).resolve("myid"), id() + "\n");
     }
 

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -23,7 +22,6 @@ import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.ViewRecord;
-import org.lockstep.ensemble.tcp.LoopbackListener;
 import org.lockstep.ensemble.tcp.SideListener;
 import org.lockstep.ensemble.tcp.TcpOptions;
 import org.lockstep.ensemble.tcp.TcpTransport;
@@ -117,16 +115,6 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
         RdmaTransport next = new RdmaTransport(loop, select, end, newSelf, tcp.peers(), counts, newListener);
         next.tcp = tcp.reincarnate(newSelf, newEnsembleId, next);
         return next;
-    }
-
-    /** As {@link TcpTransport#moveTo}; where lanes are dialed stays as it is. */
-    public void moveTo(PeerAddress address) throws IOException {
-        tcp.moveTo(address);
-    }
-
-    /** As {@link TcpTransport#loopbackListener}. */
-    public Optional<LoopbackListener> loopbackListener() {
-        return tcp.loopbackListener();
     }
 
     // ---- Transport
@@ -389,7 +377,7 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
         return peers.get(serverId);
     }
 
-    TcpTransport tcp() {
+    public TcpTransport tcp() {
         return tcp;
     }
 

@@ -6,14 +6,9 @@ import java.util.Deque;
 
 /** Steps that take back what was made: in the reverse order, each of them, whether or not the others succeed. */
 final class Undo {
-    /** One step. */
-    interface Step {
-        void run() throws Exception;
-    }
+    private final Deque<AutoCloseable> steps = new ArrayDeque<>();
 
-    private final Deque<Step> steps = new ArrayDeque<>();
-
-    void add(Step step) {
+    void add(AutoCloseable step) {
         steps.push(step);
     }
 
@@ -21,7 +16,7 @@ final class Undo {
     void all(Throwable cause) {
         while (!steps.isEmpty()) {
             try {
-                steps.pop().run();
+                steps.pop().close();
             } catch (Exception e) {
                 cause.addSuppressed(e);
             }

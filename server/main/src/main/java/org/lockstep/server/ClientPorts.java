@@ -68,7 +68,7 @@ final class ClientPorts implements AutoCloseable {
             throws ConfigException {
         tls = config.tls() == null ? null : new ClientTls(config);
         io = tls == null && config.ioThreads() == 1 ? null : ClientDoor.newIoLoops("lockstep-io", config.ioThreads(), failed);
-        door = ClientDoor.of(loop, ConfiguredOptions.door(config), desk);
+        door = new ClientDoor(loop, ConfiguredOptions.door(config), desk);
     }
 
     private void listen(ServerConfig config) throws IOException {

@@ -161,7 +161,7 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
     private synchronized void moveToNewest(Transport opened) {
         EnsembleServer self = Objects.requireNonNull(movesTo);
         try {
-            Transports.move(opened, listenAddress(self));
+            Transports.tcpOf(opened).moveTo(listenAddress(self));
             LOG.info("Now listening for the other servers at {}", self.address());
         } catch (IOException e) {
             LOG.warn(
@@ -178,7 +178,8 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
         if (opened == null || report.ready()) {
             return report;
         }
-        return Transports.loopbackListener(opened)
+        return Transports.tcpOf(opened)
+                .loopbackListener()
                 .map(own -> new RoleReport(
                         report.role(),
                         own.cause() + (report.cause().isEmpty() ? "" : "; " + report.cause()),

@@ -5,15 +5,12 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.lockstep.ensemble.core.MemberId;
-import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
-import org.lockstep.ensemble.tcp.LoopbackListener;
 import org.lockstep.ensemble.tcp.TcpOptions;
 import org.lockstep.ensemble.tcp.TcpTransport;
 import org.lockstep.rdma.transport.LaneCounts;
@@ -91,18 +88,9 @@ final class Transports {
                 : ((TcpTransport) before).reincarnate(self, ensembleId, listener);
     }
 
-    /** The others find this server at another address: see {@link TcpTransport#moveTo}. */
-    static void move(Transport transport, PeerAddress address) throws IOException {
-        if (transport instanceof RdmaTransport rdma) {
-            rdma.moveTo(address);
-        } else {
-            ((TcpTransport) transport).moveTo(address);
-        }
-    }
-
-    /** See {@link TcpTransport#loopbackListener}. */
-    static Optional<LoopbackListener> loopbackListener(Transport transport) {
-        return transport instanceof RdmaTransport rdma ? rdma.loopbackListener() : ((TcpTransport) transport).loopbackListener();
+    /** The TCP side of either transport, which listens for the other servers. Moving it does not move RDMA lanes. */
+    static TcpTransport tcpOf(Transport transport) {
+        return transport instanceof RdmaTransport rdma ? rdma.tcp() : (TcpTransport) transport;
     }
 
     private RdmaOptions rdmaOptions(TcpOptions tcp) throws RdmaUnavailableException {

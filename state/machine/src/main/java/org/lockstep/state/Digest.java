@@ -3,6 +3,8 @@ package org.lockstep.state;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
 /**
  * A rolling 64-bit digest of all that was applied. Two members that applied the same requests to the same state have equal
@@ -56,5 +58,13 @@ public final class Digest {
     private static long mix(long h, long x) {
         long product = (h ^ x) * PRIME;
         return product ^ (product >>> 29);
+    }
+
+    public static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
     }
 }

@@ -64,19 +64,9 @@ public final class Node {
         this.storedData = storedData;
     }
 
-    /** Whether a node with the stored {@code owner} goes with that session. */
-    public static boolean isSessionOwner(long owner) {
-        return Owner.isSession(owner);
-    }
-
     /** How long a node with this stored owner lives without a change; 0 when that has no end. */
     public static long ttlMillis(long owner) {
         return Owner.isTtl(owner) ? Owner.ttlMillis(owner) : 0;
-    }
-
-    /** The stored owner of a node that lives for {@code ttlMillis} without a change. */
-    public static long ttlOwner(long ttlMillis) {
-        return Owner.ofTtl(ttlMillis);
     }
 
     /** The node after a child came ({@code created} 1, {@code childCount} 1) or went (0, -1). */

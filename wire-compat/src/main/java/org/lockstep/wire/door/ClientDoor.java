@@ -15,8 +15,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.SelectStrategy;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -62,7 +62,8 @@ public final class ClientDoor implements AutoCloseable {
     /** Null while all plain sockets live on the main event loop. */
     private volatile SocketSpreader plainSpreader;
 
-    private ClientDoor(EventLoop loop, DoorOptions options, Reception reception) {
+    /** A door without a listener. Connections are served on {@code loop}. */
+    public ClientDoor(EventLoop loop, DoorOptions options, Reception reception) {
         FrameScratch scratch = new FrameScratch();
         TimeSlices slices = new TimeSlices(loop);
         WordListings listings = new WordListings();
@@ -114,14 +115,9 @@ public final class ClientDoor implements AutoCloseable {
         }, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
-    /** A door without a listener. Connections are served on {@code loop}. */
-    public static ClientDoor of(EventLoop loop, DoorOptions options, Reception reception) {
-        return new ClientDoor(loop, options, reception);
-    }
-
     /** Opens the door. Throws an {@link IOException} that names the address when it cannot be bound. */
     public static ClientDoor open(EventLoop loop, DoorOptions options, Reception reception) throws IOException {
-        ClientDoor door = of(loop, options, reception);
+        ClientDoor door = new ClientDoor(loop, options, reception);
         door.listen(options.bindAddress());
         return door;
     }

@@ -2,7 +2,6 @@ package org.lockstep.compat.servers;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
@@ -141,19 +140,13 @@ public final class FastStart {
             Path path = Path.of(entry);
             if (Files.exists(path)) {
                 try (Stream<Path> all = Files.walk(path)) {
-                    all.filter(Files::isRegularFile).sorted().forEach(file -> files.append(file).append(' ').append(stamp(file)).append('\n'));
+                    for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
+                        files.append(file + " " + Files.size(file) + " " + Files.getLastModifiedTime(file)).append('\n');
+                    }
                 }
             }
         }
         return UUID.nameUUIDFromBytes(files.toString().getBytes(StandardCharsets.UTF_8)).toString();
-    }
-
-    private static String stamp(Path file) {
-        try {
-            return Files.size(file) + " " + Files.getLastModifiedTime(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static Path launcher(String classPath, Path directory) throws IOException {

@@ -19,16 +19,13 @@ public final class LockstepProcess extends ServerProcess {
             "-XX:LoopOptsCount=5");
     private static final int FEW_CPUS = 4;
 
-    private final ServerOptions options;
-
     public LockstepProcess(ServerOptions options) {
         super(options);
-        this.options = options;
     }
 
     @Override
     protected String classPath(String given) {
-        return options.lockstepJars() == null ? given : options.lockstepJars();
+        return options().lockstepJars() == null ? given : options().lockstepJars();
     }
 
     @Override
@@ -42,11 +39,11 @@ public final class LockstepProcess extends ServerProcess {
                 "--add-opens", "java.base/java.nio=ALL-UNNAMED",
                 "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
                 "-XX:G1HeapRegionSize=4m")); // as bin/zkServer.sh
-        boolean isThisBuild = options.lockstepJars() == null;
+        boolean isThisBuild = options().lockstepJars() == null;
         if (isThisBuild) {
             flags.addAll(TUNING);
         }
-        if (isThisBuild && options.serverId() != 0 && Runtime.getRuntime().availableProcessors() <= FEW_CPUS) {
+        if (isThisBuild && options().serverId() != 0 && Runtime.getRuntime().availableProcessors() <= FEW_CPUS) {
             flags.addAll(LESS_COMPILING);
         }
         return flags;
@@ -59,7 +56,7 @@ public final class LockstepProcess extends ServerProcess {
 
     @Override
     protected ServerProcess another(ServerOptions others) {
-        return options.lockstepJars() == null ? new TrialServer(others) : new LockstepProcess(others.lockstepJars(options.lockstepJars()));
+        return options().lockstepJars() == null ? new TrialServer(others) : new LockstepProcess(others.lockstepJars(options().lockstepJars()));
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.lockstep.directory.DirectoryReplacement;
 
 /**
  * A server in a JVM of its own, started from the class path of this JVM, or a copy of it ({@link FastStart}). It may be killed,
@@ -222,7 +223,7 @@ public abstract class ServerProcess implements AutoCloseable {
         if (isAlive()) {
             throw new IllegalStateException(describe("runs"));
         }
-        FileTrees.delete(dataDir());
+        DirectoryReplacement.deleteTree(dataDir());
     }
 
     private void signal(String name) throws IOException {

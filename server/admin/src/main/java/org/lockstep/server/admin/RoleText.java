@@ -35,7 +35,8 @@ public final class RoleText {
                 : Optional.of(new RoleReport(role, field(srvr, CAUSE), field(srvr, NEXT_STEP), ready));
     }
 
-    private static String field(String srvr, String prefix) {
+    /** The rest of the first line that starts with {@code prefix}; empty if there is none. */
+    public static String field(String srvr, String prefix) {
         return srvr.lines()
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> ClientText.inOneLine(line.substring(prefix.length())))

@@ -3,7 +3,6 @@ package org.lockstep.server.http;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -11,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.state.Digest;
 import org.lockstep.state.acl.Identities;
 
 /**
@@ -58,12 +58,8 @@ record BackupAccess(
      * Identifies one continuous backup of this caller in this ensemble, without revealing its name or password hash.
      */
     String keyOf(String reader) {
-        try {
-            MessageDigest hash = MessageDigest.getInstance("SHA-256");
-            hash.update(identities.encoded());
-            return HexFormat.of().formatHex(hash.digest((ensembleId + " " + reader).getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        MessageDigest hash = Digest.sha256();
+        hash.update(identities.encoded());
+        return HexFormat.of().formatHex(hash.digest((ensembleId + " " + reader).getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.frontend.config.SessionPasswords;
-import org.lockstep.state.Node;
+import org.lockstep.state.Owner;
 
 class SessionIdentityTest {
     @Test
@@ -39,7 +39,7 @@ class SessionIdentityTest {
     void noIdLooksLikeAnotherKindOfOwner(int serverId) {
         for (long quarter = 0; quarter < 4; quarter++) {
             long id = new SessionIds(serverId, quarter << 38).draw();
-            assertTrue(Node.isSessionOwner(id) && id >>> 56 != 0xff, Long.toHexString(id));
+            assertTrue(Owner.isSession(id) && id >>> 56 != 0xff, Long.toHexString(id));
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.lockstep.state.Node;
+import org.lockstep.state.Owner;
 import org.lockstep.state.migration.Migration;
 import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.state.migration.WholeState;
@@ -73,7 +74,7 @@ final class SubtreeRestore implements AutoCloseable {
     SnapshotCheck load(InputStream snapshot) throws IOException {
         SnapshotCheck contents = SnapshotCheck.load(snapshot, backup, (path, node) -> {
             hasQuotas |= WholeState.quotaPathOf(path) != null;
-            return (isBelow(path, top) || isBelow(top, path)) && !isBelow(path, SYSTEM) && !Node.isSessionOwner(node.owner);
+            return (isBelow(path, top) || isBelow(top, path)) && !isBelow(path, SYSTEM) && !Owner.isSession(node.owner);
         });
         backupZxid = contents.zxid();
         return contents;

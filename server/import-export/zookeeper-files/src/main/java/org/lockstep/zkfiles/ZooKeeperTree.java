@@ -8,6 +8,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Node;
+import org.lockstep.state.Owner;
 import org.lockstep.state.migration.TransactionTarget;
 import org.lockstep.state.tree.NodeDigest;
 import org.lockstep.wire.Paths;
@@ -183,7 +184,7 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
                 parent = nodes.get(parentPath);
             }
             // Below an ephemeral there is nothing but in damaged data, and here nobody could end its session.
-            if (parent == null || parent.replayed && parent.czxid > node.czxid || Node.isSessionOwner(parent.owner)) {
+            if (parent == null || parent.replayed && parent.czxid > node.czxid || Owner.isSession(parent.owner)) {
                 nodes.remove(path);
             } else {
                 childCount++;
@@ -234,7 +235,7 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
     /** Deletes ephemeral nodes of sessions that nobody knows, as ZooKeeper does when it starts. */
     void dropOwnerless(long zxid) {
         nodes.forEachOwned((path, owner) -> {
-            if (Node.isSessionOwner(owner) && !sessions.containsKey(owner)) {
+            if (Owner.isSession(owner) && !sessions.containsKey(owner)) {
                 change(Paths.parentOf(path), parent -> parent.childCount--);
                 delete(path, zxid);
             }

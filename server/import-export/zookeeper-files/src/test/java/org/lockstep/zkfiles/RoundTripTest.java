@@ -28,6 +28,7 @@ import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Node;
+import org.lockstep.state.Owner;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.Perms;
@@ -57,7 +58,7 @@ class RoundTripTest {
             add("/odd/" + "long".repeat(200) + "/below", 0, read, new byte[] {1});
             add("/odd/größe数", SESSION, AclList.OPEN, new byte[1000]);
             add("/odd/container", Node.CONTAINER_OWNER, AclList.OPEN, null);
-            add("/odd/ttl", Node.ttlOwner(5000), AclList.OPEN, null);
+            add("/odd/ttl", Owner.ofTtl(5000), AclList.OPEN, null);
             add("/odd/wide", 0, read, null);
             String deep = "/odd";
             for (int i = 0; i < 300 && nodes.size() < count / 2; i++) {
@@ -164,10 +165,10 @@ class RoundTripTest {
         Exporter.write(to, to, back, SILENT);
         ZooKeeperTree imported = ZooKeeperData.read(back, back, SILENT).tree();
         long owner = imported.nodes.get("/lock0").owner;
-        assertTrue(Node.isSessionOwner(owner));
+        assertTrue(Owner.isSession(owner));
         assertEquals(Map.of(SESSION, 30_000, owner, 5000), imported.sessions);
         assertEquals(null, imported.nodes.get("/lock1"));
-        assertEquals(Node.ttlOwner(5000), imported.nodes.get("/odd/ttl").owner);
+        assertEquals(Owner.ofTtl(5000), imported.nodes.get("/odd/ttl").owner);
     }
 
     @Test

@@ -3,7 +3,6 @@ package org.lockstep.state.collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -73,17 +72,6 @@ public final class PathMap<V extends PathMap.Keyed> {
 
     public int size() {
         return size;
-    }
-
-    /** The visitor must not change this map. */
-    @SuppressWarnings("unchecked")
-    public void forEach(Consumer<V> visitor) {
-        for (Keyed value : values) {
-            if (value != null) {
-                visitor.accept((V) value);
-            }
-        }
-        overflow.values().forEach(value -> visitor.accept((V) value));
     }
 
     /** See {@code StateMachine.prefetch}. The result means nothing. */

@@ -3,6 +3,7 @@ package org.lockstep.state.migration;
 import java.util.List;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Node;
+import org.lockstep.state.Owner;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
@@ -135,7 +136,7 @@ public final class Transactions {
                 byte[] data = from.readBuffer();
                 AclList acl = acl(from);
                 int parentCversion = from.readInt();
-                create(path, data, acl, Node.ttlOwner(from.readLong()), parentCversion);
+                create(path, data, acl, Owner.ofTtl(from.readLong()), parentCversion);
             }
             case OpCode.DELETE, OpCode.DELETE_CONTAINER -> tree.delete(path, zxid);
             case OpCode.SET_DATA, OpCode.RECONFIG -> tree.setData(path, from.readBuffer(), from.readInt(), zxid, timeMillis);

@@ -31,13 +31,9 @@ public final class ContentCheck {
         return hashOf(name, node, node.dataHash());
     }
 
-    /** The same for a znode whose data is stored elsewhere, and has this {@link #hashOfData hash}. */
+    /** The same for a znode whose data is stored elsewhere, and has this {@link Digest#hash hash}. */
     public static long hashOf(String name, Node node, long dataHash) {
         return ContentDigest.hash(ContentDigest.nameHash(name), node, dataHash);
-    }
-
-    public static long hashOfData(byte[] data) {
-        return Digest.hash(data);
     }
 
     /** Counts a znode by its {@link #hashOf hash}. Call it once for each, in any order. */

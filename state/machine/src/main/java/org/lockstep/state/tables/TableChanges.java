@@ -2,11 +2,11 @@ package org.lockstep.state.tables;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.Digest;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.journal.JournalChanges;
 import org.lockstep.state.sessions.Session;
@@ -65,7 +65,7 @@ public final class TableChanges {
     public void writeTo(Checkpoint.Sink sink) {
         JuteWriter out = new JuteWriter();
         sessions.forEach((id, session) -> sink.entry(StateBase.Table.SESSIONS, sessionKey(out, id), sessionValue(out, session)));
-        MessageDigest sha = sha256();
+        MessageDigest sha = Digest.sha256();
         ephemerals.forEach((path, owner) -> sink.entry(StateBase.Table.EPHEMERALS, pathKey(sha, path),
                 owner == 0 ? null : out.reset().writeLong(owner).writeString(path).toByteArray()));
         reapables.forEach((path, exists) ->
@@ -96,14 +96,6 @@ public final class TableChanges {
 
     private static byte[] pathKey(MessageDigest sha, String path) {
         return Arrays.copyOf(sha.digest(path.getBytes(StandardCharsets.UTF_8)), PATH_KEY_BYTES);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 
     public static Session readSession(byte[] key, byte[] value) throws MalformedRecordException {

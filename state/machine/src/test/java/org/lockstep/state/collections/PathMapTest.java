@@ -2,7 +2,6 @@ package org.lockstep.state.collections;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,9 +44,7 @@ class PathMapTest {
             }
             assertEquals(expected.size(), map.size());
         }
-        Map<String, Item> visited = new HashMap<>();
-        map.forEach(item -> assertNull(visited.put(item.path, item)));
-        assertEquals(expected, visited);
+        expected.forEach((path, item) -> assertSame(item, map.get(path)));
     }
 
     /** "Aa" and "BB" have the same hash. */

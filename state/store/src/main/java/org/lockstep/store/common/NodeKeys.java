@@ -3,8 +3,8 @@ package org.lockstep.store.common;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import org.lockstep.state.Digest;
 
 /**
  * The keys of znodes: 16 bytes of the SHA-256 of the parent's path, a tag, and the name in UTF-8, so that the children of one
@@ -23,7 +23,7 @@ public final class NodeKeys {
     /** Longer paths are hashed anew each time: a client chooses them, and may name any number that do not even exist. */
     private static final int CACHED_CHARS_MAX = 256;
 
-    private final MessageDigest sha256 = sha256();
+    private final MessageDigest sha256 = Digest.sha256();
     private final String[] cachedPaths = new String[CACHE_SLOTS];
     private final long[] cachedHigh = new long[CACHE_SLOTS];
     private final long[] cachedLow = new long[CACHE_SLOTS];
@@ -31,14 +31,6 @@ public final class NodeKeys {
     private final byte[] bytes = new byte[KEY_BYTES_MAX];
     private int length;
     private byte[] longName;
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-    }
 
     /** Sets the key of the node at {@code path}. */
     public NodeKeys set(String path) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.MetaPages;
 import org.lockstep.files.TreeCheck;
+import org.lockstep.state.Digest;
 import org.lockstep.state.StateBase.Table;
 import org.lockstep.state.tables.ContentCheck;
 import org.lockstep.store.common.LargeValue;
@@ -60,7 +61,7 @@ final class ContentScan implements TreeCheck.EntryVisitor {
                 addDelta(DeltaRecords.epochOf(key), ByteBuffer.wrap(value, 0, length));
             } else if (table.equals(LargeValues.TABLE_NAME)) {
                 byte[] data = withoutChecksum(value, length);
-                dataHashes.put(LargeValue.of(key.getLong(0), data), ContentCheck.hashOfData(data));
+                dataHashes.put(LargeValue.of(key.getLong(0), data), Digest.hash(data));
             } else if (table.equals(META)) {
                 content.addMetaEntry(KnownGaps.Gap.copyOf(key), withoutChecksum(value, length));
             } else if (table.equals(LmdbState.SYSTEM) && key.equals(ByteBuffer.wrap(LmdbState.CONTENT_DIGEST))) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.MetaPages;
+import org.lockstep.state.Digest;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.tables.ContentCheck;
 import org.lockstep.store.common.CheckedValues;
@@ -101,8 +102,7 @@ final class VersionCheck {
             if (apart != null) {
                 liveBytes.merge(ValueFile.numberOf(apart), (long) apart.length(), Long::sum);
             }
-            content.addNode(
-                    records.contentHash(key, value, large -> ContentCheck.hashOfData(version.read(large, pacing))));
+            content.addNode(records.contentHash(key, value, large -> Digest.hash(version.read(large, pacing))));
             return entry.entryBytes() + (apart == null ? 0 : apart.length());
         }
         if (table == EntrySink.numberOf(StateBase.Table.META)) {

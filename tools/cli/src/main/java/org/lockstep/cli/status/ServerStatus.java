@@ -13,7 +13,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.admin.RoleText;
-import org.lockstep.wire.ClientText;
 
 /**
  * What one server reports about itself.
@@ -66,12 +65,7 @@ record ServerStatus(
 
     /** The text after {@code "name: "}; empty if there is no such line. */
     String field(String name) {
-        String prefix = name + ": ";
-        return response.lines()
-                .filter(line -> line.startsWith(prefix))
-                .map(line -> ClientText.inOneLine(line.substring(prefix.length())))
-                .findFirst()
-                .orElse("");
+        return RoleText.field(response, name + ": ");
     }
 
     String mode() {
