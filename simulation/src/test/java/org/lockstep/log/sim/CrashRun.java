@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Random;
 import java.util.function.ToLongBiFunction;
+import java.util.stream.Stream;
 import org.lockstep.directory.DataDirectory;
-import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.files.DataDirectoryException;
@@ -40,7 +41,11 @@ public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
             try {
                 return work.run(scratch);
             } finally {
-                DirectoryReplacement.deleteTree(scratch);
+                // The storage code cannot do this: after a crash, all its file operations fail.
+                try (Stream<Path> all = Files.walk(scratch)) {
+                    all.sorted(Comparator.reverseOrder())
+                            .forEach(file -> file.toFile().delete());
+                }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
