@@ -1,7 +1,9 @@
 package org.lockstep.state.collections;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -14,28 +16,33 @@ import org.lockstep.wire.HeapSizes;
  *
  * <p>So paths are told apart by hashes of 64 bits. It takes some effort to make two paths whose hashes are equal, but it can be
  * done: what is found is a candidate. Not thread-safe.
+ *
+ * @param <T> what a path stands for, so that callers need not look the candidates up, which would compare each of them
  */
-public final class PathPrefixes {
+public final class PathPrefixes<T> {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
-    private final Map<Long, Counted> paths = new HashMap<>();
-    private Counted[] found = new Counted[8];
+    private final Map<Long, Counted<T>> paths = new HashMap<>();
+    private final List<T> found = new ArrayList<>();
     private int[] ends = new int[8];
     /** No path here is longer: what lies deeper need not be looked at. */
     private int lengthMax;
     private long bytes;
 
-    private static final class Counted {
+    private static final class Counted<T> {
         final String path;
+        final T value;
         int count;
 
-        Counted(String path) {
+        Counted(String path, T value) {
+            this.value = value;
             this.path = path;
         }
     }
 
-    public void add(String path) {
-        if (paths.computeIfAbsent(hash(path), key -> new Counted(path)).count++ == 0) {
+    /** Keeps the first {@code value} of a path. */
+    public void add(String path, T value) {
+        if (paths.computeIfAbsent(hash(path), key -> new Counted<>(path, value)).count++ == 0) {
             bytes += costBytes(path);
         }
         lengthMax = Math.max(lengthMax, path.length());
@@ -44,7 +51,7 @@ public final class PathPrefixes {
     /** Takes back one {@link #add} of an equal path. */
     public void remove(String path) {
         Long key = hash(path);
-        Counted counted = paths.get(key);
+        Counted<T> counted = paths.get(key);
         if (counted != null && --counted.count == 0) {
             paths.remove(key);
             bytes -= costBytes(counted.path);
@@ -59,17 +66,17 @@ public final class PathPrefixes {
 
     /** What the first {@link #add} of a path adds to {@link #bytes}. */
     public static long costBytes(String path) {
-        return HeapSizes.MAP_ENTRY + HeapSizes.object(0, Long.BYTES) + HeapSizes.object(1, Integer.BYTES) + HeapSizes.string(path);
+        return HeapSizes.MAP_ENTRY + HeapSizes.object(0, Long.BYTES) + HeapSizes.object(2, Integer.BYTES) + HeapSizes.string(path);
     }
 
     public boolean isEmpty() {
         return paths.isEmpty();
     }
 
-    /** Hands out the candidates for the paths above {@code path}, as they were added, the root excepted, from the bottom up. */
-    public void above(String path, Consumer<String> visitor) {
+    /** Hands out the values of the candidates for the paths above {@code path}, the root excepted, from the bottom up. */
+    public void above(String path, Consumer<T> visitor) {
         for (int i = collect(path) - 1; i >= 0; i--) {
-            visitor.accept(found[i].path);
+            visitor.accept(found.get(i));
         }
     }
 
@@ -85,17 +92,17 @@ public final class PathPrefixes {
     }
 
     private int collect(String path) {
+        found.clear();
         int count = 0;
         long hash = 0;
         for (int i = 0; i < path.length() && i <= lengthMax; i++) {
             char c = path.charAt(i);
-            Counted above = c == '/' && i > 0 ? paths.get(hash) : null;
+            Counted<T> above = c == '/' && i > 0 ? paths.get(hash) : null;
             if (above != null) {
-                if (count == found.length) {
-                    found = Arrays.copyOf(found, 2 * count);
+                if (count == ends.length) {
                     ends = Arrays.copyOf(ends, 2 * count);
                 }
-                found[count] = above;
+                found.add(above.value);
                 ends[count++] = i;
             }
             hash = next(hash, c);

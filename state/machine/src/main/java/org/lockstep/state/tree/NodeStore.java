@@ -30,7 +30,7 @@ public final class NodeStore {
     public final LongMap<Session> sessions = new LongMap<>();
     public final Set<String> reapables = new LinkedHashSet<>();
     private final Set<String> quotaPaths = new HashSet<>();
-    private final PathPrefixes quotaPrefixes = new PathPrefixes();
+    private final PathPrefixes<String> quotaPrefixes = new PathPrefixes<>();
     public final Digest digest = new Digest();
     /** While another ensemble has the say: the digest to compare with its own. */
     public SourceDigest sourceDigest;
@@ -168,7 +168,7 @@ public final class NodeStore {
     /** {@code path} has a quota, as the base knows already. */
     void addQuotaPath(String path) {
         if (quotaPaths.add(path)) {
-            quotaPrefixes.add(path);
+            quotaPrefixes.add(path, path);
             otherKeptBytes += quotaBytes(path);
         }
     }

@@ -31,7 +31,7 @@ final class RestoredWatches {
     private final boolean hasPersistent;
     private final Set<String> persistent = new HashSet<>();
     private final Set<String> recursive = new HashSet<>();
-    private final PathPrefixes recursivePrefixes = new PathPrefixes();
+    private final PathPrefixes<String> recursivePrefixes = new PathPrefixes<>();
     private boolean wasRefused;
 
     RestoredWatches(Watches watches, Watcher watcher, byte[] record, boolean withPersistent)
@@ -89,7 +89,7 @@ final class RestoredWatches {
     private boolean add(int list, String path) {
         if (list == RECURSIVE_LIST) {
             recursive.add(path);
-            recursivePrefixes.add(path);
+            recursivePrefixes.add(path, path);
             return watches.addRecursive(path, watcher);
         }
         if (list == PERSISTENT_LIST) {

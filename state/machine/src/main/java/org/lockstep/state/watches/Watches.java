@@ -40,7 +40,7 @@ public final class Watches {
     private final Table data = new Table();
     private final Table child = new Table();
     private final ArrayList<WatcherState> targets = new ArrayList<>();
-    private final PathPrefixes recursive = new PathPrefixes();
+    private final PathPrefixes<PathWatches> recursive = new PathPrefixes<>();
     private HeapShare limits = HeapShare.UNLIMITED;
     private LongSupplier ephemeralBytes = () -> 0;
     private long slotBytes;
@@ -118,7 +118,7 @@ public final class Watches {
         state.bytes += cost;
         table.watchCount += modes == 0 ? 1 : 0;
         if (becomesRecursive) {
-            recursive.add(path);
+            recursive.add(path, watches);
         }
         if (known == null) {
             table.byPath.add(path, watches);
@@ -318,7 +318,7 @@ public final class Watches {
         collect(data, path);
         if (!recursive.isEmpty() && path.length() > 1) {
             recursive.above(path, this::collectRecursive);
-            collectRecursive("/");
+            collectRecursive(data.byPath.get("/"));
         }
         deliver(path, type, acl, zxid);
     }
@@ -342,8 +342,7 @@ public final class Watches {
         found.clear();
     }
 
-    private void collectRecursive(String path) {
-        PathWatches watches = data.byPath.get(path);
+    private void collectRecursive(PathWatches watches) {
         if (watches != null) {
             watches.forEachWatcher(id -> {
                 if ((watches.modes(id) & PathWatches.RECURSIVE) != 0) {

@@ -131,9 +131,9 @@ class CostTest {
 
     @Test
     void prefixesAreFoundAsTheyAre() {
-        PathPrefixes prefixes = new PathPrefixes();
+        PathPrefixes<String> prefixes = new PathPrefixes<>();
         for (String path : new String[] {"/a", "/a/b/c", "/a/b/c", "/ax", "/BB/c"}) {
-            prefixes.add(path);
+            prefixes.add(path, path);
         }
         assertEquals(List.of("/a/b/c", "/a"), above(prefixes, "/a/b/c/d"));
         assertEquals(List.of("/a"), above(prefixes, "/a/b/c"));
@@ -147,7 +147,7 @@ class CostTest {
         assertEquals(List.of("/a"), above(prefixes, "/a/b/c/d"));
     }
 
-    private static List<String> above(PathPrefixes prefixes, String path) {
+    private static List<String> above(PathPrefixes<String> prefixes, String path) {
         List<String> found = new ArrayList<>();
         prefixes.above(path, found::add);
         return found;
