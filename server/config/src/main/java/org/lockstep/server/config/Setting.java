@@ -221,8 +221,8 @@ public enum Setting {
         "Expire a session whose replay cannot send all the events that it may have missed. After a crash, those include the ones of its"
             + " last session timeout"),
     EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, BYTES_MAX), "37% of the heap", RESTART,
-        "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use three quarters, but at most"
-            + " 9% of the heap; otherwise it works like `watchBytes`"),
+        "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use 9% of the heap, or"
+            + " three quarters of a value below the default; otherwise it works like `watchBytes`"),
 
     SKIP_ACL(RIGHTS, "skipACL", isYes(), "no", RESTART, "`yes` disables all ACL checks. Any other value, even `true`, means no"
         + ". [Replicated](operations.md#replicated-settings)"),
