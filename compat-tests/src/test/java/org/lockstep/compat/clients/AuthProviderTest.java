@@ -252,7 +252,7 @@ class AuthProviderTest {
     @Test
     void aRestartWithoutTheProviderFindsWhatWasThere() throws Exception {
         ServerOptions options = options("restarted", directory.resolve("lib-ext")).set("checkpointMillis", "3600000");
-        try (ServerProcess restarted = new LockstepProcess(InProcessServer.embed(options)).start()) {
+        try (ServerProcess restarted = new LockstepProcess(options).start()) {
             ZooKeeper ann = client(restarted, "team", "ann:red");
             make(ann, "/red", team("red"));
             make(ann, "/red/a", ZooDefs.Ids.CREATOR_ALL_ACL);
