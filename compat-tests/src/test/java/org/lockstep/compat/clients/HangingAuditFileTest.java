@@ -37,6 +37,7 @@ class HangingAuditFileTest {
     private void deleteAndStop(int identities, int rounds, int heapMegabytes) throws Exception {
         assertEquals(0, new ProcessBuilder("mkfifo", directory.resolve("zookeeper_audit.log").toString()).start().waitFor());
         ServerOptions options = new ServerOptions(directory).heapMegabytes(heapMegabytes).set("audit.enable", "true")
+                .set("4lw.commands.whitelist", "*")
                 .jvmFlag("-Dlogback.configurationFile=" + Path.of("../conf/logback.xml").toAbsolutePath())
                 .jvmFlag("-Dzookeeper.log.dir=" + directory);
         try (ServerProcess server = new LockstepProcess(options).start();
@@ -56,6 +57,7 @@ class HangingAuditFileTest {
                     assertEquals(ErrorCode.NO_NODE, client.readReply().getErr());
                 }
             }
+            assertTrue(Long.parseLong(server.mntr().get("zk_memory_audit_percent")) > 90);
             server.stop();
             assertTrue(server.logTail().contains("entries are lost"), server.logTail());
         }

@@ -16,6 +16,10 @@ final class Audit {
         log = value;
     }
 
+    long usedPercent() {
+        return log == null ? 0 : log.usedPercent();
+    }
+
     /** Notes what the log needs from a write's body, before that is discarded. */
     void begin(Request write) {
         if (log != null) {

@@ -155,6 +155,7 @@ public final class Frontend implements ViewListener {
         connections = new Connections(open, service, requests, drain, limits, refusals, inputBudget, state, stats, tasks, clock);
 
         gauges.add("streamed.bytes", pipeline::streamedBytes).add("streamed.limit.bytes", MemoryShare.STREAMED_REPLIES::ofHeap);
+        gauges.add("audit.percent", audit::usedPercent);
         clientMemory = new ClientMemory(state, options.limits(), open, gauges);
         state.setSessionListener(sessions);
         order.setQuiet(() -> bursts.activity().isQuiet(clock.exactNanos()));

@@ -93,6 +93,7 @@ public final class Figures {
             Figure.metric("memory.changes.limit.bytes", Kind.GAUGE, "bytes", "Budget for changes not yet checkpointed"),
             Figure.metric("memory.streamed.bytes", Kind.GAUGE, "bytes", "Memory used by streamed responses"),
             Figure.metric("memory.streamed.limit.bytes", Kind.GAUGE, "bytes", "Budget for streamed responses"),
+            Figure.metric("memory.audit.percent", Kind.GAUGE, "", "How full the audit log's queue is; at 100, entries are dropped"),
             Figure.metric("memory.output.bytes", Kind.GAUGE, "bytes", "Unsent replies and watch events"),
             Figure.metric("memory.output.limit.bytes", Kind.GAUGE, "bytes", "Budget for unsent output"),
             Figure.metric("memory.output.waiting", Kind.GAUGE, "connections", "Connections whose large reply waits for memory"),

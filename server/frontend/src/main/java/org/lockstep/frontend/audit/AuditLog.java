@@ -58,6 +58,11 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
+    /** How full the queue is. At 100, entries are lost. */
+    public long usedPercent() {
+        return Math.max(100 * waitingLetters.get() / LETTERS_MAX, 100L * entries.size() / ENTRIES_MAX);
+    }
+
     /** A session has ended, and took this node along. */
     public void ephemeralDeleted(long sessionId, String path) {
         add(new AuditEntry().session(sessionId).user(serverUser).operation("ephemeralZNodeDeletionOnSessionCloseOrExpire")

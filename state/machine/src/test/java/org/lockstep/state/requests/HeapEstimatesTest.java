@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.lang.ref.Reference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,9 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.Turn;
 import org.lockstep.state.acl.AccessControl;
+import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.tree.NodeStore;
 import org.lockstep.state.watches.Watches;
+import org.lockstep.wire.JuteReader;
+import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
 /** Holds what the memory limits charge against the heap that is really in use. */
@@ -117,6 +121,27 @@ class HeapEstimatesTest {
         IntStream.range(0, ZNODES).forEach(i -> assertEquals(data, rig.data("/n" + i)));
         assertEquals(cached, liveBytes() - before, cached * TOLERANCE);
         Reference.reachabilityFence(List.of(writer, rig));
+    }
+
+    @Test
+    void aStreamedListingWhoseChildrenChange() throws Exception {
+        Rig rig = new Rig();
+        rig.made("/p", 0);
+        IntStream.range(0, ZNODES).forEach(i -> rig.made("/p/" + i, 0));
+        LargeReplies large = new LargeReplies(0, Integer.MAX_VALUE);
+        JuteReader request =
+                new JuteReader(Rig.body(body -> body.writeString("/p").writeBoolean(false)));
+        JuteWriter out = new JuteWriter();
+        rig.machine.read(OpCode.GET_CHILDREN, Rig.SESSION, Identities.NONE, request, null, out, large);
+        List<StreamedReply> open = new ArrayList<>(List.of(large.take(out)));
+        IntStream.range(0, ZNODES).forEach(i -> rig.made("/p/an-instance-of-a-service-" + i, 0));
+
+        long charged = large.heapBytes();
+        long before = liveBytes();
+        open.remove(0).close();
+        // A name is charged as in a cached listing, which also holds its encoded form.
+        assertEquals(before - liveBytes(), charged, charged * 0.25);
+        Reference.reachabilityFence(rig);
     }
 
     /** The serial collector leaves some garbage in place, except in every fourth collection. */
