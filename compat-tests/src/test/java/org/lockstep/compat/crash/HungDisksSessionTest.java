@@ -31,22 +31,7 @@ class HungDisksSessionTest {
         Path hangs = directory.resolve("hangs");
         List<Integer> adminPorts = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
         try (EnsembleProcesses ensemble = new EnsembleProcesses(3, directory, options -> options.tickTimeMillis(500))) {
-            for (int i = 0; i < ensemble.size(); i++) {
-                NativeShim.Options shim = new NativeShim.Options(
-                        Files.createDirectories(ensemble.server(i).dataDir()));
-                ensemble.options()
-                        .get(i)
-                        .heapMegabytes(128)
-                        .set("lagTimeout", "off")
-                        .set("admin.enableServer", "true")
-                        .set("admin.serverAddress", ServerProcess.HOST)
-                        .set("admin.serverPort", adminPorts.get(i).toString())
-                        .environment(shim.delayFlush(HANG_MICROS, hangs).environment());
-            }
-            String servers = ensemble.start().connectString();
-            for (int i = 0; i < ensemble.size(); i++) {
-                AdminHttp.awaitListening(ensemble.server(i), adminPorts.get(i));
-            }
+            String servers = start(ensemble, hangs, adminPorts);
             ZooKeeper before = JavaClients.connect(servers, SESSION_MILLIS);
             before.create("/instance", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
@@ -71,6 +56,52 @@ class HungDisksSessionTest {
                 after.close();
             }
         }
+    }
+
+    /** With one client, it fsyncs on its main loop. */
+    @Test
+    void aSingleServerPassesEveryProbeWhileItsLoopWaitsForTheDisk(@TempDir Path directory) throws Exception {
+        Path hangs = directory.resolve("hangs");
+        int adminPort = FreePorts.next();
+        try (EnsembleProcesses one = EnsembleProcesses.standaloneOrEnsemble(
+                EnsembleProcesses.Kind.LOCKSTEP, 1, directory, options -> options.tickTimeMillis(500))) {
+            ZooKeeper client = JavaClients.connect(start(one, hangs, List.of(adminPort)), SESSION_MILLIS);
+            client.create("/instance", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            for (int i = 0; i < 200; i++) { // until it counts as the only client
+                client.exists("/instance", false);
+            }
+            awaitStatus(List.of(adminPort), "/health/ready?balancer=true", 200);
+
+            Files.createFile(hangs);
+            assertThrows(KeeperException.ConnectionLossException.class, () -> client.setData("/instance", null, -1));
+            client.getTestable().injectSessionExpiration();
+            for (int probe = 0; probe < 12; probe++) {
+                assertEquals(
+                        200,
+                        AdminHttp.get(adminPort, "/health/ready?balancer=true").statusCode());
+            }
+            Files.delete(hangs);
+        }
+    }
+
+    private static String start(EnsembleProcesses ensemble, Path hangs, List<Integer> adminPorts) throws Exception {
+        for (int i = 0; i < ensemble.size(); i++) {
+            NativeShim.Options shim = new NativeShim.Options(
+                    Files.createDirectories(ensemble.server(i).dataDir()));
+            ensemble.options()
+                    .get(i)
+                    .heapMegabytes(128)
+                    .set("lagTimeout", "off")
+                    .set("admin.enableServer", "true")
+                    .set("admin.serverAddress", ServerProcess.HOST)
+                    .set("admin.serverPort", adminPorts.get(i).toString())
+                    .environment(shim.delayFlush(HANG_MICROS, hangs).environment());
+        }
+        String servers = ensemble.start().connectString();
+        for (int i = 0; i < ensemble.size(); i++) {
+            AdminHttp.awaitListening(ensemble.server(i), adminPorts.get(i));
+        }
+        return servers;
     }
 
     private static void awaitStatus(List<Integer> ports, String path, int status) throws Exception {

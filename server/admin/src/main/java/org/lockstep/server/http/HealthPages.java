@@ -2,6 +2,8 @@ package org.lockstep.server.http;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.RoleText;
@@ -21,7 +23,13 @@ final class HealthPages {
     /** Longer than any request takes, and than a disk that comes back; peers have long given this server up. */
     static final long STANDS_STILL_MILLIS_MAX = 60_000;
 
+    /** Kubernetes gives a probe one second. */
+    private static final long SOLE_VOTER_WAIT_MILLIS = 500;
+
     private final Facts facts;
+    /** The last readiness for a balancer if this is the only voter, otherwise null. */
+    private volatile Map<String, Object> ofSoleVoter;
+    private CompletableFuture<Map<String, Object>> pending = CompletableFuture.completedFuture(null);
 
     HealthPages(Facts facts) {
         this.facts = facts;
@@ -31,10 +39,32 @@ final class HealthPages {
     Answer answer(Query query) {
         return switch (query.path()) {
             case LIVE -> live(facts.standsStillMillis());
-            case READY -> ready(facts.ask(server -> readiness(server, "true".equals(query.parameters().get("balancer")))));
+            case READY -> ready("true".equals(query.parameters().get("balancer")) ? forBalancer()
+                    : facts.ask(server -> readiness(server, false)));
             case STOPPABLE -> stoppable(facts.ask(HealthPages::stopAdvice));
             default -> null;
         };
+    }
+
+    /** A sole voter may fsync on its main loop, which then cannot answer while the disk hangs. No other server is better. */
+    private synchronized Map<String, Object> forBalancer() {
+        if (ofSoleVoter == null) {
+            return askForBalancer();
+        }
+        if (pending.isDone()) {
+            pending = CompletableFuture.supplyAsync(this::askForBalancer);
+        }
+        Map<String, Object> current = pending.copy().completeOnTimeout(null, SOLE_VOTER_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+        return current != null ? current : ofSoleVoter;
+    }
+
+    private Map<String, Object> askForBalancer() {
+        return facts.ask(server -> {
+            Map<String, Object> readiness = readiness(server, true);
+            EnsembleConfig config = server.config().ensemble();
+            ofSoleVoter = config.voterIds().stream().allMatch(id -> id == config.myId()) ? readiness : null;
+            return readiness;
+        });
     }
 
     private static Answer live(long standsStillMillis) {
