@@ -45,6 +45,9 @@ public final class SlotFetches {
     /** The slot whose wait is being measured. */
     private Position sample = Position.START;
 
+    /** Whether anything was read during that wait. Planning alone can take long on a busy processor. */
+    private boolean hasRead;
+
     private boolean behind;
     private boolean overdue;
     private boolean adding;
@@ -74,6 +77,7 @@ public final class SlotFetches {
     private void run(Runnable fetch, Runnable done) {
         Long deadline = loop.nanoTime() + TimeUnit.SECONDS.toNanos(OVERDUE_SECONDS);
         deadlines.add(deadline);
+        hasRead = true;
         if (!overdue && !alarm.isSet()) {
             alarm.set(deadlines.element());
         }
@@ -120,7 +124,7 @@ public final class SlotFetches {
 
     /** Returns whether slots wait for over a second, however quick each fetch is. To be called periodically. */
     public boolean checkBehind() {
-        boolean waitedLong = sampleWait.nanos() > BEHIND_NANOS;
+        boolean waitedLong = hasRead && sampleWait.nanos() > BEHIND_NANOS;
         if (waiting.isEmpty()) {
             behind = false;
             sampleWait.setWaiting(false);
@@ -130,6 +134,7 @@ public final class SlotFetches {
             behind &= waitedLong;
             sample = waiting.getLast().position();
             sampleWait.restart();
+            hasRead = !deadlines.isEmpty();
         }
         return behind;
     }
