@@ -259,7 +259,7 @@ public final class RequestLimits {
                 && (otherKeptBytes == 0 || keptPaths.haveRoomInAll(otherKeptBytes, store.otherKeptBytes, ofAll, watchBytes.getAsLong()));
         return fits ? ErrorCode.OK : refuse(ErrorCode.BAD_ARGUMENTS,
                 "the memory limit for ephemerals, containers, TTL nodes and quotas is reached; delete some, or raise "
-                + "the heap or ephemeralBytes");
+                + "the heap or ephemeralBytes. For the limit of one session, raise the heap");
     }
 
     private int acl() throws MalformedRecordException {
