@@ -30,14 +30,15 @@ class StorageCrashTest {
             Map.entry(PlantedStorageFault.RECOVERED_SLOTS_NOT_FSYNCED, 68L),
             Map.entry(PlantedStorageFault.REFERENCE_FOLDED_BEFORE_ITS_FSYNC, 55L),
             Map.entry(PlantedStorageFault.DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK, 75L),
-            Map.entry(PlantedStorageFault.VIEW_STAGED_BEFORE_ITS_SLOTS, 16L),
+            Map.entry(PlantedStorageFault.VIEW_STAGED_BEFORE_ITS_SLOTS, 24L),
+            Map.entry(PlantedStorageFault.COPY_KEEPS_A_LOST_SLOT, 23L),
             Map.entry(PlantedStorageFault.MARK_OF_AN_EARLIER_VIEW_COUNTS, 17L),
             Map.entry(PlantedStorageFault.MANIFEST_RENAMED_BEFORE_NEW_NAMES_ARE_DURABLE, 153L),
             Map.entry(PlantedStorageFault.COMBINED_RUN_LOSES_DELETIONS, 203L),
             Map.entry(PlantedStorageFault.MOVING_VALUES_LOSES_THE_POSITION, 29L),
             Map.entry(PlantedStorageFault.FIRST_STATE_CREATED_IN_PLACE, 235L),
-            Map.entry(PlantedStorageFault.MIGRATION_SKIPS_CHECKPOINTS, 131L),
-            Map.entry(PlantedStorageFault.OLD_STATE_DELETED_BEFORE_THE_MANIFEST_IS_DURABLE, 125L));
+            Map.entry(PlantedStorageFault.MIGRATION_SKIPS_CHECKPOINTS, 132L),
+            Map.entry(PlantedStorageFault.OLD_STATE_DELETED_BEFORE_THE_MANIFEST_IS_DURABLE, 138L));
 
     /** Shared, because freshly loaded classes run slowly. */
     private static ToLongBiFunction<Long, LevelPlan> withoutFault;
