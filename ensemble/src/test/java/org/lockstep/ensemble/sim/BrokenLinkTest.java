@@ -74,7 +74,8 @@ class BrokenLinkTest {
             enough &= served[i] >= (mayCopy ? SHARE_MIN_COPYING : trouble == LinkTrouble.SELDOM_CUT ? SHARE_MIN_SELDOM_CUT : SHARE_MIN);
         }
         boolean demotesOften = trouble == LinkTrouble.FLAPPING || trouble == LinkTrouble.SELDOM_CUT;
-        long deadline = end + (demotesOften ? PROBATION_NANOS_MAX : REJOIN_NANOS_MAX);
+        // Probation begins only when the server has caught up.
+        long deadline = end + REJOIN_NANOS_MAX + (demotesOften ? PROBATION_NANOS_MAX : 0);
         while (!simulation.hasOneView() && simulation.now() < deadline) {
             simulation.runUntil(simulation.now() + STEP_NANOS);
         }
