@@ -29,6 +29,8 @@ readonly SOUND=(
     "changes  -DMODEL=membership -DWIPES=1 -DVIEWS=2 -DBALLOTS=1 -DLEASE=1"
     "grown    -DMODEL=membership -DSERVERS=5 -DVIEWS=2 -DBALLOTS=1 -DLEASE=1"
     "standby  -DMODEL=cut"
+    "restored -DMODEL=history"
+    "copies   -DMODEL=history -DBALLOTS=2 -DRESTORES=3"
 )
 
 # Each planted error, the configuration in which it shows, and what it breaks.
@@ -80,6 +82,11 @@ readonly BUGS=(
     "OTHERS_ACCEPT_FIRST          standby passed -DBALLOTS=1"
     "SOURCE_STATE_UNCHECKED       standby passed -DBALLOTS=1"
     "SOURCE_BASE_UNCHECKED        standby passed -DCRASHES=0 -DSTART=1"
+    "CONFLICTS_IGNORED            copies strayed"
+    "ONE_SURVIVOR_KEEPS_HISTORY   copies strayed"
+    "RIVALS_SHARE_HISTORY         copies strayed"
+    "YIELDS_TO_ONE_SERVER         copies overruled"
+    "REPROPOSAL_BEGINS_HISTORY    copies divided"
 )
 
 # What the sound model must be able to reach: else its soundness says nothing.
@@ -96,6 +103,7 @@ readonly GOALS=(
     "LATE_VOTER                   changes reached"
     "CHANGE_PROPOSED_AGAIN        voters reached"
     "CUT_FROM_COPY                standby reached -DBALLOTS=1"
+    "NEWER_VIEW_MOVED_ASIDE       restored reached"
 )
 
 # What the assertions say, as spin repeats them.
@@ -109,6 +117,9 @@ declare -rA BROKEN=(
     [stale]='^ *\(stale==0\)'
     [dropped]='^ *\(dropped==0\)'
     [passed]='^ *\(passed==0\)'
+    [strayed]='^ *\(strayed==0\)'
+    [overruled]='^ *\(overruled==0\)'
+    [divided]='^ *\(divided==0\)'
     [reached]='^ *\(goal==0\)'
     [extra]='logged\[.*<=trim'
 )
@@ -155,7 +166,7 @@ must_be_sound() {
     local name=$1 out=$work/$1/out begun=$SECONDS found flags
     flags_of "$name"
     local level=$FAST
-    [[ $name =~ ^(voters|first|grown)$ ]] && level=-O0 # so small that optimizing takes longer than searching
+    [[ $name =~ ^(voters|first|grown|copies)$ ]] && level=-O0 # so small that optimizing takes longer than searching
     search "$name" "$level ${FULL_SEARCH[*]}" "${flags[@]}"
     grep -q 'errors: 0' "$out" || fail "$name: $(grep -m1 'pan:1:' "$out" || tail -n 5 "$out")"
     ! grep -qE 'Search not completed|max search depth too small|out of memory' "$out" || fail "$name: not searched to the end"
