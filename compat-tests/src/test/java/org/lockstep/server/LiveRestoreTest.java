@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.backup.Restore;
+import org.lockstep.compat.admin.AdminHttp;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
@@ -252,6 +256,26 @@ class LiveRestoreTest implements Facts {
         takeSnapshot();
         String summary = restoreAsAClient(address(), "/");
         assertTrue(summary.matches(".*versions and times were not restored.*quotas were not restored.*"), summary);
+    }
+
+    @Test
+    void aBackupDuringARestoreIsToldAboutIt() throws Exception {
+        try (Socket restore = new Socket("127.0.0.1", adminPort)) {
+            String head = "POST /commands/restore HTTP/1.1\r\nAuthorization: digest " + SUPER
+                    + "\r\nExpect: 100-continue\r\nContent-Length: " + snapshot.length + "\r\n\r\n";
+            restore.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
+            var lines = new BufferedReader(new InputStreamReader(restore.getInputStream(), StandardCharsets.UTF_8));
+            assertEquals(List.of("HTTP/1.1 100 Continue", ""), List.of(lines.readLine(), lines.readLine()));
+
+            HttpResponse<String> backup =
+                    AdminHttp.get(adminPort, "/commands/snapshot?form=state", "Authorization", "digest " + SUPER);
+            assertEquals(429, backup.statusCode());
+            assertTrue(backup.body().contains("a restore is running"), backup.body());
+
+            restore.getOutputStream().write(snapshot);
+            assertEquals("HTTP/1.1 200 OK", lines.readLine());
+        }
+        takeSnapshot();
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
@@ -40,6 +41,7 @@ final class SmallDiskServers implements AutoCloseable {
     final List<String> paths = Collections.synchronizedList(new ArrayList<>());
 
     private final SmallDisk.FileSystem fileSystem;
+    private Consumer<ServerOptions> extraOptions = options -> {};
     private ZooKeeper client;
     private int nextName;
 
@@ -53,6 +55,11 @@ final class SmallDiskServers implements AutoCloseable {
 
     SmallDiskServers(SmallDisk.FileSystem fileSystem) {
         this.fileSystem = fileSystem;
+    }
+
+    /** Call this before {@link #start}. */
+    void customize(Consumer<ServerOptions> extraOptions) {
+        this.extraOptions = extraOptions;
     }
 
     /** Separate from the constructor, so that a failed start is cleaned up too. */
@@ -78,6 +85,7 @@ final class SmallDiskServers implements AutoCloseable {
     }
 
     private ServerOptions configure(ServerOptions options, int index, int reserveMegabytes) {
+        extraOptions.accept(options);
         if (reserveMegabytes != DEFAULT_RESERVE) {
             options.set("diskReserveBytes", reserveMegabytes + "m");
         }

@@ -1,5 +1,6 @@
 package org.lockstep.files;
 
+import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
 /** The total sizes of the file systems of the state and the log, which may be the same one. */
@@ -13,7 +14,11 @@ public record VolumeSizes(long stateBytes, long logBytes) {
 
     /** Measures anew, because a volume can be enlarged while it is in use. */
     public static VolumeSizes of(DataFiles files) {
-        return new VolumeSizes(FreeBytes.totalAt(files.path()), FreeBytes.totalAt(files.logPath()));
+        return of(files.path(), files.logPath());
+    }
+
+    public static VolumeSizes of(Path dataDir, Path dataLogDir) {
+        return new VolumeSizes(FreeBytes.totalAt(dataDir), FreeBytes.totalAt(dataLogDir));
     }
 
     /** Lowers the default reserve to suit the smaller volume. In whole MiB, because ZFS's sizes always fluctuate. */

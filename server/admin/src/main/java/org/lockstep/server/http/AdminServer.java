@@ -71,11 +71,11 @@ public final class AdminServer {
     }
 
     private OptionalInt openPages(AdminConfig config, Facts facts, String initialConfiguration) {
-        List<Command> commands = new ArrayList<>(new ServerCommands(initialConfiguration).all());
-        commands.addAll(ClientCommands.ALL);
-        commands.addAll(EnsembleCommands.ALL);
         Timeline timeline = new Timeline(facts).start();
         Members members = new Members(facts, timeline);
+        List<Command> commands = new ArrayList<>(new ServerCommands(initialConfiguration).all(members::freeBytesOfOthers));
+        commands.addAll(ClientCommands.ALL);
+        commands.addAll(EnsembleCommands.ALL);
         commands.add(new Command(List.of("ensemble"), Command.Need.NOTHING, (asked, query) -> members.all(true)));
         try {
             return open("admin.serverPort", config.address(), config.port(), config.idleTimeoutMillis(),

@@ -71,6 +71,21 @@ final class Members {
         return data;
     }
 
+    /** The free disk space of the other servers that report it, by id. May wait for them. */
+    Map<Integer, Long> freeBytesOfOthers() {
+        List<Map<String, Object>> servers = facts.ask(Glance::servers);
+        Integer own = facts.ask(server -> server.config().serverId());
+        Map<Integer, Long> freeBytes = new TreeMap<>();
+        if (servers != null && own != null) {
+            others(servers, own, true).forEach((id, figures) -> {
+                if (figures.get("disk_free_bytes") instanceof Number bytes) {
+                    freeBytes.put(id, bytes.longValue());
+                }
+            });
+        }
+        return freeBytes;
+    }
+
     /**
      * The figures of one server without its busiest, which are in what all have together. What it said of a restart was true in
      * the view that it had then: this server knows better what holds now.

@@ -6,8 +6,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.lockstep.backup.LiveRestore;
+import org.lockstep.backup.LiveRestoreSpace;
+import org.lockstep.files.SpareSpace;
+import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 
@@ -17,6 +22,17 @@ import org.lockstep.zkfiles.ZooKeeperDataException;
  */
 final class RestoreCommand implements Command.Work {
     private static final String OTHER_WAY = "; bin/zkRestore.sh --subtree / --delete does the same as a client";
+
+    private final Supplier<Map<Integer, Long>> freeBytesOfOthers;
+    private volatile boolean isRunning;
+
+    RestoreCommand(Supplier<Map<Integer, Long>> freeBytesOfOthers) {
+        this.freeBytesOfOthers = freeBytesOfOthers;
+    }
+
+    boolean isRunning() {
+        return isRunning;
+    }
 
     @Override
     public Map<String, Object> answer(Facts facts, Query query) {
@@ -41,27 +57,39 @@ final class RestoreCommand implements Command.Work {
         }
         InetAddress address = config.bindAddress().getAddress();
         InetSocketAddress self = new InetSocketAddress(address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address, port);
-        return Map.of(Download.FIELD, new Restoring(query, self));
+        BackupSource source = facts.ask(ServerFacts::backupSource);
+        if (source == null) {
+            return null;
+        }
+        SpareSpace spare = new SpareSpace(config.dataDir(), config.dataLogDir(), source.state()::diskSpace);
+        return Map.of(Download.FIELD, new Restoring(query, self, spare));
     }
 
     /** Where large answers are made this is done, one after the other; the client waits for its end. */
-    private static final class Restoring implements Download {
+    private final class Restoring implements Download {
         private final Query query;
         private final InetSocketAddress self;
+        private final SpareSpace spare;
         private int status = 200;
         private byte[] answer;
 
-        Restoring(Query query, InetSocketAddress self) {
+        Restoring(Query query, InetSocketAddress self, SpareSpace spare) {
             this.query = query;
             this.self = self;
+            this.spare = spare;
         }
 
         @Override
         public long length() {
             Map<String, Object> data = new LinkedHashMap<>();
             String error = null;
+            isRunning = true;
             try {
-                LiveRestore done = LiveRestore.run(query.body(), self, SignedIn.userAndPassword(query));
+                LiveRestoreSpace space = new LiveRestoreSpace(spare, freeBytesOfOthers.get());
+                if (query.body() instanceof Upload upload) {
+                    space.checkTemporarySpace(upload.announcedBytes());
+                }
+                LiveRestore done = LiveRestore.run(query.body(), self, SignedIn.userAndPassword(query), space);
                 data.put("last_zxid", "0x" + Long.toHexString(done.zxid()));
                 data.put("summary", done.summary());
             } catch (IOException e) {
@@ -70,6 +98,11 @@ final class RestoreCommand implements Command.Work {
             } catch (ZooKeeperDataException e) {
                 status = 500;
                 error = e.getMessage();
+            } catch (LiveRestoreSpace.ExceededException e) {
+                status = 507;
+                error = e.getMessage();
+            } finally {
+                isRunning = false;
             }
             data.put("command", "restore");
             data.put("error", error);

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Facts;
@@ -35,7 +36,8 @@ final class ServerCommands {
         this.initialConfiguration = Secrets.masked(initialConfiguration);
     }
 
-    List<Command> all() {
+    List<Command> all(Supplier<Map<Integer, Long>> freeBytesOfOthers) {
+        RestoreCommand restore = new RestoreCommand(freeBytesOfOthers);
         return List.of(
                 command(SERVING, (facts, query) -> Map.of(), "ruok"),
                 command(SERVING, (facts, query) -> facts.ask(ServerCommands::configuration), "configuration", "conf", "config"),
@@ -57,8 +59,8 @@ final class ServerCommands {
                     server.stats().reset();
                     return Map.of();
                 }), "stat_reset", "srst"),
-                command(ADMINISTRATOR, new SnapshotCommand(), "snapshot", "snap"),
-                command(ADMINISTRATOR, new RestoreCommand(), "restore", "rest"));
+                command(ADMINISTRATOR, new SnapshotCommand(restore::isRunning), "snapshot", "snap"),
+                command(ADMINISTRATOR, restore, "restore", "rest"));
     }
 
     private static Command command(Command.Need needs, Command.Work work, String... names) {

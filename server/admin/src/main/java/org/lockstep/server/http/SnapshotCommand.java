@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.LiveSnapshot;
@@ -32,6 +33,12 @@ final class SnapshotCommand implements Command.Work {
 
     private final AtomicBoolean busy = new AtomicBoolean();
     private final ReadableRanges readable = new ReadableRanges();
+    private final BooleanSupplier isRestoring;
+
+    /** @param isRestoring whether a restore occupies the thread that sends snapshots */
+    SnapshotCommand(BooleanSupplier isRestoring) {
+        this.isRestoring = isRestoring;
+    }
 
     @Override
     public Map<String, Object> answer(Facts facts, Query query) {
@@ -88,6 +95,9 @@ final class SnapshotCommand implements Command.Work {
 
     /** @param taker returns null when the state on the disk is behind */
     private Map<String, Object> alone(Supplier<Download> taker) {
+        if (isRestoring.getAsBoolean()) {
+            return failed(429, "a restore is running on this server: try again when it has finished");
+        }
         if (!busy.compareAndSet(false, true)) {
             return failed(429, "another snapshot is being sent: try again when it has finished");
         }

@@ -33,6 +33,7 @@ final class Upload extends InputStream {
     private static final int SILENCE_SECONDS = 30;
 
     private final Channel channel;
+    private final long announcedBytes;
     private final BlockingQueue<byte[]> parts = new LinkedBlockingQueue<>();
     private byte[] part = new byte[1];
     private int position = 1;
@@ -41,7 +42,8 @@ final class Upload extends InputStream {
     /** On the thread of the socket. */
     private boolean isUnwanted;
 
-    private Upload(Channel channel, boolean mustBeInvited) {
+    private Upload(Channel channel, boolean mustBeInvited, long announcedBytes) {
+        this.announcedBytes = announcedBytes;
         this.channel = channel;
         this.mustBeInvited = mustBeInvited;
     }
@@ -60,7 +62,7 @@ final class Upload extends InputStream {
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof HttpRequest request && request.method().equals(HttpMethod.POST) && isFor.test(request.uri())
                     && !request.decoderResult().isFailure()) {
-                upload = new Upload(context.channel(), HttpUtil.is100ContinueExpected(request));
+                upload = new Upload(context.channel(), HttpUtil.is100ContinueExpected(request), HttpUtil.getContentLength(request, 0L));
                 context.channel().attr(KEY).set(upload);
                 DefaultFullHttpRequest head = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, request.method(), request.uri(),
                         Unpooled.EMPTY_BUFFER, request.headers().copy(), LastHttpContent.EMPTY_LAST_CONTENT.trailingHeaders());
@@ -82,6 +84,11 @@ final class Upload extends InputStream {
             }
             super.channelInactive(context);
         }
+    }
+
+    /** The Content-Length, or 0 for a chunked upload. */
+    long announcedBytes() {
+        return announcedBytes;
     }
 
     private void take(HttpContent content) {

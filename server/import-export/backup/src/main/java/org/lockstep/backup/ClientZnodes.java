@@ -97,7 +97,7 @@ final class ClientZnodes implements Znodes {
         try {
             return request.send();
         } catch (KeeperException e) {
-            throw new FailedException(e.getMessage() + (e.code() == KeeperException.Code.UNIMPLEMENTED ? NO_TTL : ""), e);
+            throw new FailedException(e.getMessage() + Znodes.adviceFor(e.code().intValue()), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FailedException("interrupted", e);

@@ -43,7 +43,7 @@ final class LinkZnodes implements Znodes {
             case ErrorCode.NOT_READ_ONLY -> "NotReadOnly (the ensemble is read-only)";
             default -> "error " + error;
         };
-        return new FailedException(what + " for " + path + (error == ErrorCode.UNIMPLEMENTED ? NO_TTL : ""), null);
+        return new FailedException(what + " for " + path + Znodes.adviceFor(error), null);
     }
 
     /** Sends what is in {@link #out}; null when there is no such node. */

@@ -27,12 +27,13 @@ public record LiveRestore(long zxid, String summary) {
      * @param server takes clients in plain text
      * @param auth the super user and its password, with a colon between them
      * @throws IOException when the snapshot is damaged: nothing was changed
+     * @throws LiveRestoreSpace.ExceededException instead of filling a disk
      * @throws ZooKeeperDataException when a write failed: the message says of which node, and what was written stays
      */
-    public static LiveRestore run(InputStream snapshot, InetSocketAddress server, String auth) throws IOException {
+    public static LiveRestore run(InputStream snapshot, InetSocketAddress server, String auth, LiveRestoreSpace space) throws IOException {
         String[] last = new String[1];
         Progress progress = Progress.lines(line -> LOG.info("Restore: {}", line));
-        try (SubtreeRestore restore = new SubtreeRestore(ZooKeeperTree.ROOT, false, true, progress, line -> last[0] = line)) {
+        try (SubtreeRestore restore = new SubtreeRestore(ZooKeeperTree.ROOT, false, true, space, progress, line -> last[0] = line)) {
             SnapshotCheck found = restore.load(snapshot);
             restore.run(() -> new LinkZnodes(server, auth));
             return new LiveRestore(found.zxid(), last[0]);

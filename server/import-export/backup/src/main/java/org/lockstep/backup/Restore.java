@@ -79,7 +79,8 @@ public final class Restore {
     public void toServer(String server, String path, boolean dryRun, boolean deletes, Consumer<String> out)
             throws IOException {
         Path work = isContinuous() ? Files.createTempDirectory("zkRestore") : null;
-        try (SubtreeRestore restore = new SubtreeRestore(path, dryRun, deletes, progress, out)) {
+        try (SubtreeRestore restore =
+                new SubtreeRestore(path, dryRun, deletes, RestoreSpace.UNCHECKED, progress, out)) {
             Path snapshot = work == null ? backup : replay(work);
             try {
                 restore.load(verification.open(snapshot));

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.lockstep.state.Node;
@@ -36,11 +37,14 @@ final class SubtreeRestore implements AutoCloseable {
     /** The default of {@code jute.maxbuffer}, and what a request may need besides its path, data and ACL. */
     private static final int REQUEST_BYTES_MAX = 0xfffff;
     private static final int REQUEST_OVERHEAD_BYTES = 512;
+    /** About what a stored znode takes besides its path, data and ACL. */
+    private static final int STORED_OVERHEAD_BYTES = 64;
     private static final Pattern SEQUENTIAL = Pattern.compile(".*[0-9]{10}");
 
     private final String top;
     private final boolean isDryRun;
     private final boolean deletes;
+    private final RestoreSpace space;
     private final Progress progress;
     private final Consumer<String> out;
     private final ZooKeeperTree backup;
@@ -53,6 +57,7 @@ final class SubtreeRestore implements AutoCloseable {
     private boolean hasNewStats;
     private boolean hasQuotas;
     private long backupZxid;
+    private long growthBytes;
 
     /** Connects to the server when the backup was found to be of use. */
     interface Connecting {
@@ -60,14 +65,15 @@ final class SubtreeRestore implements AutoCloseable {
     }
 
     /** @param out is told each difference, and in the end how many there were */
-    SubtreeRestore(String top, boolean isDryRun, boolean deletes, Progress progress, Consumer<String> out) {
+    SubtreeRestore(String top, boolean isDryRun, boolean deletes, RestoreSpace space, Progress progress, Consumer<String> out) {
         this.top = top;
         this.isDryRun = isDryRun;
         this.deletes = deletes;
+        this.space = space;
         this.progress = progress;
         this.out = out;
         restoredFrom = top;
-        backup = new ZooKeeperTree(ScratchFile.defaultDirectory(), progress);
+        backup = new ZooKeeperTree(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite, progress);
     }
 
     /** @throws IOException when the snapshot is damaged */
@@ -85,13 +91,29 @@ final class SubtreeRestore implements AutoCloseable {
         if (backup.nodes.get(top) == null) {
             throw new ZooKeeperDataException("the backup has no znode " + top + " that can be restored");
         }
-        try (Znodes connected = connecting.connect(); ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory())) {
+        try (Znodes connected = connecting.connect();
+                ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite)) {
             znodes = connected;
+            space.beforeFirstChange(() -> estimateGrowth(path -> null), () -> estimateGrowth(znodes::find));
             restore(lists);
         }
         out.accept(differenceCount + (isDryRun ? " znodes differ below " : " znodes differed below ") + top
                 + (isDryRun ? "; nothing was written" : extraCount > 0 && !deletes ? "; " + extraCount + " of them stay" : "")
                 + (hasNewStats && isWholeTree() ? NEW_STATS : "") + (hasQuotas && isWholeTree() && !isDryRun ? NO_QUOTAS : ""));
+    }
+
+    /** Surplus znodes earn no credit, because only later merges free their space. */
+    private long estimateGrowth(Function<String, Znodes.Found> existing) {
+        growthBytes = 0;
+        forEach("estimating disk space", (path, node) -> growthBytes += growthOf(path, backup.nodes.load(node), existing.apply(path)));
+        return growthBytes;
+    }
+
+    private static int growthOf(String path, Node node, Znodes.Found found) {
+        if (found == null) {
+            return bytesOf(path, node) + STORED_OVERHEAD_BYTES;
+        }
+        return Math.max(0, node.dataLength() - (found.data() == null ? 0 : found.data().length));
     }
 
     private boolean isWholeTree() {
@@ -163,6 +185,7 @@ final class SubtreeRestore implements AutoCloseable {
     private void compare(String path, Node node, PathList otherAcls) {
         List<Acl> acl = node.acl.entries();
         Znodes.Found found = znodes.find(path);
+        space.beforeGrowth(growthOf(path, node, found));
         if (found == null) {
             differ("+", path, "");
             restoredFrom = isBelow(restoredFrom, path) ? path : restoredFrom;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.wire.Acl;
+import org.lockstep.wire.ErrorCode;
 
 /** The znodes of a running server, read and written with the rights of one client. One thread. */
 interface Znodes extends AutoCloseable {
@@ -39,8 +40,14 @@ interface Znodes extends AutoCloseable {
         }
     }
 
-    /** For an answer of UNIMPLEMENTED: only creates can have it. */
-    String NO_TTL = "; TTL znodes need extendedTypesEnabled=true on the servers";
+    /** What to append to the message for an error code, if repeating the request cannot help by itself. */
+    static String adviceFor(int error) {
+        return switch (error) {
+            case ErrorCode.UNIMPLEMENTED -> "; TTL znodes need extendedTypesEnabled=true on the servers";
+            case ErrorCode.SYSTEM_ERROR -> "; a server's disk may be nearly full (see zk_disk_low), so free up space first";
+            default -> "";
+        };
+    }
 
     /** Null when there is no such node. */
     Found find(String path);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.AclList;
@@ -56,15 +57,15 @@ public final class ScratchNodes implements AutoCloseable {
         default void leave(String path) {}
     }
 
-    ScratchNodes(Path directory) {
+    ScratchNodes(Path directory, LongConsumer beforeGrowth) {
         try {
-            nodes = new ScratchMap(directory);
+            nodes = new ScratchMap(directory, beforeGrowth);
             closers.add(nodes::close);
-            acls = new ScratchMap(directory);
+            acls = new ScratchMap(directory, beforeGrowth);
             closers.add(acls::close);
-            owned = new ScratchMap(directory);
+            owned = new ScratchMap(directory, beforeGrowth);
             closers.add(owned::close);
-            data = new ScratchFile(directory);
+            data = new ScratchFile(directory, beforeGrowth);
             closers.add(data::close);
         } catch (RuntimeException e) {
             closers.forEach(Runnable::run);

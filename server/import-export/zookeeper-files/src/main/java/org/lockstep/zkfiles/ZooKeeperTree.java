@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Node;
 import org.lockstep.state.Owner;
@@ -34,7 +35,12 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
 
     /** @param directory for the temporary files, which take about as much space as the tree */
     public ZooKeeperTree(Path directory, Progress progress) {
-        this.nodes = new ScratchNodes(directory);
+        this(directory, bytes -> {}, progress);
+    }
+
+    /** @param beforeGrowth receives the bytes that those files are about to add, and may throw to prevent that */
+    public ZooKeeperTree(Path directory, LongConsumer beforeGrowth, Progress progress) {
+        this.nodes = new ScratchNodes(directory, beforeGrowth);
         this.progress = progress;
     }
 

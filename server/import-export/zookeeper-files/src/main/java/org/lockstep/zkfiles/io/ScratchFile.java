@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
@@ -18,12 +19,17 @@ public final class ScratchFile implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path directory;
+    private final LongConsumer beforeGrowth;
     private final FileChannel channel;
     private final ByteBuffer pending = ByteBuffer.allocate(BUFFER_BYTES);
     private long writtenBytes;
 
-    /** @throws DataDirectoryException here and in every method, if the file cannot be written or read */
-    public ScratchFile(Path directory) {
+    /**
+     * @param beforeGrowth receives the size of each write to the disk, and may throw to prevent it
+     * @throws DataDirectoryException here and in every method, if the file cannot be written or read
+     */
+    public ScratchFile(Path directory, LongConsumer beforeGrowth) {
+        this.beforeGrowth = beforeGrowth;
         this.directory = directory;
         try {
             channel = FileChannel.open(
@@ -95,6 +101,7 @@ public final class ScratchFile implements AutoCloseable {
     }
 
     private void flush() {
+        beforeGrowth.accept(pending.position());
         pending.flip();
         try {
             while (pending.hasRemaining()) {

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
@@ -29,6 +30,7 @@ public final class ScratchMap implements AutoCloseable {
     private static final long FIRST_MAP_BYTES = 4L << 30;
 
     private final Path directory;
+    private final LongConsumer beforeGrowth;
     private final LmdbEnv env;
     private final Dbi<ByteBuffer> table;
     private final ByteBuffer keyBuffer = ByteBuffer.allocateDirect(NodeKeys.KEY_BYTES_MAX + 1);
@@ -40,12 +42,15 @@ public final class ScratchMap implements AutoCloseable {
 
     private long mapBytes = FIRST_MAP_BYTES;
     private long changedBytes;
+    private long addedBytes;
     private boolean inTransaction = true;
 
     /** A key and its value. */
     public record Entry(byte[] key, byte[] value) {}
 
-    public ScratchMap(Path directory) {
+    /** @param beforeGrowth receives the most that each commit can add to the file, and may throw to prevent it */
+    public ScratchMap(Path directory, LongConsumer beforeGrowth) {
+        this.beforeGrowth = beforeGrowth;
         this.directory = directory;
         try {
             Path file = ScratchFile.createIn(directory);
@@ -70,7 +75,9 @@ public final class ScratchMap implements AutoCloseable {
     }
 
     public void put(byte[] key, byte[] value) {
-        change(value.length, () -> table.reserve(txn, buffer(key), value.length).put(value));
+        change(
+                key.length + value.length,
+                () -> table.reserve(txn, buffer(key), value.length).put(value));
     }
 
     /** Returns false, and changes nothing, if the key exists. */
@@ -78,7 +85,7 @@ public final class ScratchMap implements AutoCloseable {
         try {
             table.reserve(txn, buffer(key), value.length, PutFlags.MDB_NOOVERWRITE)
                     .put(value);
-            changed(value.length);
+            changed(key.length + value.length);
             return true;
         } catch (Dbi.KeyExistsException e) {
             return false;
@@ -127,24 +134,27 @@ public final class ScratchMap implements AutoCloseable {
         return bytes;
     }
 
-    private void change(int valueBytes, Runnable change) {
+    private void change(int entryBytes, Runnable change) {
         try {
             change.run();
-            changed(valueBytes);
+            changed(entryBytes);
         } catch (LmdbException e) {
             throw ScratchFile.failure(directory, e);
         }
     }
 
-    private void changed(int valueBytes) {
+    private void changed(int entryBytes) {
         cursorKey = null;
-        changedBytes += PAGE_BYTES + valueBytes;
+        addedBytes += entryBytes;
+        changedBytes += PAGE_BYTES + entryBytes;
         if (changedBytes >= TRANSACTION_BYTES) {
             commit();
         }
     }
 
     private void commit() {
+        // At worst, every old page is copied, and the new ones are half full.
+        beforeGrowth.accept(Math.min(changedBytes, env.usedBytes() + 2 * addedBytes));
         inTransaction = false;
         cursor.close();
         try (Txn<ByteBuffer> finished = txn) {
@@ -158,6 +168,7 @@ public final class ScratchMap implements AutoCloseable {
         cursor = table.openCursor(txn);
         inTransaction = true;
         changedBytes = 0;
+        addedBytes = 0;
     }
 
     @Override
