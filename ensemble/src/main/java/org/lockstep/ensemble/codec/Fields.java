@@ -8,11 +8,13 @@ import java.util.Set;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Kept;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.Row;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
@@ -142,6 +144,9 @@ final class Fields {
         if (view.settings() != null) {
             SettingsCodec.write(out, view.settings());
         }
+        if (ViewRecord.hasHistories(view)) {
+            LineageCodec.write(out, view.lineage());
+        }
     }
 
     /** Its voters are the view's. */
@@ -197,9 +202,12 @@ final class Fields {
         if (viewId == 0 || members.isEmpty()) {
             throw new MalformedMessageException("view " + viewId + " has an invalid number of members: " + members.size());
         }
-        return new ViewRecord(viewId, ensembleId, members, voters, origin, source, readTrim(in),
-                (originCode & LATER_ROSTER) == 0 ? null : readRoster(in, voters),
-            (originCode & HAS_SETTINGS) == 0 ? null : SettingsCodec.readOfView(in));
+        Trim trim = readTrim(in);
+        Roster roster = (originCode & LATER_ROSTER) == 0 ? null : readRoster(in, voters);
+        SharedSettings settings = (originCode & HAS_SETTINGS) == 0 ? null : SettingsCodec.readOfView(in);
+        boolean hasLineage = settings != null && settings.featureLevel() >= SharedSettings.LEVEL_HISTORIES;
+        return new ViewRecord(viewId, ensembleId, members, voters, origin, source, trim, roster, settings,
+                hasLineage ? LineageCodec.read(in) : Lineage.NONE);
     }
 
     private static void requireDistinct(List<Integer> serverIds, String what) throws MalformedMessageException {

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.codec;
 
 import java.nio.ByteBuffer;
 import org.lockstep.ensemble.core.Ballot;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Progress;
@@ -41,6 +42,9 @@ public final class MessageCodec {
     private static final int PROMISE_WITH_PROGRESS = 31;
     private static final int JOIN_REQUEST_WITH_POSITION = 32;
     private static final int PROMISE_AFTER_CLEAN_CLOSE = 33;
+    private static final int STATUS_WITH_LINEAGE = 48;
+    private static final int PROMISE_WITH_EXTENT = 49;
+    private static final int OBSTACLE = 50;
     private static final long LEASE_NANOS_MAX = 3_600_000_000_000L;
 
     private MessageCodec() {}
@@ -62,12 +66,16 @@ public final class MessageCodec {
             out.putIndex(resume.received());
             out.putFlag(resume.ask());
         } else if (message instanceof Message.Status status) {
-            out.putByte(STATUS);
+            boolean hasLineage = !status.lineage().histories().isEmpty();
+            out.putByte(hasLineage ? STATUS_WITH_LINEAGE : STATUS);
             out.putUnsigned(status.liveViewId());
             out.putUnsigned(status.decidedViewId());
             out.putFlag(status.blank());
             out.putFlag(status.cutOff());
             out.putFlag(status.answers());
+            if (hasLineage) {
+                LineageCodec.write(out, status.lineage());
+            }
         } else if (message instanceof Message.Lease lease) {
             out.putByte(lease.nanos() == 0 ? LEASE : TIMED_LEASE);
             out.putUnsigned(lease.asked());
@@ -104,7 +112,7 @@ public final class MessageCodec {
         } else if (message instanceof Message.Promise promise) {
             boolean hasProgress = !promise.progress().equals(Progress.NONE);
             int type = promise.progress().closedCleanly() ? PROMISE_AFTER_CLEAN_CLOSE : hasProgress ? PROMISE_WITH_PROGRESS : PROMISE;
-            begin(out, type, promise.viewId(), promise.ballot());
+            begin(out, promise.progress().extent() == null ? type : PROMISE_WITH_EXTENT, promise.viewId(), promise.ballot());
             Fields.writeReport(out, promise.report());
             Fields.writeBallot(out, promise.acceptedBallot());
             Fields.writeViewOrNone(out, promise.accepted());
@@ -118,6 +126,10 @@ public final class MessageCodec {
             Fields.writeView(out, accept.value());
         } else if (message instanceof Message.Accepted accepted) {
             begin(out, ACCEPTED, accepted.viewId(), accepted.ballot());
+        } else if (message instanceof Message.Obstacle obstacle) {
+            out.putByte(OBSTACLE);
+            out.putUnsigned(obstacle.viewId());
+            out.putText(obstacle.text());
         } else {
             return false;
         }
@@ -185,15 +197,16 @@ public final class MessageCodec {
             case ROW -> new Message.RowUpdate(Fields.readRow(in));
             case RESUME -> new Message.Resume(Fields.readViewId(in), in.readIndex(Fields.INDEX_MAX, "received"),
                     in.readFlag("requests a resume in return"));
-            case STATUS -> new Message.Status(Fields.readViewId(in), Fields.readViewId(in), in.readFlag("is blank"),
-                    in.readFlag("has lost the majority"), in.readFlag("answers"));
+            case STATUS, STATUS_WITH_LINEAGE -> new Message.Status(Fields.readViewId(in), Fields.readViewId(in), in.readFlag("is blank"),
+                    in.readFlag("has lost the majority"), in.readFlag("answers"), type == STATUS ? Lineage.NONE : LineageCodec.readNonEmpty(in));
             case LEASE, TIMED_LEASE -> new Message.Lease(in.readUnsigned(Long.MAX_VALUE, "lease request time"),
                     in.readUnsigned(Long.MAX_VALUE, "lease grant time"), in.readLong("lease requester"),
                 type == LEASE ? 0 : in.readUnsigned(LEASE_NANOS_MAX, "lease duration") + 1);
             case SETTINGS -> new Message.Settings(SettingsCodec.readOfServer(in));
             case PREPARE -> new Message.Prepare(Fields.readViewId(in), Fields.readBallot(in),
                     Fields.readViewOrNone(in, "prepare carries the previous view"));
-            case PROMISE, PROMISE_WITH_PROGRESS, PROMISE_AFTER_CLEAN_CLOSE -> decodePromise(in, type);
+            case PROMISE, PROMISE_WITH_PROGRESS, PROMISE_AFTER_CLEAN_CLOSE, PROMISE_WITH_EXTENT -> decodePromise(in, type);
+            case OBSTACLE -> new Message.Obstacle(Fields.readViewId(in), SettingsCodec.readText(in, "reason"));
             case REFUSED -> new Message.Refused(Fields.readViewId(in), Fields.readBallot(in));
             case ACCEPT -> new Message.Accept(Fields.readViewId(in), Fields.readBallot(in), Fields.readView(in));
             case ACCEPTED -> new Message.Accepted(Fields.readViewId(in), Fields.readBallot(in));
@@ -241,7 +254,8 @@ public final class MessageCodec {
         Report report = Fields.readReport(in);
         Ballot acceptedBallot = Fields.readBallot(in);
         ViewRecord accepted = Fields.readViewOrNone(in, "promise carries a value");
-        Progress progress = type == PROMISE ? Progress.NONE : ProgressCodec.read(in, type == PROMISE_AFTER_CLEAN_CLOSE);
+        Progress progress = type == PROMISE ? Progress.NONE
+                : ProgressCodec.read(in, type == PROMISE_AFTER_CLEAN_CLOSE, type == PROMISE_WITH_EXTENT);
         return new Message.Promise(viewId, ballot, report, acceptedBallot, accepted, progress);
     }
 }

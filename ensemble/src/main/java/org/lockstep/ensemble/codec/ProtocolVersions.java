@@ -16,22 +16,26 @@ import org.lockstep.ensemble.core.ViewRecord;
  * settings, views with settings, the duration of a lease, and the messages about standby voters. Version 4 adds
  * clock readings, the progress in a promise, the position in a join request, short streams, and the views and
  * settings of feature level 3. Version 5 adds the views of feature level 4, the promise after an orderly stop, and what
- * concerns slow disks.
+ * concerns slow disks. Version 6 adds the views of feature level 5, histories, the extent in a promise, and obstacles.
  */
 @NullMarked
 public final class ProtocolVersions {
     public static final int OLDEST = 2;
-    public static final int NEWEST = 5;
+    public static final int NEWEST = 6;
 
     private static final int WITH_SETTINGS = 3;
     private static final int WITH_CLOCKS = 4;
     private static final int WITH_TABLES = 4;
     private static final int WITH_SESSION_PROGRESS = 5;
+    private static final int WITH_HISTORIES = 6;
 
     private ProtocolVersions() {}
 
     /** The oldest version in which a server can take part in an ensemble at this feature level. */
     public static int neededAt(int featureLevel) {
+        if (featureLevel >= SharedSettings.LEVEL_HISTORIES) {
+            return WITH_HISTORIES;
+        }
         if (featureLevel >= SharedSettings.LEVEL_SESSION_PROGRESS) {
             return WITH_SESSION_PROGRESS;
         }
@@ -50,6 +54,24 @@ public final class ProtocolVersions {
         if (view != null && neededAt(view.featureLevel()) > version) {
             return null;
         }
+        if (message instanceof Message.Status status) {
+            return new Message.Status(
+                    status.liveViewId(), status.decidedViewId(), status.blank(), status.cutOff(), status.answers());
+        }
+        if (message instanceof Message.Promise promise && promise.progress().extent() != null) {
+            Progress progress = promise.progress();
+            return translate(
+                    withProgress(
+                            promise, new Progress(progress.applied(), progress.formerMark(), progress.closedCleanly())),
+                    version);
+        }
+        if (message instanceof Message.Obstacle) {
+            return null;
+        }
+        return version >= WITH_SESSION_PROGRESS ? message : translateVersion5(message, version);
+    }
+
+    private static @Nullable Message translateVersion5(Message message, int version) {
         if (message instanceof Message.Promise promise && promise.progress().closedCleanly()) {
             Progress progress = promise.progress();
             return translate(withProgress(promise, new Progress(progress.applied(), progress.formerMark())), version);

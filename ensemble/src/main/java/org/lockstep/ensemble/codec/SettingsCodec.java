@@ -128,7 +128,7 @@ final class SettingsCodec {
         return new ServerSettings(wanted, activation, details);
     }
 
-    private static String readText(WireReader in, String what) throws MalformedMessageException {
+    static String readText(WireReader in, String what) throws MalformedMessageException {
         String text = in.readText(TEXT_BYTES_MAX, what);
         if (text.indexOf('\uFFFD') >= 0) {
             throw new MalformedMessageException("a " + what + " is not valid text");

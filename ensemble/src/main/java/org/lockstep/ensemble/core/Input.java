@@ -35,6 +35,14 @@ public sealed interface Input {
         public static final CarryOver NONE = new CarryOver(0, 0, 0, null);
     }
 
+    /**
+     * Before the first tick: what the disk shows besides {@link Recovered}.
+     *
+     * @param stable see {@link Extent}, also for {@code endsView}
+     * @param lastApplied the last slot that an earlier process is known to have applied, or {@link Position#START}
+     */
+    record Found(Position stable, boolean endsView, Position lastApplied) implements Input {}
+
     /** The connection to a server was made or lost. */
     record Connection(int serverId, boolean up) implements Input {}
 

@@ -34,15 +34,21 @@ public sealed interface Message {
      * @param blank its disk holds nothing
      * @param cutOff it lives in a view, and hears less than a majority; or it is an observer, and serves nobody
      * @param answers the receiver was heard just now: this is the answer
+     * @param lineage of the decided view
      */
-    record Status(long liveViewId, long decidedViewId, boolean blank, boolean cutOff, boolean answers) implements Message {
+    record Status(long liveViewId, long decidedViewId, boolean blank, boolean cutOff, boolean answers, Lineage lineage) implements Message {
+        /** Without a history, as before protocol version 6. */
+        public Status(long liveViewId, long decidedViewId, boolean blank, boolean cutOff, boolean answers) {
+            this(liveViewId, decidedViewId, blank, cutOff, answers, Lineage.NONE);
+        }
+
         /** Said to all, whether they are heard or not. */
         public Status(long liveViewId, long decidedViewId, boolean blank, boolean cutOff) {
             this(liveViewId, decidedViewId, blank, cutOff, false);
         }
 
         public Status asAnswer() {
-            return new Status(liveViewId, decidedViewId, blank, cutOff, true);
+            return new Status(liveViewId, decidedViewId, blank, cutOff, true, lineage);
         }
     }
 
@@ -65,6 +71,9 @@ public sealed interface Message {
 
     /** The answer to an accept, sent when it is stored. */
     record Accepted(long viewId, Ballot ballot) implements Message {}
+
+    /** Why the sender cannot have the view {@code viewId} decided, and what helps. It is only shown to operators. */
+    record Obstacle(long viewId, String text) implements Message {}
 
     /** This view is decided. */
     record Decided(ViewRecord view) implements Message {}

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core;
 
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a voter knows about the last view besides its {@link Report}. It matters only to a restart. The positions
@@ -12,10 +13,20 @@ import org.jspecify.annotations.NullMarked;
  * @param formerMark a position that reaches the {@link Report#flushedMark} of some member: what this disk reported
  *     before it gave up its log for a copied state, or the cut of a view that it has staged
  * @param closedCleanly whether the mark of an orderly stop proves that the report lists everything its writer appended
+ * @param extent null in the first promise of a live member, and before protocol version 6
  */
 @NullMarked
-public record Progress(long applied, OptionalLong formerMark, boolean closedCleanly) {
+public record Progress(
+        long applied,
+        OptionalLong formerMark,
+        boolean closedCleanly,
+        @Nullable Extent extent) {
     public static final Progress NONE = new Progress(Order.NONE, OptionalLong.empty());
+
+    /** As in protocol version 5. */
+    public Progress(long applied, OptionalLong formerMark, boolean closedCleanly) {
+        this(applied, formerMark, closedCleanly, null);
+    }
 
     /** As in protocol version 4, which knows no orderly stop. */
     public Progress(long applied, OptionalLong formerMark) {

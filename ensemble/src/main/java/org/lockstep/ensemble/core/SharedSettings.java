@@ -37,8 +37,11 @@ public record SharedSettings(
     /** The first level at which the log carries event positions and sessions' silence, and view changes are quick. */
     public static final int LEVEL_SESSION_PROGRESS = 4;
 
+    /** The first level at which views carry a {@link Lineage}. */
+    public static final int LEVEL_HISTORIES = 5;
+
     /** The highest level that this build supports. */
-    public static final int LEVEL_MAX = 4;
+    public static final int LEVEL_MAX = 5;
 
     public static final int DEFAULT_JOURNAL_BYTES = 8 << 20;
 

@@ -16,9 +16,10 @@ import org.lockstep.fsync.FsyncPolicy;
  * @param trim where the predecessor ends; the base of this view is the predecessor's base and its final sequence by this trim
  * @param roster the one that the voters are from; null for that of the configuration
  * @param settings what all servers use for the slots of this view; null at feature level 1, where each uses its own
+ * @param lineage its history and the earlier ones
  */
 public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, List<Voter> voters, Origin origin,
-        MemberId source, Trim trim, Roster roster, SharedSettings settings) {
+        MemberId source, Trim trim, Roster roster, SharedSettings settings, Lineage lineage) {
     /** Views are the high half of a zxid, which clients read as a signed number. */
     public static final long VIEW_ID_MAX = Integer.MAX_VALUE;
 
@@ -37,6 +38,12 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
     public ViewRecord {
         members = List.copyOf(members);
         voters = List.copyOf(voters);
+    }
+
+    /** Without a history. */
+    public ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, List<Voter> voters, Origin origin,
+            MemberId source, Trim trim, Roster roster, SharedSettings settings) {
+        this(viewId, ensembleId, members, voters, origin, source, trim, roster, settings, Lineage.NONE);
     }
 
     /** At feature level 1. */
@@ -59,6 +66,27 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
     /** The feature level of {@code view}; the lowest if that is null. */
     public static int levelOf(ViewRecord view) {
         return view == null ? SharedSettings.LEVEL_MIN : view.featureLevel();
+    }
+
+    /** Whether {@code view}, which may be null, has a feature level with histories. */
+    public static boolean hasHistories(ViewRecord view) {
+        return levelOf(view) >= SharedSettings.LEVEL_HISTORIES;
+    }
+
+    /** The history that this view begins; null if it continues that of its predecessor. */
+    public Lineage.History newHistory() {
+        Lineage.History own = lineage.at(viewId);
+        return own != null && own.firstViewId() == viewId ? own : null;
+    }
+
+    /** Whether it continues from the newest of the restored disks. */
+    public boolean isRestore() {
+        return newHistory() != null && newHistory().loss() == Lineage.Loss.RESTORE;
+    }
+
+    /** The view that {@link #trim} ends. That is the predecessor, unless no restored disk had anything of it. */
+    public long baseViewId() {
+        return isRestore() ? newHistory().after().viewId() : viewId - 1;
     }
 
     /** Whether voters can leave and join {@code view}, which may be null, without losing their clients. */
@@ -128,13 +156,13 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
      * every disk had lost its tail, and the cut forgot some of it.
      */
     public boolean continues(Position applied) {
-        return applied.viewId() == viewId - 1
+        return applied.viewId() == baseViewId()
                 && (applied.index() < 0 || applied.rank() < trim.ranks() && trim.covers(applied.index(), applied.rank()));
     }
 
     /** Whether a state that stands at {@code applied} has nothing in it that this view's base lacks, as far as its trim tells. */
     public boolean mayFollow(Position applied) {
-        return applied.viewId() < viewId - 1 || continues(applied);
+        return applied.viewId() < baseViewId() || continues(applied);
     }
 
     /** The smallest number of voters of which any two sets share one. */
@@ -157,6 +185,6 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
 
     /** Whether what a live member or a disk of the predecessor holds, is carried over without a loss. */
     public boolean keepsEverything() {
-        return origin != Origin.RESTART_CUT;
+        return origin != Origin.RESTART_CUT && !isRestore();
     }
 }

@@ -16,7 +16,9 @@ public enum WaitReason {
     /** It reaches a majority, but none of them has a view. */
     NO_VIEW,
     /** Its data directory is a copy of another server's. */
-    CLONED_DISK;
+    CLONED_DISK,
+    /** It lacks a majority, and reaches voters whose data is from another history. */
+    OTHER_HISTORY;
 
     String nextStep() {
         return switch (this) {
@@ -26,6 +28,10 @@ public enum WaitReason {
                 "Start the missing voters with their data, or repair the network."
                         + " If a majority of the disks is lost for good, see docs/recovery.md.";
             case NO_VIEW -> "If this lasts, start any missing voter, and check the voters' disks and logs.";
+            case OTHER_HISTORY ->
+                "Start any missing voter. To give up this server's data, stop it, move lockstep-3 out of its dataDir"
+                        + " and dataLogDir, and start it. To continue from its data instead, stop all servers and"
+                        + " run zkServer.sh recover here (docs/recovery.md).";
             case CLONED_DISK -> "Give it a data directory of its own.";
         };
     }

@@ -9,11 +9,13 @@ import java.util.Random;
 import java.util.UUID;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
+import org.lockstep.ensemble.core.Extent;
 import org.lockstep.ensemble.core.Kept;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Roster;
@@ -176,6 +178,11 @@ final class Samples {
         all.add(new Message.CommitLimit(100_000_000));
         all.add(new Message.Promise(viewId(), ballot(), report(), ballot(), null, new Progress(-1, OptionalLong.of(300))));
         all.add(new Message.Promise(viewId(), ballot(), report(), ballot(), null, new Progress(-1, OptionalLong.empty(), true)));
+        all.add(new Message.Promise(viewId(), ballot(), report(), ballot(), null,
+                new Progress(-1, OptionalLong.empty(), random.nextBoolean(), new Extent(viewId(), position(), random.nextBoolean()))));
+        all.add(new Message.Status(viewId(), viewId(), false, false, true,
+                Lineage.NONE.with(new Lineage.History(9, random.nextLong(), new Position(5, 3, 1), Lineage.Loss.RESTORE))));
+        all.add(new Message.Obstacle(viewId(), "a disk is outdated"));
         all.add(new Message.ClockQuery(-7));
         all.add(new Message.ClockReading(-7, 1_700_000_000_000L, Message.ClockReading.NOT_AGREED));
         all.add(new Message.Lag(Map.of(1, StandbyReason.STALLED, 3, StandbyReason.STOPPING)));

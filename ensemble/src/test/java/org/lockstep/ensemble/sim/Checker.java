@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.sim;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 
 /** Watches everything that members do and fails the run when a promise of the protocol is broken. */
-final class Checker {
+class Checker {
     private final SimConfig config;
     private final Freshness freshness;
     private final Map<Long, ViewRecord> decided = new TreeMap<>();
@@ -40,6 +41,7 @@ final class Checker {
     private long cuts;
     private long acknowledgements;
     private long restarts;
+    private boolean hasForgetfulDisk;
 
     /** A disk and the view it votes on. */
     private record Vote(UUID diskId, long viewId) {}
@@ -55,7 +57,7 @@ final class Checker {
         order.add(History.EMPTY.hash);
     }
 
-    private static void require(boolean holds, String format, Object... arguments) {
+    static void require(boolean holds, String format, Object... arguments) {
         if (!holds) {
             throw new SimulationFailure(String.format(format, arguments));
         }
@@ -93,6 +95,7 @@ final class Checker {
 
     /** A disk has lost its memory without a sign of it: nothing that it says is compared with what it said before. */
     void forgets(UUID diskId) {
+        hasForgetfulDisk = true;
         secured.keySet().removeIf(key -> key.member().diskId().equals(diskId));
         promisedBy.keySet().removeIf(vote -> vote.diskId().equals(diskId));
         acceptedBy.keySet().removeIf(vote -> vote.diskId().equals(diskId));
@@ -156,10 +159,11 @@ final class Checker {
         require(!config.changesVoters() || view.equals(chosenValues.get(view.viewId())),
                 "view %d is decided before majorities of the old and the new voters have accepted it", view.viewId());
         require(view.viewId() == 1 || decided.containsKey(view.viewId() - 1), "view %d has no predecessor", view.viewId());
+        require(!view.isRestore() || hasForgetfulDisk, "view %d takes intact disks for restored ones", view.viewId());
         if (view.origin() == ViewRecord.Origin.RESTART) {
             restarts++;
         }
-        if (view.origin() == ViewRecord.Origin.RESTART_CUT) {
+        if (view.origin() == ViewRecord.Origin.RESTART_CUT && !view.isRestore()) {
             require(ViewRecord.policyOf(decided.get(view.viewId() - 1), config.policy()).isLazy(),
                     "view %d forgets the tail under durable", view.viewId());
             cuts++;
@@ -281,6 +285,22 @@ final class Checker {
         if (viewId >= lastCutViewId && at.count > barrier.count) {
             barrier = at;
         }
+    }
+
+    /** A server has copied another's state. */
+    void onStateReplaced(MemberId member, History state, History next) {}
+
+    /** A server moves its data aside. */
+    void onOutvoted(int serverId) {
+        throw new SimulationFailure("server " + serverId + " takes its data for that of another history");
+    }
+
+    History acknowledged() {
+        return acknowledged;
+    }
+
+    Collection<ViewRecord> decidedViews() {
+        return decided.values();
     }
 
     long acknowledgements() {

@@ -25,5 +25,7 @@ enum Fault {
     /** All links of a server are slow. */
     DISTANT,
     /** A server asks to leave the view, and is restarted a moment later. */
-    PLANNED_STOP
+    PLANNED_STOP,
+    /** Once in the run, some or all disks go back to copies of any age. */
+    RESTORED_DISKS
 }

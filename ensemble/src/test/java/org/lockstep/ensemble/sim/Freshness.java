@@ -14,6 +14,7 @@ final class Freshness {
 
     private final Position[] told = new Position[PATHS];
     private long reads;
+    private boolean disabled;
 
     Freshness() {
         Arrays.fill(told, Position.START);
@@ -31,7 +32,7 @@ final class Freshness {
 
     /** Somebody is told that {@code path} was written last at this place. */
     void tell(int path, Position written) {
-        if (written.compareTo(told[path]) > 0) {
+        if (!disabled && written.compareTo(told[path]) > 0) {
             told[path] = written;
         }
     }
@@ -53,6 +54,12 @@ final class Freshness {
         for (int path = 0; path < PATHS; path++) {
             told[path] = told[path].compareTo(kept) > 0 ? Position.START : told[path];
         }
+    }
+
+    /** The log may branch from now on, and positions of two branches cannot be compared. */
+    void disable() {
+        disabled = true;
+        forgetAbove(Position.START);
     }
 
     /** How many reads were answered. */

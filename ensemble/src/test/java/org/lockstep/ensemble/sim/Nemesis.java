@@ -22,6 +22,9 @@ final class Nemesis {
     void start() {
         simulation.settings().rollout().schedule(config.seed(), config.changesVoters() ? 0 : config.members(), config.calmNanos() * 3 / 4,
                 (action, nanos) -> simulation.after(nanos, action), serverId -> down(serverId, false));
+        if (kinds.remove(Fault.RESTORED_DISKS)) {
+            new Snapshots(simulation, config).schedule();
+        }
         if (!kinds.isEmpty()) {
             next();
         }

@@ -60,10 +60,14 @@ class OutdatedDiskSimulationTest {
             second.start();
             outage.requireWrites(10 * SECOND, SECOND);
         } else {
-            // No member has the writes, so the restart must wait for the operator.
+            // No member has the writes, so the restart must continue from the standby, or at an older level wait.
+            History applied = standby.applied();
             second.restoreDisk(secondCopy);
             second.start();
             outage.runFor(BEYOND_RESTART_GRACE_NANOS);
+            if (!applied.isPrefixOf(standby.applied())) {
+                throw new SimulationFailure("the standby has lost what it had applied");
+            }
         }
     }
 

@@ -166,6 +166,16 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         return new SimConfig(seed, members, servers - members, chosen.policy, bug, trouble, chosen.load, few, endNanos);
     }
 
+    /** A run with {@link Fault#RESTORED_DISKS}. No disk is lost as well, because the restart would rightly wait for it. */
+    static SimConfig restoring(long seed) {
+        SimConfig chosen = of(seed, PlantedBug.NONE, LONG_RUN_NANOS).withLasting(Lasting.NOTHING);
+        Set<Fault> faults = chosen.trouble.faults();
+        faults.removeAll(EnumSet.of(Fault.LYING_DISK, Fault.WIPED_DISK, Fault.FLIPPED_BIT, Fault.POWER_ALL, Fault.OTHER_SETTINGS));
+        faults.addAll(seed % 2 == 0 ? SICKNESS : Set.of());
+        faults.add(Fault.RESTORED_DISKS);
+        return seed % 3 == 0 ? chosen : chosen.durable();
+    }
+
     /** Whether voters come and go; then those who are no members at first are no observers, either. */
     boolean changesVoters() {
         return !Collections.disjoint(trouble.faults(), VOTER_CHANGES);
@@ -179,6 +189,9 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         if (bug == PlantedBug.ABSENT_VOTER_COUNTED) {
             return LevelPlan.at(SharedSettings.LEVEL_MIN);
         }
+        if (trouble.faults().contains(Fault.RESTORED_DISKS)) {
+            return LevelPlan.NEWEST;
+        }
         boolean scripted = endNanos == 0;
         boolean needsLevel2 = scripted && hasStandby() || trouble.faults().contains(Fault.ABSENT_VOTER);
         LevelPlan plan = LevelPlan.ofSeed(seed).atLeast(needsLevel2 ? SharedSettings.LEVEL_REPLICATED : SharedSettings.LEVEL_MIN);
@@ -188,7 +201,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     private static Trouble trouble(SplittableRandom random) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : Fault.values()) {
-            if (fault != Fault.LYING_DISK && fault != Fault.LATE_MAJORITY && !VOTER_CHANGES.contains(fault)
+            if (fault != Fault.LYING_DISK && fault != Fault.LATE_MAJORITY && fault != Fault.RESTORED_DISKS && !VOTER_CHANGES.contains(fault)
                     && !OF_OPERATORS.contains(fault) && !SICKNESS.contains(fault) && random.nextInt(5) < 2) {
                 faults.add(fault);
             }

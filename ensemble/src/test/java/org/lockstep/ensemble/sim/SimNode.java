@@ -358,6 +358,7 @@ final class SimNode {
 
     /** The process begins again with a state that it has copied. */
     void startOver(History copied) {
+        simulation.checker().onStateReplaced(self, applied, copied);
         carried = core.carryOver();
         kill(false);
         disk.replaceState(copied);
@@ -538,7 +539,7 @@ final class SimNode {
             sendTransfer(transfer);
         } else if (effect instanceof Effect.Stage stage && self.equals(stage.transfer().value().source())) {
             Message.Transfer own = stage.transfer();
-            queue.add(new Effect.Stage(new Message.Transfer(own.ballot(), own.attempt(), own.value(), copied(own.value().trim()))), process);
+            queue.add(new Effect.Stage(new Message.Transfer(own.ballot(), own.attempt(), own.value(), copied(own.value()))), process);
         } else if (effect instanceof Effect.Stage stage && !canStage(stage.transfer())) {
             following.fetchToJoin(stage.transfer().value().source().serverId(), process);
         } else if (effect instanceof Effect.RoleChanged change) {
@@ -609,6 +610,10 @@ final class SimNode {
 
     private void leave() {
         carried = core.carryOver();
+        if (core.isOutvoted()) {
+            simulation.checker().onOutvoted(serverId);
+            wipe();
+        }
         kill(false);
         simulation.after(SimConfig.MILLI, this::start);
     }
@@ -776,8 +781,9 @@ final class SimNode {
     }
 
     /** What this process has applied or staged outside the view, up to {@code cut}. The copy reaches back to the last checkpoint. */
-    private SimDisk.Content copied(Trim cut) {
-        History at = disk.stagedCut().position().compareTo(applied.position()) > 0 ? disk.stagedCut() : applied;
+    private SimDisk.Content copied(ViewRecord value) {
+        Trim cut = value.trim();
+        History at = !value.isRestore() && disk.stagedCut().position().compareTo(applied.position()) > 0 ? disk.stagedCut() : applied;
         while (at.slot != null && !cut.covers(Order.of(at.position()))) {
             at = at.before;
         }
@@ -790,7 +796,7 @@ final class SimNode {
         if (config.bug() == PlantedBug.TRANSFERS_DELIVERED_PART && view() != null) {
             cut = Trim.upTo(applied.slot == null ? Order.NONE : Order.of(applied.position()), cut.ranks());
         }
-        SimDisk.Content content = transfer.fromCopy() ? copied(cut) : new SimDisk.Content(disk.sequence(cut), disk.logFrom());
+        SimDisk.Content content = transfer.fromCopy() ? copied(request.value()) : new SimDisk.Content(disk.sequence(cut), disk.logFrom());
         sendNow(new Effect.Send(request.joinerId(),
                 new Message.Transfer(request.ballot(), request.attempt(), request.value(), content), 0));
     }

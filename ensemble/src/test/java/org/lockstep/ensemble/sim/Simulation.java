@@ -26,7 +26,7 @@ final class Simulation {
     private final SimNode[] nodes;
     private final Network network;
     private final Clients clients;
-    private final Checker checker;
+    private Checker checker;
     private final Freshness freshness = new Freshness();
     private final Nemesis nemesis;
     private final SimSettings settings;
@@ -81,6 +81,12 @@ final class Simulation {
 
     Checker checker() {
         return checker;
+    }
+
+    /** Disks are about to be restored. */
+    void allowBranches(History beforeCopies) {
+        checker = new BranchChecker(this, config, beforeCopies);
+        freshness.disable();
     }
 
     SimSettings settings() {

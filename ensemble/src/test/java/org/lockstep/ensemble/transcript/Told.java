@@ -132,6 +132,8 @@ final class Told {
             return "accept " + words(accept.value()) + ", " + accept.ballot();
         } else if (message instanceof Message.Accepted accepted) {
             return "accepted, " + accepted.ballot();
+        } else if (message instanceof Message.Obstacle obstacle) {
+            return "view " + obstacle.viewId() + " must wait: " + obstacle.text();
         } else if (message instanceof Message.Decided decided) {
             return "decided is " + words(decided.view());
         }

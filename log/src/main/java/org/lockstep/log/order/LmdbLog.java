@@ -268,10 +268,10 @@ public final class LmdbLog implements MemberLog {
         synchronized (disk) {
             List<Slot> secured = new ArrayList<>();
             if (base == Effect.Base.LOG) {
-                if (disk.damage() != null || disk.member().installedId() != view.viewId() - 1) {
+                if (disk.damage() != null || disk.member().installedId() != view.baseViewId()) {
                     throw new IllegalStateException("the log lacks the catch-up data for view " + view.viewId());
                 }
-                for (Slot slot : unfolded.slots().tailMap(startOf(view.viewId() - 1), false).values()) {
+                for (Slot slot : unfolded.slots().tailMap(startOf(view.baseViewId()), false).values()) {
                     if (cut.covers(slot.position().index(), slot.position().rank())) {
                         secured.add(slot);
                     }

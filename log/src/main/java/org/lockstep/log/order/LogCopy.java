@@ -126,15 +126,15 @@ final class LogCopy {
         MemberRecords member = disk.member();
         MemberRecords.Changes changes = member.changes();
         long known = disk.copy().floor().position().viewId();
-        while (member.knows(known + 1)) {
-            known++;
+        for (ViewRecord view : member.views(known, Long.MAX_VALUE)) {
+            known = view.baseViewId() <= known ? view.viewId() : known;
         }
         for (ViewRecord view : range.views()) {
-            if (view.viewId() > known + 1) {
+            if (view.baseViewId() > known) {
                 throw new IllegalArgumentException("view " + view.viewId() + " cannot follow view " + known);
             }
-            if (view.viewId() == known + 1) {
-                known++;
+            if (view.viewId() > known) {
+                known = view.viewId();
                 changes.addView(view);
             }
         }

@@ -122,6 +122,14 @@ public final class LogSalvage implements AutoCloseable {
                 .orElse(null);
     }
 
+    /** The decided view that continues the log after {@code viewId}. After a restore, that can skip some. */
+    public @Nullable ViewRecord viewAfter(long viewId) {
+        return decidedViews()
+                .filter(view -> view.baseViewId() == viewId)
+                .max(Comparator.comparingLong(ViewRecord::viewId))
+                .orElse(null);
+    }
+
     /** The last view that the server knew to be decided, whether or not it was a member. */
     public @Nullable ViewRecord newestView() {
         return decidedViews().max(Comparator.comparingLong(ViewRecord::viewId)).orElse(null);

@@ -236,7 +236,9 @@ final class MemberRecords {
             return this;
         }
 
+        /** Also removes the views that it skips. */
         Changes addView(ViewRecord view) {
+            views(view.baseViewId(), view.viewId() - 1).forEach(skipped -> bytes.put(viewName(skipped.viewId()), null));
             bytes.put(viewName(view.viewId()), RecordCodec.encode(view));
             return this;
         }

@@ -168,7 +168,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         requireStateClosed();
         Path damaged = StateFiles.mainFile(this);
         try {
-            Path folder = SetAside.move(held, StateFiles.list(this).toArray(new Path[0]));
+            Path folder = SetAside.move(held, SetAside.DAMAGED, StateFiles.list(this).toArray(new Path[0]));
             DurableFiles.syncDirectory(directory);
             StateFiles.createBlank(this);
             Files.deleteIfExists(directory.resolve(CONDEMNED_MARK));
@@ -185,17 +185,28 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
      * promised is forgotten, so the new one has no vote before a view lists it, and never begins an ensemble. Nothing is open.
      */
     public void replaceDisk(StorageOptions options, String why) {
+        LOG.error("The data of this server is damaged and was moved to {}; it rejoins its ensemble with an empty data directory: {}",
+                moveAside(options, SetAside.DAMAGED), Damage.reason(why));
+    }
+
+    /** As {@link #replaceDisk}, for sound data of a history that the ensemble has left. */
+    public void replaceHistory(StorageOptions options) {
+        LOG.error("The data of this server is from another history than the ensemble's, because other disks were restored from older "
+                + "copies. It was moved to {}, and this server rejoins with an empty data directory. That folder may have writes that "
+                + "the ensemble lacks. To go back to them, stop all servers, put its lockstep-3 in place of the new one, and run "
+                + "zkServer.sh recover here. Otherwise delete it (docs/backup.md)", moveAside(options, SetAside.OTHER_HISTORY));
+    }
+
+    private Path moveAside(StorageOptions options, String prefix) {
         requireStateClosed();
         try {
             if (hasOwnLogDirectory()) { // first: who dies in between finds the log missing, and goes on here
-                LOG.info("The log of {} was moved to {}", directory, SetAside.move(lock.dataLogDir(), logDirectory));
+                LOG.info("The log of {} was moved to {}", directory, SetAside.move(lock.dataLogDir(), prefix, logDirectory));
             }
-            Path folder = SetAside.move(held, directory);
+            Path folder = SetAside.move(held, prefix, directory);
             format(options);
             diskId = DirectoryFormat.read(directory);
-            LOG.error("The data of this server is damaged and was moved to {}; it rejoins its ensemble with an empty data "
-                    + "directory: {}",
-                    folder, Damage.reason(why));
+            return folder;
         } catch (IOException e) {
             throw unusable("cannot quarantine " + directory, e);
         }

@@ -74,7 +74,7 @@ public final class MissingVolume {
         if (!Files.isDirectory(dataLogDir)) {
             return false;
         }
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(dataLogDir, "{damaged,server}-*")) {
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(dataLogDir, "{damaged,other-history,server}-*")) {
             for (Path folder : folders) {
                 if (diskId.equals(diskIdOf(folder)) || diskId.equals(diskIdOf(folder.resolve(DirectoryFormat.NAME)))) {
                     return true;

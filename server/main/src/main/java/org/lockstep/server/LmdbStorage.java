@@ -150,6 +150,11 @@ final class LmdbStorage implements Storage {
     }
 
     @Override
+    public void replaceHistory() {
+        directory.replaceHistory(OPTIONS);
+    }
+
+    @Override
     public void replaceCopy(int ownerId) {
         directory.replaceCopy(OPTIONS, ownerId);
     }

@@ -54,6 +54,9 @@ final class Incarnations implements ReplicaResources {
     public EnsembleMember begin(Recovered found) {
         EnsembleMember next = membership.newCore(membership.newSelf(disk.storage()), found);
         next.handle(core == null ? carried : core.carryOver());
+        if (core == null) {
+            next.handle(disk.describe());
+        }
         core = next;
         return next;
     }

@@ -32,6 +32,9 @@ public final class Node {
     /** The disk knows nothing of a view without this server, so that is carried over to the next opening. */
     private volatile @Nullable ViewRecord lastDecided;
 
+    /** Whether the data is from a history that the ensemble has left. After a crash, the next process notices too. */
+    private volatile boolean outvoted;
+
     public Node(Host host) {
         this.host = host;
         NodeOptions options = host.options();
@@ -62,6 +65,11 @@ public final class Node {
         platform = opened;
         NodeOptions options = host.options();
         Storage storage = opened.openStorage(ServerMembership.hasPeers(ensemble, options.configured(), opened.owner()));
+        if (outvoted) {
+            outvoted = false;
+            storage.replaceHistory();
+            ensembleChanged(options.configured());
+        }
         PeerNetwork network = opened.openNetwork();
         ServerMembership membership =
                 new ServerMembership(options, ensemble, opened, network, host.files(), this::ensembleChanged);
@@ -78,8 +86,9 @@ public final class Node {
         host.ensembleChanged(next);
     }
 
-    private void reopenLater(@Nullable ViewRecord decided, CarryOver carried) {
-        lastDecided = decided;
+    private void reopenLater(@Nullable ViewRecord decided, CarryOver carried, boolean isOutvoted) {
+        lastDecided = isOutvoted ? null : decided;
+        outvoted = isOutvoted;
         host.runExclusively(() -> {
             try {
                 reopen(carried);

@@ -27,7 +27,7 @@ import org.lockstep.server.config.EnsembleServer;
 final class Opening {
     /** Closes the node and opens it again. Returns at once. */
     interface Reopener {
-        void reopen(@Nullable ViewRecord decided, CarryOver carried);
+        void reopen(@Nullable ViewRecord decided, CarryOver carried, boolean outvoted);
     }
 
     private final Host host;
@@ -70,7 +70,10 @@ final class Opening {
     }
 
     private void reopen(CarryOver carried) {
-        reopener.reopen(incarnations.core().status().decided(), carried);
+        reopener.reopen(
+                incarnations.core().status().decided(),
+                carried,
+                incarnations.core().isOutvoted());
     }
 
     /** A server that is alone needs nobody for its first view, so it is ready only with that. Any other is at once. */

@@ -124,11 +124,11 @@ final class Incarnations {
         }
     }
 
-    void excluded(Role.Excluded role, String cause, ViewRecord decided) {
+    void excluded(Role.Excluded role, String cause, @Nullable ViewRecord decided) {
         current.get().abort();
         checkpoints.enter(null);
         view.leave(role, cause);
-        if (resources.hasOtherRole(decided)) {
+        if (!current.core().isOutvoted() && resources.hasOtherRole(decided)) {
             switchVoterAndObserver();
             return;
         }
@@ -144,7 +144,12 @@ final class Incarnations {
             return;
         }
         checkpoints.writeAll(() -> {
-            if (!current.isStopping()) {
+            if (current.isStopping()) {
+                return;
+            }
+            if (current.core().isOutvoted()) {
+                startOver("it is reinitializing, to move its data aside");
+            } else {
                 Incarnation next = create(found);
                 begin(next, resources.connect(next.core(), next));
             }
@@ -185,7 +190,11 @@ final class Incarnations {
 
     /** Reopens everything as a restart would, which finds out what on this disk is still of use. */
     void startOver() {
-        endReplica("it is reinitializing, because its state does not fit the log");
+        startOver("it is reinitializing, because its state does not fit the log");
+    }
+
+    private void startOver(String cause) {
+        endReplica(cause);
         log.execute(stored -> resources.startOver());
     }
 

@@ -89,7 +89,7 @@ final class Checker {
     /** Two different views with one id would mean that the ensemble has split. */
     void installed(ViewRecord view) {
         ViewRecord other = views.putIfAbsent(view.viewId(), view);
-        require(other == null || other.equals(view), "two views have the same id: %s and %s", other, view);
+        require(other == null || other.equals(view) || simulation.hasRestoredDisks(), "two views have the same id: %s and %s", other, view);
     }
 
     /** A voter says what it has promised or accepted: its disk knows that already. */
@@ -319,5 +319,18 @@ final class Checker {
                     "server %d lacks %s, which was acknowledged with 0x%x", serverId, entry.getKey(), entry.getValue().zxid());
         }
         require(immortals(state) == 0, "%d sessions of clients that are gone do not end", immortals(state));
+    }
+
+    /** The znodes whose creation is acknowledged, and that nobody has tried to delete. */
+    Set<String> keptPaths() {
+        return Set.copyOf(nodes.keySet());
+    }
+
+    /** A checker that has forgotten everything but these znodes. */
+    Checker keepingOnly(Set<String> paths) {
+        Checker next = new Checker(simulation);
+        next.nodes.putAll(nodes);
+        next.nodes.keySet().retainAll(paths);
+        return next;
     }
 }

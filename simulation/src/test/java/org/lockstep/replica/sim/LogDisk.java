@@ -172,14 +172,14 @@ final class LogDisk {
             main.putAll(base);
             begins = baseBegins;
         }
-        main.tailMap(Position.beginOf(view.viewId() - 1), false).keySet()
-                .removeIf(at -> at.viewId() >= view.viewId() || !cut.covers(at.index(), at.rank()));
+        main.tailMap(Position.beginOf(view.baseViewId()), false).keySet()
+                .removeIf(at -> at.viewId() > view.baseViewId() || !cut.covers(at.index(), at.rank()));
         tail.clear();
         arrival.clear();
         copy.clear();
         views.headMap(begins.viewId(), true).clear();
         views.tailMap(view.viewId(), true).clear();
-        views.put(view.viewId(), view);
+        addView(view);
         installed = view;
         lazy = view.settings() == null ? lazy : view.settings().fsyncPolicy().isLazy();
         installedAs = as;
@@ -217,5 +217,32 @@ final class LogDisk {
         TreeMap<Position, Slot> all = new TreeMap<>(main);
         all.putAll(tail);
         return all;
+    }
+
+    /** Also removes the views that it skips. */
+    void addView(ViewRecord view) {
+        views.subMap(view.baseViewId(), false, view.viewId(), false).clear();
+        views.put(view.viewId(), view);
+    }
+
+    /** The disk as it is now, with its page cache. It shares the real files, which {@link LogFiles#snapshot} saves. */
+    LogDisk snapshot() {
+        LogDisk other = new LogDisk(lazy, files);
+        other.main.putAll(main);
+        other.tail.putAll(tail);
+        other.views.putAll(views);
+        other.records.putAll(records);
+        other.arrival.addAll(arrival);
+        copy.copyTo(other.copy);
+        other.begins = begins;
+        other.installed = installed;
+        other.installedAs = installedAs;
+        other.acceptor = acceptor;
+        other.deletedLast = deletedLast.clone();
+        other.flushedMark = flushedMark;
+        other.closingMark = closingMark;
+        other.lostPowerInView = lostPowerInView;
+        other.filesDecideLoss = filesDecideLoss;
+        return other;
     }
 }

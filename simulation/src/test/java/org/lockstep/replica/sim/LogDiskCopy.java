@@ -126,16 +126,17 @@ final class LogDiskCopy {
     /** Returns the newest view of the range. */
     private long addViews(LogRange range) {
         long known = from.viewId();
-        while (disk.views.containsKey(known + 1)) {
-            known++;
+        for (ViewRecord view : disk.views.tailMap(known, false).values()) {
+            known = view.baseViewId() <= known ? view.viewId() : known;
         }
         long newest = range.end().viewId();
         for (ViewRecord view : range.views()) {
-            if (view.viewId() > known + 1) {
+            if (view.baseViewId() > known) {
                 throw new IllegalArgumentException("view " + view.viewId() + " is to follow view " + known);
             }
-            if (view.viewId() == known + 1) {
-                disk.views.put(++known, view);
+            if (view.viewId() > known) {
+                disk.addView(view);
+                known = view.viewId();
             }
             newest = Math.max(newest, view.viewId());
         }
@@ -173,5 +174,14 @@ final class LogDiskCopy {
             slots.headMap(last, true).clear();
             from = last;
         }
+    }
+
+    void copyTo(LogDiskCopy other) {
+        other.slots.putAll(slots);
+        other.stagedSlots.putAll(stagedSlots);
+        other.staged.addAll(staged);
+        other.from = from;
+        other.upTo = upTo;
+        other.flushedUpTo = flushedUpTo;
     }
 }

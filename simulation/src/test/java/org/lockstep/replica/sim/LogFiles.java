@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -176,6 +177,34 @@ final class LogFiles implements TailMedium {
         close();
         try (Stream<Path> all = Files.walk(path)) {
             all.sorted((a, b) -> b.compareTo(a)).forEach(file -> file.toFile().delete());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Saves the files, and returns what puts them back once the server is down. */
+    Runnable snapshot() {
+        Map<Path, byte[]> saved = new TreeMap<>();
+        int bootsThen = boots;
+        try (Stream<Path> all = Files.walk(path)) {
+            for (Path file : all.filter(Files::isRegularFile).filter(file -> !file.toString().endsWith("lock")).toList()) {
+                saved.put(file, Files.readAllBytes(file));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return () -> {
+            delete();
+            tails.clear();
+            boots = bootsThen;
+            saved.forEach(LogFiles::write);
+        };
+    }
+
+    private static void write(Path file, byte[] content) {
+        try {
+            Files.createDirectories(file.getParent());
+            Files.write(file, content);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

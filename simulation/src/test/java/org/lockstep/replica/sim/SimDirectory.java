@@ -96,6 +96,20 @@ final class SimDirectory implements Storage, OwnerRecord {
         }
     }
 
+    /** Copies the directory, and returns what puts the copy back once the server is down. */
+    Runnable snapshot() {
+        LogDisk log = disk.snapshot();
+        Runnable files = disk.files == null ? () -> {} : disk.files.snapshot();
+        StateDisk state = stored.snapshot();
+        StateDisk incoming = imported == null ? null : imported.snapshot();
+        return () -> {
+            files.run();
+            disk = log;
+            stored = state;
+            imported = incoming;
+        };
+    }
+
     /** Lets the next opening of the log, or only of the state, fail. */
     void damage(boolean whole) {
         logDamaged |= whole;
@@ -226,6 +240,16 @@ final class SimDirectory implements Storage, OwnerRecord {
         simulation.world().trace(machine.serverId(), "replaces its disk", 0);
         wipe(true);
         replacement = true;
+    }
+
+    @Override
+    public void replaceHistory() {
+        SimulationFailure.require(
+                simulation.hasRestoredDisks(),
+                "server %d takes its data for that of another history",
+                machine.serverId());
+        replaceDisk("it is from another history");
+        disk.calm();
     }
 
     @Override

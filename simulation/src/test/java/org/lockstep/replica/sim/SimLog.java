@@ -160,7 +160,7 @@ final class SimLog implements MemberLog {
 
     @Override
     public void install(ViewRecord view, MemberId as, Effect.Base base, Trim cut) {
-        if (base == Effect.Base.LOG && (disk.installed == null || disk.installed.viewId() != view.viewId() - 1)) {
+        if (base == Effect.Base.LOG && (disk.installed == null || disk.installed.viewId() != view.baseViewId())) {
             throw new IllegalStateException("the log is no base for view " + view.viewId());
         }
         if (base == Effect.Base.STAGED && !disk.copy.staged.contains(view)) {

@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -19,9 +20,9 @@ final class Simulation {
     private final boolean realLog;
     private final World world;
     private final Network network;
-    private final Checker checker;
-    private final Histories histories;
-    private final Farewells farewells;
+    private Checker checker;
+    private Histories histories;
+    private Farewells farewells;
     private final Divergence divergence;
     private final WallClocks wallClocks;
     private final Nemesis nemesis;
@@ -32,6 +33,7 @@ final class Simulation {
     private final List<Client> clients = new ArrayList<>();
     private long demotions;
     private boolean coldCaches;
+    private boolean hasRestoredDisks;
 
     /** What a run came to. */
     record Result(long hash, long answered, long views, long barriers, long expiries, long copies) {}
@@ -206,7 +208,9 @@ final class Simulation {
         require(world.runTo(this::isQuiet, MEND_NANOS), "sessions do not end, or the states differ%n%s", this);
         counted().forEach(machine -> checker.finalState(machine.serverId(), machine.state()));
         counted().forEach(machine -> subtrees.checkFinalState(machine.state()));
-        histories.requireLinearizable(checker::isLost);
+        if (!hasRestoredDisks) { // otherwise the registers begin with values that nobody is known to have written
+            histories.requireLinearizable(checker::isLost);
+        }
     }
 
     private long copies() {
@@ -336,5 +340,21 @@ final class Simulation {
     /** How often a member has moved to standby. */
     long demotions() {
         return demotions;
+    }
+
+    /** Disks are restored while all servers are down. New clients take over, and of the earlier writes only {@code kept} must survive. */
+    void beginAfterRestore(Set<String> kept) {
+        hasRestoredDisks = true;
+        clients.forEach(Client::fallSilent);
+        checker = checker.keepingOnly(kept);
+        histories = new Histories(world);
+        farewells = new Farewells(checker);
+        for (int i = 0; i < config.clients(); i++) {
+            addClient();
+        }
+    }
+
+    boolean hasRestoredDisks() {
+        return hasRestoredDisks;
     }
 }

@@ -258,4 +258,15 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
     byte[] mark() {
         return mark;
     }
+
+    StateDisk snapshot() {
+        StateDisk other = new StateDisk();
+        other.nodes.putAll(nodes);
+        children.forEach((parent, names) -> other.children.put(parent, new TreeSet<>(names)));
+        tables.forEach((table, entries) -> other.tables.get(table).putAll(entries));
+        other.mark = mark;
+        other.complete = complete;
+        other.contentDigest = contentDigest;
+        return other;
+    }
 }

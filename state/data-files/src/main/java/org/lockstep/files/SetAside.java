@@ -16,8 +16,12 @@ import org.slf4j.LoggerFactory;
  * beside the data directory, never deleted.
  */
 public final class SetAside {
+    public static final String DAMAGED = "damaged-";
+
+    /** For sound data of a history that the ensemble has left. */
+    public static final String OTHER_HISTORY = "other-history-";
+
     private static final Logger LOG = LoggerFactory.getLogger(SetAside.class);
-    private static final String PREFIX = "damaged-";
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
     private static final int FOLDERS_MAX = 8;
 
@@ -28,12 +32,12 @@ public final class SetAside {
      *
      * @throws DataDirectoryException when that has happened too often: the disk would fill, and is no good
      */
-    public static Path move(Path dataDir, Path... files) throws IOException {
-        if (count(dataDir, "") >= FOLDERS_MAX) {
+    public static Path move(Path dataDir, String prefix, Path... files) throws IOException {
+        if (prefix.equals(DAMAGED) && count(dataDir, DAMAGED, "") >= FOLDERS_MAX) {
             throw new DataDirectoryException(Kind.UNUSABLE, "files in " + dataDir + " have been damaged " + FOLDERS_MAX
-                    + " times and are damaged again: check or replace the disk, then remove " + dataDir.resolve(PREFIX + "*"));
+                    + " times and are damaged again: check or replace the disk, then remove " + dataDir.resolve(DAMAGED + "*"));
         }
-        String name = PREFIX + LocalDateTime.now().format(TIME);
+        String name = prefix + LocalDateTime.now().format(TIME);
         Path folder = dataDir.resolve(name);
         for (int i = 2; Files.exists(folder); i++) {
             folder = dataDir.resolve(name + "-" + i);
@@ -62,8 +66,12 @@ public final class SetAside {
 
     /** How many such folders are in {@code dataDir}; with {@code containing}, only those that hold a file of that name. */
     public static int count(Path dataDir, String containing) throws IOException {
+        return count(dataDir, DAMAGED, containing) + count(dataDir, OTHER_HISTORY, containing);
+    }
+
+    private static int count(Path dataDir, String prefix, String containing) throws IOException {
         int count = 0;
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(dataDir, PREFIX + "*")) {
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(dataDir, prefix + "*")) {
             for (Path folder : folders) {
                 count += Files.exists(folder.resolve(containing)) ? 1 : 0;
             }

@@ -17,6 +17,8 @@ public final class Context {
     public final JoinHorizon joinHorizon;
     public final Peers peers;
     public final Clones clones;
+    public final Histories histories = new Histories(this);
+    public final Obstacles obstacles = new Obstacles(this);
     public final Schedule schedule;
     public final Leases leases;
     public final SettingsExchange settings;

@@ -170,6 +170,14 @@ public final class Electorate {
         return isVoter(serverId) || isPending() && roster.voterIds().contains(serverId);
     }
 
+    /**
+     * Whether this server is believed when it reports a newer view. An observer is not, or one that was overlooked in a restore would
+     * make the voters wait for data that none of them has.
+     */
+    public boolean mayReportViews(int serverId) {
+        return decided == null || isToVote(serverId);
+    }
+
     /** The newest decided view that is known, or null. */
     ViewRecord decided() {
         return decided;

@@ -69,7 +69,8 @@ public final class Peers {
     /** Forgets the guests that have been silent for a while. */
     public void expireGuests() {
         for (int i = peers.length - 1; i >= listedIds.size(); i--) {
-            if (context.running.now() - peers[i].heardAt > GUEST_SILENCE_TIMEOUTS * timeoutNanos) {
+            if (context.running.now() - peers[i].heardAt > GUEST_SILENCE_TIMEOUTS * timeoutNanos
+                    && !context.histories.conflictsWith(peers[i].serverId)) {
                 forgetIfGuest(peers[i].serverId);
             }
         }
@@ -104,6 +105,7 @@ public final class Peers {
         public MemberId member;
         public Message.Status status;
         public ServerSettings settings;
+        Histories.Claim claim;
         public long heardAt = NEVER;
         public long statusAt = NEVER;
         long joinAt = NEVER;
@@ -161,6 +163,13 @@ public final class Peers {
         peer.heardAt = context.running.now();
         peer.isDisconnected = false;
         peer.messages++;
+    }
+
+    /** This peer has another history, so nothing that it has said counts. */
+    void disregard(Peer peer) {
+        peer.heardAt = NEVER;
+        peer.joinAt = NEVER;
+        peer.status = null;
     }
 
     /** A row has come: the server is a live member of that view, and no learner. */
@@ -228,7 +237,7 @@ public final class Peers {
         List<Peer> best = new ArrayList<>();
         long bestView = Math.max(1, viewId);
         for (Peer peer : peers) {
-            long liveIn = peer.isDisconnected ? 0 : liveViewOf(peer);
+            long liveIn = peer.isDisconnected || !context.histories.isShared(peer.serverId, liveViewOf(peer)) ? 0 : liveViewOf(peer);
             if (liveIn > bestView) {
                 best.clear();
                 bestView = liveIn;
@@ -297,11 +306,11 @@ public final class Peers {
         return found;
     }
 
-    /** The newest decided view that anybody heard of late knows. */
+    /** The newest decided view that a recently heard server knows and {@linkplain Electorate#mayReportViews may report}. */
     public long newestDecided() {
         long newest = 0;
         for (Peer peer : peers) {
-            if (peer.status != null && isFresh(peer.statusAt)) {
+            if (peer.status != null && isFresh(peer.statusAt) && electorate.mayReportViews(peer.serverId)) {
                 newest = Math.max(newest, peer.status.decidedViewId());
             }
         }

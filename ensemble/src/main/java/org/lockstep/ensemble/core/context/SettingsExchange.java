@@ -86,6 +86,11 @@ public final class SettingsExchange {
      * @param voterIds the voters of the next view; for the first view, its founders
      */
     public @Nullable SharedSettings next(@Nullable ViewRecord previous, List<Integer> voterIds) {
+        return next(previous, voterIds, false);
+    }
+
+    /** @param skipsDelay whether the level rises without waiting for {@code featureLevelDelay} */
+    public @Nullable SharedSettings next(@Nullable ViewRecord previous, List<Integer> voterIds, boolean skipsDelay) {
         List<ServerSettings> known = known(voterIds);
         boolean complete = known.size() == voterIds.size();
         SharedSettings current = previous == null ? null : previous.settings();
@@ -99,7 +104,7 @@ public final class SettingsExchange {
         int level = previous == null ? SharedSettings.LEVEL_MIN : previous.featureLevel();
         if (complete && previous == null) {
             level = wanted.featureLevel();
-        } else if (complete && isActivationDue(known)) {
+        } else if (complete && (skipsDelay || isActivationDue(known))) {
             level = Math.max(level, allowedByAll(wanted.featureLevel()));
         }
         if (level < SharedSettings.LEVEL_REPLICATED) {

@@ -34,6 +34,8 @@ public final class Acceptor {
     private AcceptorRecord record;
     /** Whether the log has lost some of what the stored report lists. */
     private boolean lostBase;
+    /** The first ballot that this process has promised in this election, if it did so as a live member. */
+    private Ballot firstLivePromise;
     private long recordNumber;
     private Message.Prepare awaitsFlush;
     private int awaitsFrom;
@@ -52,7 +54,7 @@ public final class Acceptor {
         lostBase = record.report() != null && record.report().holdsBase() && !disk.reaches(record.report());
         if (record.accepted() != null) {
             context.electorate.accepted(record.accepted());
-            if (mayBeCut()) {
+            if (mayBeCut() || record.accepted().origin() == ViewRecord.Origin.RESTART_CUT) {
                 disk.acceptedCut(record.viewId()); // the record shows only the last acceptance
             }
         }
@@ -74,10 +76,15 @@ public final class Acceptor {
                 record.viewId());
         record = AcceptorRecord.after(decided);
         lostBase = false;
+        firstLivePromise = null;
         awaitsFlush = null;
         flushToken = 0;
         awaitsLeases = null;
         updateLeases();
+    }
+
+    void storeDecided() {
+        store(record);
     }
 
     private void updateLeases() {
@@ -168,6 +175,9 @@ public final class Acceptor {
     }
 
     private void promise(int from, Ballot ballot, Report report, ActiveView active) {
+        if (active != null && firstLivePromise == null) {
+            firstLivePromise = ballot;
+        }
         if (active != null && ballot.round() == Ballot.FIRST_ROUND && ViewRecord.allowsQuickChange(record.previous())) {
             remember(record.promise(ballot, report));
         } else {
@@ -212,7 +222,7 @@ public final class Acceptor {
             return Progress.NONE;
         }
         return new Progress(disk.copiedUpTo(record.viewId(), followed.get()), formerMark(record.previous()),
-                disk.provesWhole(record.report()));
+                disk.provesWhole(record.report()), record.promised().equals(firstLivePromise) ? null : disk.extent(followed.get()));
     }
 
     /**

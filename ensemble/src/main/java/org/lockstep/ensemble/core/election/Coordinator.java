@@ -13,6 +13,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
  * One attempt to elect the successor of a view: gather promises, choose ({@link ViewChoice}), bring joiners to hold the base,
@@ -29,6 +30,7 @@ final class Coordinator {
     private final Ballot ballot;
     private final ViewChoice choice;
     private final Deadlines deadlines;
+    private final StallTimer withMajority;
     private final Map<Integer, ViewChoice.Vote> votes = new TreeMap<>();
     private final TreeSet<Integer> ready = new TreeSet<>();
     private final Map<Integer, MemberId> accepted = new TreeMap<>();
@@ -49,6 +51,7 @@ final class Coordinator {
         this.ballot = ballot;
         this.choice = choice;
         deadlines = new Deadlines(context, earlierTimeouts);
+        withMajority = new StallTimer(context.running::now);
         sendAll(sparesStandbys());
     }
 
@@ -155,12 +158,25 @@ final class Coordinator {
         }
         if (context.now - sentAt >= context.options.resendNanos()) {
             sendAll(sparesStandbys());
+            // Without a majority, every server knows by itself what is missing.
+            withMajority.setWaiting(context.peers.hearsMajority());
+            if (Math.min(withMajority.nanos(), deadlines.waitedInPhaseNanos()) > context.options.failureTimeoutNanos()) {
+                context.obstacles.announce(new Message.Obstacle(viewId(), obstacle()));
+            }
         }
         if (phase == Phase.GATHER) {
             choose();
         } else if (phase == Phase.STAGE && !awaitsNeededServer && (joinersAreLate() || joinersHaveStalled())) {
             dropUnready();
         }
+    }
+
+    private String obstacle() {
+        if (phase == Phase.STAGE) {
+            return "servers " + joiners.stream().filter(this::isMissing).map(MemberId::serverId).toList()
+                    + " have not stored the catch-up data from server " + value.source().serverId() + " yet";
+        }
+        return phase == Phase.GATHER ? choice.obstacle() : "only servers " + accepted.keySet() + " have accepted the view so far";
     }
 
     /**

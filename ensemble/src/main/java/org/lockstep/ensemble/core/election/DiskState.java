@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Extent;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
@@ -31,6 +33,9 @@ public final class DiskState {
     private long stagingCutFor;
     private long acceptedCutFor;
     private final List<ViewRecord> staged;
+    private Position stable = Position.START;
+    private boolean endsView;
+    private Position lastApplied = Position.START;
 
     public DiskState(MemberId self, Recovered found) {
         this.self = self;
@@ -42,6 +47,27 @@ public final class DiskState {
         damaged = found.damaged();
         flushedMark = found.flushedMark();
         staged = new ArrayList<>(found.staged());
+    }
+
+    public void found(Input.Found found) {
+        stable = found.stable();
+        endsView = found.endsView();
+        Position slot = found.lastApplied();
+        boolean isInLog = last() != null && kept != Kept.STABLE && slot.viewId() == installed.viewId() && slot.rank() < last.ranks()
+                && last.covers(slot.index(), slot.rank());
+        lastApplied = isInLog ? slot : Position.START;
+    }
+
+    /** @param applied what this process has applied from outside the view */
+    Extent extent(Position applied) {
+        long installedId = installed == null ? 0 : installed.viewId();
+        return applied.compareTo(stable) > 0 ? new Extent(installedId, applied, false) : new Extent(installedId, stable, endsView);
+    }
+
+    /** The last position that this disk holds and knows to be stable, even if only its log has it. */
+    public Position knownStable(Position applied) {
+        Position stored = extent(applied).stable();
+        return lastApplied.compareTo(stored) > 0 ? lastApplied : stored;
     }
 
     public boolean isBlank() {
@@ -129,7 +155,7 @@ public final class DiskState {
     /** Where the values of {@code viewId} that are staged here cut the log of the view before. */
     LongStream stagedCuts(long viewId) {
         return staged.stream()
-                .filter(view -> view.viewId() == viewId && view.origin() == ViewRecord.Origin.RESTART_CUT)
+                .filter(view -> view.viewId() == viewId && view.origin() == ViewRecord.Origin.RESTART_CUT && !view.isRestore())
                 .mapToLong(view -> view.trim().lastOrder());
     }
 
@@ -169,7 +195,7 @@ public final class DiskState {
 
     /** Whether the log is that of the view before {@code view}. */
     boolean livedBefore(ViewRecord view) {
-        return installed != null && !damaged && installed.viewId() == view.viewId() - 1;
+        return installed != null && !damaged && installed.viewId() == view.baseViewId();
     }
 
     /** Whether the log has all that belongs to the base: it has not when the disk has lost its end, or is an older copy. */
@@ -193,6 +219,8 @@ public final class DiskState {
         kept = keptOfIt;
         damaged = false;
         superseded = false;
+        stable = Position.START;
+        endsView = false;
         flushedMark = Order.NONE;
         staged.clear();
     }

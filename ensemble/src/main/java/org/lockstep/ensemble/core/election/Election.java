@@ -54,6 +54,11 @@ public final class Election {
         acceptor.freeze(report);
     }
 
+    /** Records the decided view on this disk. Only right after {@link #reset}. */
+    public void storeDecided() {
+        acceptor.storeDecided();
+    }
+
     public void tick() {
         acceptor.retryAccept();
         if (coordinator != null) {

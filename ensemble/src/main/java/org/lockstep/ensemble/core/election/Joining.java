@@ -56,8 +56,10 @@ public final class Joining {
      * It stages that first.
      */
     private boolean isOnlyInCopy(ViewRecord value) {
-        return value.origin() == ViewRecord.Origin.RESTART_CUT && !disk.isBaseOf(value)
-                && Trim.upTo(disk.copiedUpTo(value.viewId(), followed.get()), value.trim().ranks()).reaches(value.trim());
+        if (value.origin() != ViewRecord.Origin.RESTART_CUT || disk.isBaseOf(value)) {
+            return false;
+        }
+        return value.isRestore() || Trim.upTo(disk.copiedUpTo(value.viewId(), followed.get()), value.trim().ranks()).reaches(value.trim());
     }
 
     /**
@@ -65,7 +67,7 @@ public final class Joining {
      * staged, and so has who lacks what no log holds any more.
      */
     public void onTransfer(Message.Transfer transfer) {
-        if (transfer.value().rankOf(context.self) < 0 || refusesOutdatedRestart(transfer.value())) {
+        if (transfer.value().rankOf(context.self) < 0 || refusesOutdatedRestart(transfer.value()) || dropsOwnWrites(transfer.value())) {
             return;
         }
         if (disk.holdsStaged(transfer.value())) {
@@ -91,6 +93,11 @@ public final class Joining {
                     + " servers with their data, or else recover from server " + context.self.serverId() + " (docs/recovery.md)");
         }
         return isOutdated;
+    }
+
+    /** Joining would overwrite them. If the view is decided without this server, it keeps them aside. */
+    private boolean dropsOwnWrites(ViewRecord value) {
+        return value.lineage().drops(disk.knownStable(followed.get()), value.viewId() - 1, value.viewId());
     }
 
     private void stage(Message.Transfer transfer) {

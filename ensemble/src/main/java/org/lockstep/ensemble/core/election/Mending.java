@@ -90,7 +90,7 @@ public final class Mending {
     public void onLacking(MemberId from, Message.Lacking lacking) {
         Trim last = disk.last();
         if (last == null || disk.installed().viewId() != lacking.viewId() || last.ranks() != lacking.has().ranks()
-                || lacking.has().reaches(last)) {
+                || lacking.has().reaches(last) || !context.histories.isShared(from.serverId(), lacking.viewId())) {
             return;
         }
         context.out.add(new Effect.ReadMissing(from.serverId(), lacking));

@@ -2,11 +2,15 @@ package org.lockstep.ensemble.core.election;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Extent;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Trim;
@@ -17,6 +21,18 @@ import org.lockstep.ensemble.core.ViewRecord;
 record RestartReports(ViewRecord last, List<Candidate> candidates) {
     /** A voter and what it has reported. */
     record Candidate(MemberId member, Report report, Progress progress) {
+        /** For a server of an older release, what its report shows. */
+        Extent extent() {
+            return Objects.requireNonNullElse(progress.extent(), new Extent(report.viewId(), Position.START, false));
+        }
+
+        /** Whether its state, or the copy of the log after it, has a slot of that view beyond {@code end}. */
+        boolean storesBeyond(long viewId, Trim end) {
+            Position stable = extent().stable();
+            return stable.viewId() == viewId
+                    && (stable.rank() >= end.ranks() || !end.covers(stable.index(), stable.rank()));
+        }
+
         /** How far its copy of the log reaches. A standby acknowledges what it applies, so a cut must keep that. */
         long copied() {
             return progress.applied();
@@ -117,6 +133,21 @@ record RestartReports(ViewRecord last, List<Candidate> candidates) {
             }
         }
         return furthest;
+    }
+
+    /** The voters that hold stable writes of the last view beyond {@code end}. */
+    Stream<Candidate> aheadOf(Trim end) {
+        return candidates.stream()
+                .filter(candidate -> candidate.hasAppliedBeyond(end) || candidate.storesBeyond(last.viewId(), end));
+    }
+
+    /** The members of the last view whose disks have never installed it. An intact disk does so before it votes. */
+    List<Integer> outdatedIds() {
+        return candidates.stream()
+                .filter(voter ->
+                        last.memberOf(voter.member()) != null && voter.extent().installedViewId() < last.viewId())
+                .map(voter -> voter.member().serverId())
+                .toList();
     }
 
     private boolean reachesFormerMark(long order) {

@@ -6,9 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.lockstep.ensemble.core.LagOptions;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Roster;
@@ -19,6 +21,7 @@ import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.election.RestartReports.Candidate;
 import org.lockstep.ensemble.core.election.RestartReports.Cut;
+import org.lockstep.ensemble.core.following.ReachableVoters;
 import org.lockstep.ensemble.core.steady.ActiveView;
 
 /**
@@ -42,7 +45,8 @@ public final class ViewChoice {
     private final ActiveView active;
     private final Suspicion suspicion;
     private final long restartSince;
-    private boolean hasWarned;
+    private Supplier<String> obstacle = () -> "no voter has promised";
+    private int firstPromises;
 
     /**
      * @param active the live view when a live member coordinates, else null
@@ -88,6 +92,7 @@ public final class ViewChoice {
      * @param lateNanos by how much the missing promises are late, compared with those of the majority
      */
     public Proposal choose(List<Vote> votes, long waitedNanos, long lateNanos) {
+        waitForPromises(votes); // unless a better reason is found below
         if (!isQuorum(votes.size())) {
             return null;
         }
@@ -103,6 +108,7 @@ public final class ViewChoice {
             throw new IllegalStateException("no view ids are left after " + ViewRecord.VIEW_ID_MAX);
         }
         List<Vote> live = votes.stream().filter(this::livedInPrevious).toList();
+        firstPromises = (int) live.stream().filter(vote -> vote.promise().progress().extent() == null).count();
         if (active != null) {
             if (waitedNanos < 2 * context.options.failureTimeoutNanos() && !missing(live).isEmpty()) {
                 return withoutSlowMembers(live, lateNanos);
@@ -119,6 +125,9 @@ public final class ViewChoice {
 
     /** Whether this promise offers writes that {@code cut} drops. */
     boolean outdates(Vote vote, ViewRecord cut) {
+        if (cut.isRestore()) {
+            return false; // it has weighed these promises already
+        }
         Candidate candidate = vote.asCandidate();
         RestartReports alone = new RestartReports(previous, List.of(candidate));
         Cut offered = alone.furthestCut();
@@ -157,7 +166,7 @@ public final class ViewChoice {
     private Proposal first(List<Vote> votes) {
         List<MemberId> members = context.clones.originals(votes.stream().map(Vote::from).toList());
         if (members.size() < context.options.bootstrapExpect()) {
-            return null;
+            return waitBecause("several voters have copies of one data directory. Give each an empty dataDir");
         }
         return new Proposal(new ViewRecord(1, context.options.ensembleId(), members,
                 voters(List.of(), context.electorate.voterIds(), members), ViewRecord.Origin.BOOTSTRAP, null, Trim.nothing(0), null,
@@ -222,11 +231,11 @@ public final class ViewChoice {
         previous.members().stream().filter(live(survivors)::contains).forEach(members::add);
         members.addAll(joiners);
         if (members.size() < minView(voterIds, members, settings)) {
-            return null;
+            return waitForMembers(members, minView(voterIds, members, settings));
         }
         MemberId source = members.contains(context.self) ? context.self : members.get(0);
-        ViewRecord value = new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
-                voters(previous.voters(), voterIds, members), ViewRecord.Origin.SURVIVORS, source, trimOf(survivors), roster, settings);
+        Base base = new Base(ViewRecord.Origin.SURVIVORS, source, previous.viewId(), trimOf(survivors), Lineage.Loss.NONE);
+        ViewRecord value = successor(base, !isQuorum(firstPromises), members, voterIds, roster, settings);
         if (source.equals(context.self)) {
             active.checkTrim(value.trim());
         }
@@ -301,79 +310,71 @@ public final class ViewChoice {
         boolean awaitsPromise = around.stream().anyMatch(m -> previous.listsDisk(m.serverId(), m.diskId())
                 && votes.stream().noneMatch(vote -> vote.from().equals(m)));
         if (patient && awaitsPromise) {
-            return null;
+            return waitForPromises(votes);
         }
-        RestartReports reports = new RestartReports(previous, votes.stream().map(Vote::asCandidate).toList());
         boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
-        if (reports.coverAll()) {
-            boolean sure = reports.coverAllWithoutAnyOne() || graceIsOver || allReported(votes);
-            boolean waits = !sure || awaitsOwnProgress(votes) || dropsAppliedWrites(reports, allReported(votes));
-            return waits ? null : restartWhole(reports, around);
-        }
-        // A disk that has not reported may have the lost writes, so all are awaited for as long as the grace period allows.
-        boolean mayForget = allReported(votes) && !awaitsPromise || graceIsOver;
-        Cut cut = mayForget ? reports.furthestCut() : null;
-        return cut == null ? null : restartFrom(cut.source(), ViewRecord.Origin.RESTART_CUT,
-                Trim.upTo(cut.order(), previous.members().size()), !cut.fromCopy(), around);
+        RestartChoice.Outcome outcome = new RestartChoice(context, previous, votes.stream().map(Vote::asCandidate).toList())
+                .choose(awaitsPromise, graceIsOver);
+        return outcome instanceof RestartChoice.Restart restart ? restartFrom(restart.base(), restart.isHeld(), around)
+                : waitBecause(((RestartChoice.Wait) outcome).reason());
     }
 
-    /** Whether this process is a voter outside the view whose promise is missing. That promise may prove a disk outdated. */
-    private boolean awaitsOwnProgress(List<Vote> votes) {
-        return previous.memberOf(context.self) == null && previous.mayVote(context.self)
-                && votes.stream().noneMatch(vote -> vote.from().equals(context.self));
+    /** All who are around join from the source; so does the source itself, if it is to get what it lacks. */
+    private Proposal restartFrom(Base base, boolean holdsAll, List<MemberId> around) {
+        List<MemberId> members = new ArrayList<>(around);
+        members.add(context.self);
+        members.remove(base.source());
+        members.sort(Comparator.comparing(MemberId::serverId));
+        List<MemberId> joiners = new ArrayList<>(members);
+        members.add(0, base.source());
+        if (!holdsAll) {
+            joiners.add(0, base.source());
+        }
+        List<Integer> voterIds = context.electorate.voterIds();
+        SharedSettings settings = context.settings.next(previous, voterIds, base.loss() == Lineage.Loss.RESTORE);
+        if (context.clones.isClone(context.self)) {
+            return waitBecause("server " + context.self.serverId() + " " + context.clones.problem(context.self));
+        }
+        if (members.size() < minView(voterIds, members, settings)) {
+            return waitForMembers(members, minView(voterIds, members, settings));
+        }
+        return new Proposal(successor(base, true, members, voterIds, previous.roster(), settings), List.copyOf(joiners));
     }
 
     /**
-     * Whether a voter has applied writes that the disks lack; warns once if so. A missing member may have them. Once all members have
-     * reported, only a voter outside the view holds up the restart, because the members can go on without it if it is stopped.
+     * @param mayHaveRival false only if a majority has given this ballot their first promise as live members. No other ballot can have
+     *     that, whatever the disks forget. So at most one successor continues the history, and every other begins its own.
      */
-    private boolean dropsAppliedWrites(RestartReports reports, boolean allReported) {
-        Trim end = reports.furthest();
-        MemberId ahead = reports.candidates().stream().filter(candidate -> candidate.hasAppliedBeyond(end))
-                .filter(candidate -> !allReported || previous.memberOf(candidate.member()) == null)
-                .max(Comparator.comparingLong(candidate -> candidate.progress().applied())).map(Candidate::member).orElse(null);
-        if (ahead != null && !hasWarned) {
-            hasWarned = true;
-            String remedy = allReported ? "To keep them, recover from that server (docs/recovery.md). To give them up, stop it"
-                    : "Start all of servers " + previous.members().stream().map(MemberId::serverId).sorted().toList()
-                            + " with their data, or else recover from server " + ahead.serverId() + " (docs/recovery.md)";
-            context.out.warn("does not restart the ensemble: server " + ahead.serverId() + " has applied writes that are missing from"
-                    + " the members' logs, so a disk is outdated or has lost data. " + remedy);
-        }
-        return ahead != null;
+    private ViewRecord successor(Base base, boolean mayHaveRival, List<MemberId> members, List<Integer> voterIds, Roster roster,
+            SharedSettings settings) {
+        long viewId = previous.viewId() + 1;
+        boolean beginsHistory = mayHaveRival && settings != null && settings.featureLevel() >= SharedSettings.LEVEL_HISTORIES;
+        return new ViewRecord(viewId, previous.ensembleId(), members, voters(previous.voters(), voterIds, members), base.origin(),
+                base.source(), base.trim(), roster, settings,
+                beginsHistory ? previous.lineage().with(base.begin(viewId, members)) : previous.lineage());
     }
 
-    private Proposal restartWhole(RestartReports reports, List<MemberId> around) {
-        Trim end = reports.furthest();
-        Candidate source = reports.nearestSource(end);
-        // The source must fetch what it lacks before anything is proposed, or those slots would count as empty.
-        boolean holdsAll = source.report().last().equals(end);
-        return restartFrom(source.member(), ViewRecord.Origin.RESTART, end, holdsAll, around);
+    /** Why {@link #choose} last returned null, for operators. */
+    String obstacle() {
+        return obstacle.get();
     }
 
-    /** All who are around join from {@code source}; so does the source itself, if it is to get what it lacks. */
-    private Proposal restartFrom(MemberId source, ViewRecord.Origin origin, Trim end, boolean holdsAll, List<MemberId> around) {
-        List<MemberId> members = new ArrayList<>(around);
-        members.add(context.self);
-        members.remove(source);
-        members.sort(Comparator.comparing(MemberId::serverId));
-        List<MemberId> joiners = new ArrayList<>(members);
-        members.add(0, source);
-        if (!holdsAll) {
-            joiners.add(0, source);
-        }
-        List<Integer> voterIds = context.electorate.voterIds();
-        SharedSettings settings = context.settings.next(previous, voterIds);
-        if (members.size() < minView(voterIds, members, settings) || context.clones.isClone(context.self)) {
-            return null;
-        }
-        return new Proposal(new ViewRecord(previous.viewId() + 1, previous.ensembleId(), members,
-                voters(previous.voters(), voterIds, members), origin, source, end, previous.roster(), settings), List.copyOf(joiners));
+    private Proposal waitBecause(String reason) {
+        obstacle = () -> reason;
+        return null;
     }
 
-    private boolean allReported(List<Vote> votes) {
-        return previous.members().stream()
-                .allMatch(member -> votes.stream().anyMatch(vote -> member.equals(previous.memberOf(vote.from()))));
+    /** Every failover passes through here, so the text is made only when it is needed. */
+    private Proposal waitForPromises(List<Vote> votes) {
+        obstacle = () -> "the coordinator has no promise from " + ReachableVoters.servers(context.electorate.countedIds().stream()
+                .filter(serverId -> votes.stream().noneMatch(vote -> vote.from().serverId() == serverId)).toList());
+        return null;
+    }
+
+    private Proposal waitForMembers(List<MemberId> members, int minView) {
+        obstacle = () -> "a view needs " + minView + " members (minView), and only servers "
+                + members.stream().map(MemberId::serverId).sorted().toList() + " are ready";
+        return null;
     }
 
     /**
@@ -390,8 +391,7 @@ public final class ViewChoice {
     /** The same value without the joiners that are not in {@code members}; null when it could not be decided, or be of no use. */
     ViewRecord without(ViewRecord value, List<MemberId> members, List<Vote> votes) {
         List<Integer> voterIds = value.voters().stream().map(Voter::serverId).toList();
-        ViewRecord fewer = new ViewRecord(value.viewId(), value.ensembleId(), members, voters(previous.voters(), voterIds, members),
-                value.origin(), value.source(), value.trim(), value.roster(), value.settings());
+        ViewRecord fewer = successor(Base.of(value), value.newHistory() != null, members, voterIds, value.roster(), value.settings());
         boolean enough = members.size() >= minView(voterIds, members, value.settings());
         return enough && isDecidable(fewer, votes) ? fewer : null;
     }

@@ -38,7 +38,7 @@ public final class CurrentRole {
      * @throws IllegalStateException if the protocol has no such transition
      */
     public void become(Role next, String why, @Nullable ViewRecord decided) {
-        boolean needsView = next.servesClients() || next.isInView() || next instanceof Role.Excluded;
+        boolean needsView = next.servesClients() || next.isInView();
         if (next.equals(role) || !fitsConfiguration(next) || !mayFollow(next) || needsView && decided == null) {
             throw new IllegalStateException("illegal change of role from " + role + " to " + next + " (" + why + ")");
         }

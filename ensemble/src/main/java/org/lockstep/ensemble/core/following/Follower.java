@@ -29,6 +29,7 @@ final class Follower {
     private int feederId = Peers.NOBODY;
     private long stream;
     private long fetchStream;
+    private int fetchesFrom = Peers.NOBODY;
     private long heardAt;
     private long fedAt = Long.MIN_VALUE / 2;
     private long abreastAt;
@@ -114,6 +115,9 @@ final class Follower {
     /** Keeps a feeder, or finds another; {@code decided} is the newest view known to be decided, or null. */
     void tick(ViewRecord decided) {
         long decidedViewId = decided == null ? 0 : decided.viewId();
+        if (context.histories.conflictsWith(fetchesFrom)) {
+            stopFetching();
+        }
         if (phase == Phase.IDLE || !feederServes(decidedViewId) || isFeederLeftOut(decided)) {
             choose(decidedViewId);
         } else if (phase == Phase.FOLLOWING && context.now - ackedAt >= context.options.resendNanos()) {
@@ -234,6 +238,7 @@ final class Follower {
         if (phase == Phase.FOLLOWING) {
             phase = Phase.FETCHING;
             fetchStream = stream;
+            fetchesFrom = feederId;
             context.out.add(new Effect.FetchState(feederId, stream));
         }
     }

@@ -241,7 +241,7 @@ public final class Outside {
         if (isNew) {
             return new Role.Waiting(WaitReason.FIRST_VIEW);
         }
-        return new Role.Waiting(new ReachableVoters(context, decided).areMajority() ? WaitReason.NO_VIEW : WaitReason.NO_MAJORITY);
+        return new Role.Waiting(new ReachableVoters(context, decided).waitReason());
     }
 
     /** Why this process has the role {@code outside}, which is one of those that it chooses itself. */
@@ -251,7 +251,8 @@ public final class Outside {
                 case STARTING -> Role.START_CAUSE;
                 case FIRST_VIEW -> firstView.reason();
                 case CLONED_DISK -> context.clones.isClone(context.self) ? "it " + context.clones.problem(context.self) : role.cause();
-                case NO_MAJORITY, CUT_OFF, NO_VIEW -> new ReachableVoters(context, decided).explain();
+                case NO_MAJORITY, CUT_OFF, OTHER_HISTORY -> new ReachableVoters(context, decided).explain();
+                case NO_VIEW -> context.obstacles.current().orElseGet(new ReachableVoters(context, decided)::explain);
             };
         }
         if (outside instanceof Role.CatchingUp catchingUp) {

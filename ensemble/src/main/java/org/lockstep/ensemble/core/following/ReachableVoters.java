@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
+import org.lockstep.ensemble.core.WaitReason;
 import org.lockstep.ensemble.core.context.Context;
 
 /** Sorts the voters by whether they could vote now, to tell an operator what is missing. The protocol never uses it. */
@@ -16,12 +17,15 @@ public final class ReachableVoters {
     private final int majority;
     private final List<Integer> unreachable = new ArrayList<>();
     private final List<Integer> withNewDisk = new ArrayList<>();
+    private final List<Integer> withOtherHistory = new ArrayList<>();
 
     public ReachableVoters(Context context, @Nullable ViewRecord decided) {
         voters = context.electorate.countedIds();
         majority = context.electorate.majority();
         for (int serverId : voters) {
-            if (!context.peers.hears(serverId)) {
+            if (context.histories.conflictsWith(serverId)) {
+                withOtherHistory.add(serverId);
+            } else if (!context.peers.hears(serverId)) {
                 unreachable.add(serverId);
             } else if (decided != null && !hasListedDisk(context, decided, serverId)) {
                 withNewDisk.add(serverId);
@@ -34,8 +38,15 @@ public final class ReachableVoters {
         return decided.listsDisk(serverId, process.diskId()) || decided.listsDisk(serverId, Voter.UNKNOWN_DISK);
     }
 
-    boolean areMajority() {
-        return voters.size() - unreachable.size() - withNewDisk.size() >= majority;
+    WaitReason waitReason() {
+        if (areMajority()) {
+            return WaitReason.NO_VIEW;
+        }
+        return withOtherHistory.isEmpty() ? WaitReason.NO_MAJORITY : WaitReason.OTHER_HISTORY;
+    }
+
+    private boolean areMajority() {
+        return voters.size() - unreachable.size() - withNewDisk.size() - withOtherHistory.size() >= majority;
     }
 
     /** Why this server has no usable view, as a clause. */
@@ -46,6 +57,10 @@ public final class ReachableVoters {
         }
         if (!withNewDisk.isEmpty()) {
             problems.add(servers(withNewDisk) + " came back with an empty disk, which has no vote");
+        }
+        if (!withOtherHistory.isEmpty()) {
+            problems.add("the data of " + servers(withOtherHistory)
+                    + " is from another history, because disks were restored");
         }
         String missing = String.join(", and ", problems);
         if (areMajority()) {

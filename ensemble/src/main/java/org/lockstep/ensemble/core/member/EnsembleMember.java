@@ -1,5 +1,6 @@
 package org.lockstep.ensemble.core.member;
 
+import java.util.function.Supplier;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Effects;
 import org.lockstep.ensemble.core.EnsembleOptions;
@@ -29,22 +30,25 @@ import org.lockstep.ensemble.core.election.Joining;
  */
 public final class EnsembleMember {
     private final Context context;
+    private final DiskState disk;
     private final Election election;
     private final Joining joining;
     private final News news;
     private final DiskWatch diskWatch;
     private final Lifecycle lifecycle;
+    private final Supplier<Position> stable;
     /** Whether an input has asked for a tick. That takes effect at the end of the turn, when the clock is up to date. */
     private boolean needsTick;
 
     public EnsembleMember(MemberId self, EnsembleOptions options, Recovered found) {
         context = new Context(self, options);
-        DiskState disk = new DiskState(self, found);
+        disk = new DiskState(self, found);
         election = new Election(context, new Acceptor(context, disk, found.acceptor(), found.decided(), this::followed));
         joining = new Joining(context, disk, this::followed);
         news = new News(context);
         diskWatch = new DiskWatch(context);
         lifecycle = new Lifecycle(context, disk, election, joining, found);
+        stable = lifecycle::stable;
     }
 
     private Position followed() {
@@ -98,6 +102,11 @@ public final class EnsembleMember {
     /** How long before {@code nowNanos} this process was last certain to be in the newest view: 0 while it may read, huge if never. */
     public long uncertainNanos(long nowNanos) {
         return lifecycle.active() == null ? Long.MAX_VALUE / 2 : context.leases.uncertainNanos(nowNanos);
+    }
+
+    /** Whether this incarnation has ended because a majority serves another history. The next one needs an empty disk. */
+    public boolean isOutvoted() {
+        return lifecycle.isOutvoted();
     }
 
     /** What the next incarnation is to be told, once this one has ended. */
@@ -236,6 +245,10 @@ public final class EnsembleMember {
             if (context.peers.of(from.serverId()) == null && !context.peers.addGuest(from.serverId())) {
                 return;
             }
+            if (!context.histories.admits(from, message, stable)) {
+                lifecycle.onOtherHistory(from, message);
+                return;
+            }
             context.peers.heard(from);
         }
         if (message instanceof Message.Ping ping) {
@@ -265,6 +278,8 @@ public final class EnsembleMember {
             context.tellPeers(); // servers that stay may have moved
         } else if (input instanceof Input.HoldFirstView hold) {
             lifecycle.holdFirstView(hold.held());
+        } else if (input instanceof Input.Found found) {
+            disk.found(found);
         } else if (input instanceof CarryOver carried) {
             lifecycle.inherit(carried);
         } else if (input instanceof Input.ProcessGone gone) {
@@ -359,7 +374,11 @@ public final class EnsembleMember {
         } else if (message instanceof Message.JoinRequest request) {
             context.peers.asksToJoin(from.serverId(), request);
         } else if (message instanceof Message.Decided decided) {
-            lifecycle.learnDecided(decided.view());
+            if (context.electorate.mayReportViews(from.serverId()) || decided.view().countedVoterIds().contains(from.serverId())) {
+                lifecycle.learnDecided(decided.view());
+            }
+        } else if (message instanceof Message.Obstacle obstacle) {
+            context.obstacles.receive(obstacle);
         } else if (message instanceof Message.TransferRequest request) {
             if (lifecycle.isElecting(request.value().viewId())) {
                 joining.onRequest(request, lifecycle.active());

@@ -4,6 +4,7 @@ import java.util.List;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.Kept;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Message;
@@ -61,6 +62,7 @@ final class Lifecycle {
     private RoleHandler handler = RoleHandler.IDLE;
     private MemberStatus status;
     private boolean firstViewHeld;
+    private boolean outvoted;
     private int exclusions;
     private long earlierWaitNanos;
     private long liveSince;
@@ -149,6 +151,11 @@ final class Lifecycle {
         return outside == null ? Position.START : outside.applied();
     }
 
+    /** The last position that this server holds and knows to be stable. */
+    Position stable() {
+        return active == null ? disk.knownStable(followed()) : active.delivered();
+    }
+
     boolean isFlushedByMembers(Position position) {
         return active != null ? active.flushedByAll().compareTo(position) >= 0 : outside != null && outside.isFlushedByMembers(position);
     }
@@ -167,7 +174,7 @@ final class Lifecycle {
     Message.Status greeting() {
         boolean idleObserver = outside != null && outside.onlyFollows() && !role.get().servesClients();
         return new Message.Status(active == null ? 0 : active.record().viewId(), decidedViewId(), isBlank(),
-                active != null && active.isCutOff() || idleObserver);
+                active != null && active.isCutOff() || idleObserver, false, decided == null ? Lineage.NONE : decided.lineage());
     }
 
     void resume(long pauseNanos) {
@@ -278,6 +285,11 @@ final class Lifecycle {
         context.broadcast(new Message.Decided(view));
         context.electorate.decided(view, context.now);
         context.followElectorate();
+        context.histories.viewDecided(stable());
+        if (view.isRestore()) {
+            context.out.warn("continues from restored disks: view " + view.viewId() + " begins with the data of server "
+                    + view.source().serverId() + ", which is the newest. Any later writes are lost (docs/backup.md)");
+        }
         if (active != null) {
             if (follows && named) {
                 active.checkTrim(view.trim());
@@ -293,6 +305,23 @@ final class Lifecycle {
                 exclude("it lacks the catch-up data for view " + view.viewId());
             }
         }
+        if (outside != null && !isInstalling() && ViewRecord.hasHistories(view)) {
+            election.storeDecided(); // the next process must know which history its state has followed
+        }
+    }
+
+    /** A server of another history gets only a status, so that it notices the conflict too. */
+    void onOtherHistory(MemberId from, Message message) {
+        if (context.histories.isOutvoted()) {
+            outvoted = true;
+            exclude("a majority of the voters serves another history");
+        } else if (message instanceof Message.Status other && !other.answers()) {
+            context.out.send(from.serverId(), greeting().asAnswer());
+        }
+    }
+
+    boolean isOutvoted() {
+        return outvoted;
     }
 
     /** A member that is cut off has no clients to keep, and one that has lost its vote may have to change its role. */

@@ -99,12 +99,15 @@ final class StallWatch {
 
     private String explain(ActiveView active) {
         long viewId = active.record().viewId();
+        String obstacle =
+                context.obstacles.current().map(text -> ", because " + text).orElse("");
         List<Integer> silent = members(active, rank -> silenceOf(rank) > context.options.failureTimeoutNanos());
         if (!silent.isEmpty()) {
-            return "view " + viewId + " gets no response from " + servers(silent) + ", and no other view has formed";
+            return "view " + viewId + " gets no response from " + servers(silent) + ", and no other view has formed"
+                    + obstacle;
         }
         if (active.isWedged()) {
-            return "view " + viewId + " has ended, and the voters have not agreed on the next";
+            return "view " + viewId + " has ended, and the voters have not agreed on the next" + obstacle;
         }
         long next = active.sequencer().firstPendingOrder();
         List<Integer> behind = members(

@@ -32,6 +32,9 @@ final class ViewChangeCause {
 
     /** Why {@code next} was needed, as a clause. {@code known} is the newest view that this server knew before. */
     String explain(@Nullable ViewRecord known, ViewRecord next) {
+        if (next.isRestore()) {
+            return "the disks were restored from older copies";
+        }
         return switch (next.origin()) {
             case BOOTSTRAP -> "the ensemble is new";
             case RESTART -> "every member of the previous view had stopped";

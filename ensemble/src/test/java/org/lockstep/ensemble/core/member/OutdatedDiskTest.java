@@ -38,6 +38,7 @@ class OutdatedDiskTest {
         }
     }
 
+    /** The bench runs feature level 1, at which the servers cannot continue from the standby by themselves. */
     @Test
     void ifNoMemberHasTheWriteTheOperatorAcceptsTheLossByStoppingTheStandby() {
         Bench bench = viewOfTwo(FsyncPolicy.DURABLE);

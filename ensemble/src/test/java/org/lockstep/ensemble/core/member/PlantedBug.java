@@ -63,14 +63,14 @@ public enum PlantedBug {
             edit("steady/ActiveView", "own.endView(sequencer.pending(me))", "own.endView(all)")),
     COUNTS_OWN_BEFORE_LOG(edit("steady/ActiveView", "claim = index;", "claim = index; table.raiseSecured(me, me, index);")),
     LONGEST_INSTEAD_OF_INTACT(edit("election/RestartReports", "source.report().kept() == Kept.ALL", "true")),
-    FORGETS_TAIL_WITHOUT_WAITING(edit("election/ViewChoice", "allReported(votes) && !awaitsPromise || graceIsOver", "true")),
+    FORGETS_TAIL_WITHOUT_WAITING(edit("election/RestartChoice", "allMembersReported() && !awaitsPromise || graceIsOver", "true")),
     /** In a restart of all the first disk that has a base is taken for the truth. */
     FIRST_DISK_BELIEVED(
             edit("election/RestartReports", "Trim furthest() {",
                     "Trim furthest() { if (true) { return sources().get(0).report().last(); }")),
     /** The source of a restart does not fetch what it lacks. The first disk is the source, because the best one rarely lacks any. */
     HOLES_TAKEN_FOR_EMPTY(
-            edit("election/ViewChoice", "source.report().last().equals(end)", "true"),
+            edit("election/RestartChoice", "source.report().last().equals(end)", "true"),
             edit("election/Mending", "|| covers(value.trim())", "|| true"),
             edit("election/RestartReports", ".min(nearest)", ".findFirst()")),
     /** Flushes are counted against the members of the view, not against the configured voters. */
@@ -142,9 +142,13 @@ public enum PlantedBug {
     /** A standby that returns counts as a spare before every member has answered it. */
     UNTRIED_LINK_TRUSTED(edit("following/Links", "!wereWhole && !allAnswer(view)", "false")),
     /** A restart believes an outdated disk, although a standby has applied more. */
-    OUTDATED_DISK_BELIEVED(edit("election/ViewChoice", "candidate.hasAppliedBeyond(end)", "false")),
+    OUTDATED_DISK_BELIEVED(
+            edit("election/RestartChoice", "reports.aheadOf(end)", "reports.aheadOf(end).limit(0)"),
+            edit("election/Joining", " || dropsOwnWrites(transfer.value())", "")),
     /** A standby that coordinates a restart chooses before its own promise is stored. */
-    OWN_PROGRESS_NOT_AWAITED(edit("election/ViewChoice", "|| awaitsOwnProgress(votes)", "")),
+    OWN_PROGRESS_NOT_AWAITED(
+            edit("election/RestartChoice", "return awaitsOwnProgress()", "return false"),
+            edit("election/Joining", " || dropsOwnWrites(transfer.value())", "")),
     /** The mark of an orderly stop is believed although the log ends before it. */
     MARK_OF_SHORTER_LOG_BELIEVED(
             edit("Recovered", "last.reaches(mark)", "true"),

@@ -65,7 +65,7 @@ class RoleTest {
         for (int index = 0; index < 2; index++) {
             assertEquals(Role.MEMBER, server(index).status().role());
             assertEquals(
-                    "view 1 gets no response from server 3, and no other view has formed",
+                    "view 1 gets no response from server 3, and no other view has formed, because the coordinator has no promise from servers [1, 2, 3]",
                     server(index).stall());
         }
 

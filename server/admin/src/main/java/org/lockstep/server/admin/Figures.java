@@ -71,7 +71,7 @@ public final class Figures {
             Figure.metric("state.scrub.last.time.seconds", Kind.GAUGE, "", "Unix time when the last scrub ended, initially 0"),
             Figure.metric("state.scrub.last.duration.ms", Kind.GAUGE, "ms", "Duration of the last scrub"),
             Figure.metric("storage.set.aside", Kind.GAUGE, "directories",
-                    "Quarantined `damaged-*` directories"),
+                    "Quarantined `damaged-*` and `other-history-*` directories"),
             Figure.metric("disk.free.bytes", Kind.GAUGE, "bytes", "Free space in `dataDir` or `dataLogDir`, whichever has less"),
             Figure.metric("disk.budget.used.percent", Kind.GAUGE, "",
                     "How full the fuller volume is, counting the [reserve and claims](operations.md#low-disk-space); 100 when it is low"),

@@ -194,7 +194,7 @@ public final class Handshakes {
             }
             return false;
         }
-        if (isLost(request.lastZxidSeen())) {
+        if (isLost(sessionId, request.lastZxidSeen())) {
             expireAsLost(connection, request);
             return false;
         }
@@ -220,8 +220,8 @@ public final class Handshakes {
     }
 
     /** What a client has seen of a ZooKeeper that is followed, or was taken over, this ensemble has never given out. */
-    private boolean isLost(long zxid) {
-        return !state.isFollower() && zxid > state.baseOf(0) && lostWrites.includes(zxid);
+    private boolean isLost(long sessionId, long zxid) {
+        return !state.isFollower() && zxid > state.baseOf(0) && (lostWrites.includes(zxid) || zxid > state.highestVisibleZxid(sessionId));
     }
 
     /** The counter as it is known here; a session that is not known yet was made elsewhere a moment ago. */
@@ -270,7 +270,7 @@ public final class Handshakes {
         sessions.self().writeTo(body.reset().writeInt(kept.timeoutMillis()));
         long submittedNanos = clock.exactNanos();
         Pending attached = reply -> {
-            if (reply.err != ErrorCode.OK || !sessions.areKept() || lastZxid > state.lastZxid() || isLost(lastZxid)) {
+            if (reply.err != ErrorCode.OK || !sessions.areKept() || lastZxid > state.lastZxid() || isLost(kept.id(), lastZxid)) {
                 connection.close(Refusal.SESSION_GONE, "its session could not be resumed after the restart");
                 return;
             }

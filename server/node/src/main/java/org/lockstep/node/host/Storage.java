@@ -55,6 +55,9 @@ public interface Storage {
     /** Quarantines everything, and makes a blank disk that {@link #isReplacement}. Nothing may be open. */
     void replaceDisk(String reason);
 
+    /** As {@link #replaceDisk}, for sound data of a history that the ensemble has left. */
+    void replaceHistory();
+
     /** Moves the files of another server aside, and makes a blank disk. Nothing may be open. */
     void replaceCopy(int ownerId);
 

@@ -120,7 +120,8 @@ public final class StandaloneGrowth {
                 renamed(view.source()),
                 view.trim(),
                 null,
-                view.settings());
+                view.settings(),
+                view.lineage());
     }
 
     private @Nullable MemberId renamed(@Nullable MemberId member) {

@@ -3,6 +3,7 @@ package org.lockstep.replica.apply;
 import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
+import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -12,6 +13,7 @@ import org.lockstep.state.Command;
 import org.lockstep.state.Turn;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.Reply;
+import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 import org.slf4j.Logger;
@@ -70,13 +72,20 @@ public final class Applier implements AppliedRequest {
         if (isRestart(view) && zxid > state.lastZxid()) {
             lostWrites.add(state.lastZxid(), zxid);
             lossesFound.run();
+            state.noteDisconnected(owner -> hasEnded(owner, view));
             Position before = deadly.lastApplied();
-            if (before.viewId() == view.viewId() - 1 && before.compareTo(applied) > 0) {
+            if (before.viewId() == view.baseViewId() && before.compareTo(applied) > 0) {
                 LOG.warn("This server had applied the log up to {}, but it now ends at {}: acknowledged writes after zxid 0x{} are lost",
                         before, applied, Long.toHexString(state.lastZxid()));
             }
         }
         StateViews.begin(state, view);
+    }
+
+    /** Whether that process certainly has kept no client through this restart. A standby or an observer may have. */
+    private static boolean hasEnded(SessionOwner owner, ViewRecord restart) {
+        MemberId member = restart.memberOn(owner.serverId());
+        return !owner.equals(SessionOwner.NOBODY) && (member == null ? restart.isRestore() : member.incarnation() != owner.incarnation());
     }
 
     private static boolean isRestart(ViewRecord view) {

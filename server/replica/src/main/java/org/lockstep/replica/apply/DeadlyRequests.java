@@ -257,7 +257,7 @@ public final class DeadlyRequests {
     }
 
     /** The last slot that this server is known to have applied since the machine started; {@link Position#START} for none. */
-    Position lastApplied() {
+    public Position lastApplied() {
         Request done = read(DONE_AT);
         return done.slot().viewId() == UNKNOWN.slot().viewId() ? Position.START : done.slot(); // it may be half written
     }

@@ -64,7 +64,7 @@ final class BaseSender extends PartPump {
         if (!transfer.value().mayFollow(after)) {
             return null;
         }
-        long viewId = transfer.value().viewId() - 1;
+        long viewId = transfer.value().baseViewId();
         Trim cut = transfer.value().trim();
         if (fromCopy && !transfer.value().equals(held.installed())) {
             return held.readCopy(after, viewId, cut, PART_BYTES);

@@ -301,7 +301,7 @@ public final class BaseTransfers {
      */
     private void copyState(MemberId source, Message.Transfer offer) {
         boolean isOffered = newest != null && newest.value().equals(offer.value()) && source.equals(offer.value().source());
-        if (isOffered && mayCopyState && core.status().view() == null && (!maySource() || isRefusedLong())) {
+        if (isOffered && mayCopyState && core.status().view() == null && (offer.value().isRestore() || !maySource() || isRefusedLong())) {
             states.fetchToJoin(source.serverId());
         }
     }

@@ -29,9 +29,7 @@ final class OwnCopyBase {
         }
         FollowedCopy.goOn(log, durableState);
         Position end = log.copiedUpTo();
-        boolean reachesTrim = end.viewId() == view.viewId() - 1
-                && Trim.upTo(Order.of(end), view.trim().ranks()).reaches(view.trim());
-        if (!reachesTrim && log.staged().stream().noneMatch(earlier -> covers(earlier, view))) {
+        if (!reachesTrim(log, end, view) && log.staged().stream().noneMatch(earlier -> covers(earlier, view))) {
             return false;
         }
         try {
@@ -43,7 +41,21 @@ final class OwnCopyBase {
         }
     }
 
+    private static boolean reachesTrim(MemberLog log, Position end, ViewRecord view) {
+        if (end.viewId() == view.baseViewId()) {
+            return Trim.upTo(Order.of(end), view.trim().ranks()).reaches(view.trim());
+        }
+        // The base may end with views that have no slot.
+        LogRange rest = log.readCopy(end, view.baseViewId(), view.trim(), 1);
+        return rest != null
+                && rest.slots().isEmpty()
+                && rest.last().equals(Position.of(view.baseViewId(), view.trim().lastOrder()));
+    }
+
     private static boolean covers(ViewRecord earlier, ViewRecord view) {
-        return earlier.viewId() == view.viewId() && earlier.trim().reaches(view.trim());
+        return earlier.viewId() == view.viewId()
+                && earlier.baseViewId() == view.baseViewId()
+                && earlier.trim().ranks() == view.trim().ranks()
+                && earlier.trim().reaches(view.trim());
     }
 }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Command;
@@ -543,6 +544,22 @@ public final class StateMachine {
     public SessionOwner sessionOwner(long sessionId) {
         Session session = store.sessions.get(sessionId);
         return session == null ? null : session.owner;
+    }
+
+    /** The clients of these processes can see no later write until they attach their sessions again. */
+    public void noteDisconnected(Predicate<SessionOwner> hasEnded) {
+        store.forEachSession(sessionId -> {
+            Session session = store.sessions.get(sessionId);
+            if (hasEnded.test(session.owner)) {
+                session.highestVisibleZxid = Math.min(session.highestVisibleZxid, ordered.lastZxid);
+            }
+        });
+    }
+
+    /** A client of this session that reports a higher zxid has seen it in another history, although this one may have reused it. */
+    public long highestVisibleZxid(long sessionId) {
+        Session session = store.sessions.get(sessionId);
+        return session == null ? Long.MAX_VALUE : session.highestVisibleZxid;
     }
 
     /** Hands out every session's id, in ascending order. */

@@ -81,6 +81,7 @@ public final class SessionWrites {
         session.attach++;
         session.timeoutMillis = timeoutMillis;
         session.owner = owner;
+        session.highestVisibleZxid = Long.MAX_VALUE;
         store.sessionChanged(session);
         out.writeInt(session.attach);
         return ErrorCode.OK;

@@ -18,6 +18,9 @@ public final class Session {
      * no digest, because an older release drops it from its checkpoints.
      */
     public long eventPosition;
+    /** See {@code StateMachine.highestVisibleZxid}. It is neither stored nor in a digest. */
+    public long highestVisibleZxid = Long.MAX_VALUE;
+
     /** What this session adds to the {@code ContentDigest}. */
     public long contentHash;
     /** In the order in which they came, as far as this process has seen that. */

@@ -88,7 +88,7 @@ final class LogWalk {
     private void readStaged(ViewRecord staged) {
         ViewRecord decided = log.decidedView(staged.viewId());
         boolean superseded = !staged.equals(decided) && newestViewId() >= staged.viewId();
-        read(Source.COPIED, within(staged.viewId() - 1, staged.trim()), superseded ? Position.START : NEVER);
+        read(Source.COPIED, within(staged.baseViewId(), staged.trim()), superseded ? Position.START : NEVER);
     }
 
     /**
@@ -97,7 +97,7 @@ final class LogWalk {
      */
     private void readOwn(ViewRecord installed) {
         ViewRecord next = decidedOrAccepted(installed.viewId() + 1);
-        Trim trim = next == null ? null : next.trim();
+        Trim trim = next == null || next.baseViewId() != installed.viewId() ? null : next.trim();
         read(Source.OWN, within(installed.viewId(), trim == null ? found.last() : trim), firstGap(installed, trim));
     }
 
@@ -166,7 +166,7 @@ final class LogWalk {
 
     private boolean beginViewsUpTo(long viewId) {
         while (at.viewId() < viewId) {
-            ViewRecord next = log.decidedView(at.viewId() + 1);
+            ViewRecord next = log.viewAfter(at.viewId());
             if (next == null || !next.continues(at)) {
                 stop("the state is at " + at + ", and the log's view " + (at.viewId() + 1)
                         + " does not continue from there");
@@ -179,10 +179,10 @@ final class LogWalk {
 
     /** Begins the views that have no slot here. Clients that saw nothing but their start then keep their sessions. */
     private void beginCompleteViews() {
-        ViewRecord next = log.decidedView(at.viewId() + 1);
+        ViewRecord next = log.viewAfter(at.viewId());
         while (!stopped && next != null && next.continues(at) && isComplete(next)) {
             begin(next);
-            next = log.decidedView(at.viewId() + 1);
+            next = log.viewAfter(at.viewId());
         }
     }
 

@@ -1,0 +1,76 @@
+package org.lockstep.ensemble.core;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The histories that a view descends from, oldest first; the last is its own. A restored disk has forgotten its votes,
+ * so one view id can be decided twice. At least one of the two views then begins a new history, which tells them apart.
+ */
+@NullMarked
+public record Lineage(List<History> histories) {
+    /** Of a view below feature level 5, and of an ensemble's first view. */
+    public static final Lineage NONE = new Lineage(List.of());
+
+    /** Older histories are forgotten, and a server that is so far behind is trusted. */
+    public static final int HISTORIES_MAX = 64;
+
+    /** Which acknowledged writes a history may have given up when it began. */
+    public enum Loss {
+        NONE,
+        /** Those that a non-durable policy had not fsynced. */
+        UNSYNCED,
+        /** Those that came after the copies from which the disks were restored. */
+        RESTORE
+    }
+
+    /** @param after the last log position that it has kept of the earlier views */
+    public record History(long firstViewId, long id, Position after, Loss loss) {}
+
+    public Lineage {
+        histories = List.copyOf(histories);
+    }
+
+    public Lineage with(History next) {
+        long forgotten = Math.max(0, histories.size() + 1 - HISTORIES_MAX);
+        return new Lineage(Stream.concat(histories.stream().skip(forgotten), Stream.of(next))
+                .toList());
+    }
+
+    /** The history that this view belongs to; null if it is older than all that are listed. */
+    public @Nullable History at(long viewId) {
+        for (int i = histories.size() - 1; i >= 0; i--) {
+            if (histories.get(i).firstViewId() <= viewId) {
+                return histories.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Whether the two certainly mean different views by {@code viewId}, which both must have reached. */
+    public boolean differsAt(long viewId, Lineage other) {
+        return remembers(viewId) && other.remembers(viewId) && !Objects.equals(at(viewId), other.at(viewId));
+    }
+
+    private boolean remembers(long viewId) {
+        return histories.size() < HISTORIES_MAX || at(viewId) != null;
+    }
+
+    /**
+     * Whether a view after {@code afterViewId}, and up to {@code upToViewId}, has dropped the stable position {@code
+     * position}. The loss of unsynced writes does not count, because it needs no restored disk.
+     */
+    public boolean drops(Position position, long afterViewId, long upToViewId) {
+        for (History history : histories) {
+            long first = history.firstViewId();
+            boolean isInRange = first > Math.max(afterViewId, position.viewId()) && first <= upToViewId;
+            if (isInRange && history.loss() != Loss.UNSYNCED && position.compareTo(history.after()) > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,75 @@
+package org.lockstep.ensemble.core.election;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Extent;
+import org.lockstep.ensemble.core.Kept;
+import org.lockstep.ensemble.core.Lineage;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.election.RestartReports.Candidate;
+
+/**
+ * Finds the newest data on disks that were restored from copies of different ages. It may be a member's log of any
+ * view, or what a voter has followed from outside.
+ *
+ * <p>A {@code durable} write that preceded all copies is in a majority's logs. A disk gives up its log only for later
+ * data, so the newest data has that write.
+ */
+@NullMarked
+final class NewestDisk {
+    private NewestDisk() {}
+
+    /** Null if no disk has any data. */
+    static @Nullable Base among(List<Candidate> voters) {
+        Base log = newestLog(voters);
+        Candidate follower = Collections.max(
+                voters,
+                Comparator.comparing(
+                        Candidate::extent, Comparator.comparing(Extent::stable).thenComparing(Extent::endsView)));
+        Position stable = follower.extent().stable();
+        boolean isNewer = log == null
+                || stable.viewId() > log.viewId()
+                || stable.viewId() == log.viewId() && follower.extent().endsView()
+                || follower.storesBeyond(log.viewId(), log.trim());
+        if (!isNewer || stable.equals(Position.START)) {
+            return log;
+        }
+        // Nobody may know any more how many members that view had.
+        return cut(
+                follower,
+                stable.viewId(),
+                Trim.upTo(stable.index() < 0 ? Order.NONE : Order.of(stable), Roster.VOTERS_MAX));
+    }
+
+    private static @Nullable Base newestLog(List<Candidate> voters) {
+        List<Candidate> logs = new ArrayList<>(voters);
+        logs.removeIf(voter -> !voter.report().holdsBase());
+        if (logs.isEmpty()) {
+            return null;
+        }
+        long viewId =
+                logs.stream().mapToLong(voter -> voter.report().viewId()).max().orElseThrow();
+        logs.removeIf(voter -> voter.report().viewId() != viewId);
+        Trim end = Trim.max(logs.stream().map(voter -> voter.report().last()).toList());
+        if (logs.stream().allMatch(voter -> voter.report().kept() == Kept.STABLE)) {
+            Candidate longest = Collections.max(
+                    logs, Comparator.comparing(voter -> voter.report().flushedMark()));
+            return cut(longest, viewId, Trim.upTo(longest.report().flushedMark(), end.ranks()));
+        }
+        Candidate nearest = Collections.min(
+                logs, Comparator.comparing(voter -> voter.report().last().distanceTo(end)));
+        return new Base(ViewRecord.Origin.RESTART, nearest.member(), viewId, end, Lineage.Loss.RESTORE);
+    }
+
+    private static Base cut(Candidate source, long viewId, Trim end) {
+        return new Base(ViewRecord.Origin.RESTART_CUT, source.member(), viewId, end, Lineage.Loss.RESTORE);
+    }
+}

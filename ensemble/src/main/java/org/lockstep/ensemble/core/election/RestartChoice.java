@@ -1,0 +1,159 @@
+package org.lockstep.ensemble.core.election;
+
+import static org.lockstep.ensemble.core.following.ReachableVoters.servers;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.Lineage;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.election.RestartReports.Candidate;
+import org.lockstep.ensemble.core.election.RestartReports.Cut;
+
+/** Decides what a full-cluster restart continues from, given the promises so far, or why it must wait. */
+@NullMarked
+final class RestartChoice {
+    private static final String RECOVER = "stop all servers and run zkServer.sh recover on ";
+    private static final String MANUAL = " (docs/recovery.md)";
+
+    private final Context context;
+    private final ViewRecord previous;
+    private final RestartReports reports;
+
+    sealed interface Outcome {}
+
+    /** @param isHeld whether the source has the whole base in its log; if not, it must first fetch or stage it */
+    record Restart(Base base, boolean isHeld) implements Outcome {}
+
+    /** @param reason for operators, with the remedy */
+    record Wait(String reason) implements Outcome {}
+
+    RestartChoice(Context context, ViewRecord previous, List<Candidate> candidates) {
+        this.context = context;
+        this.previous = previous;
+        reports = new RestartReports(previous, candidates);
+    }
+
+    /** @param awaitsPromise whether a running voter has not promised yet */
+    Outcome choose(boolean awaitsPromise, boolean graceIsOver) {
+        if (reports.coverAll()) {
+            if (!reports.coverAllWithoutAnyOne() && !graceIsOver && !allMembersReported()) {
+                return waitForGrace();
+            }
+            return awaitsOwnProgress()
+                    ? new Wait("the promise of server " + context.self.serverId() + " has not reached its disk")
+                    : keepAll();
+        }
+        Cut cut = reports.furthestCut();
+        if (cut == null) {
+            return withTooFewLogs();
+        }
+        // A disk that has not reported may have the lost writes, so all are awaited during the grace period.
+        boolean mayForget = allMembersReported() && !awaitsPromise || graceIsOver;
+        Trim end = Trim.upTo(cut.order(), previous.members().size());
+        Base base =
+                new Base(ViewRecord.Origin.RESTART_CUT, cut.source(), previous.viewId(), end, Lineage.Loss.UNSYNCED);
+        return mayForget ? new Restart(base, !cut.fromCopy()) : waitForGrace();
+    }
+
+    private Wait waitForGrace() {
+        return new Wait(
+                "the restart waits up to restartGrace for " + servers(missingIds()) + ", which may have more writes");
+    }
+
+    /** Whether this is a voter outside the view whose promise is missing. That promise may prove a disk outdated. */
+    private boolean awaitsOwnProgress() {
+        return previous.memberOf(context.self) == null
+                && previous.mayVote(context.self)
+                && !hasReported(context.self.serverId());
+    }
+
+    /** The logs claim to have every write. A voter that has more disproves that, and a missing one may too. */
+    private Outcome keepAll() {
+        Trim end = reports.furthest();
+        List<MemberId> ahead = reports.aheadOf(end).map(Candidate::member).toList();
+        for (MemberId voter : ahead) {
+            if (!allMembersReported() || previous.memberOf(voter) == null) {
+                return restoreIfAllReported("server " + voter.serverId() + " has applied writes that are missing from"
+                        + " the members' logs, so a disk is outdated or has lost data");
+            }
+        }
+        if (!ahead.isEmpty() && ViewRecord.hasHistories(previous)) {
+            return restore("the members' logs have lost writes");
+        }
+        Candidate source = reports.nearestSource(end);
+        // The source must fetch what it lacks before anything is proposed, or those slots would count as empty.
+        boolean holdsAll = source.report().last().equals(end);
+        return new Restart(
+                new Base(ViewRecord.Origin.RESTART, source.member(), previous.viewId(), end, Lineage.Loss.NONE),
+                holdsAll);
+    }
+
+    private Outcome withTooFewLogs() {
+        List<Integer> outdated = reports.outdatedIds();
+        if (!outdated.isEmpty()) {
+            return restoreIfAllReported(
+                    "the data of " + servers(outdated) + " is an outdated copy, from before view " + previous.viewId());
+        }
+        String problem = "too few disks have an intact log of view " + previous.viewId();
+        return missingIds().isEmpty() ? waitForRecovery(problem) : waitForVoters(problem);
+    }
+
+    /** Once every voter has reported, nothing better exists anywhere. */
+    private Outcome restoreIfAllReported(String problem) {
+        return missingIds().isEmpty() ? restore(problem) : waitForVoters(problem);
+    }
+
+    private Outcome restore(String problem) {
+        SharedSettings settings = context.settings.next(previous, context.electorate.voterIds(), true);
+        if (settings == null || settings.featureLevel() < SharedSettings.LEVEL_HISTORIES) {
+            return waitForRecovery(problem + ", and an older release or a featureLevel below "
+                    + SharedSettings.LEVEL_HISTORIES + " keeps the servers from continuing by themselves");
+        }
+        Base newest = NewestDisk.among(reports.candidates());
+        return newest == null || newest.viewId() > previous.viewId()
+                ? waitForRecovery(problem)
+                : new Restart(newest, false);
+    }
+
+    private Wait waitForVoters(String problem) {
+        return new Wait(problem + ". Start " + servers(missingIds())
+                + " on the original data or a copy of it. If that is" + " gone, " + RECOVER + newestServer() + MANUAL);
+    }
+
+    private Wait waitForRecovery(String problem) {
+        return new Wait(problem + ". To continue with what is left, " + RECOVER + newestServer() + MANUAL);
+    }
+
+    /** An older release does not report all that it has, and recover can salvage more of a damaged log. */
+    private String newestServer() {
+        Base newest = NewestDisk.among(reports.candidates());
+        boolean isKnown = reports.candidates().stream()
+                .allMatch(voter -> voter.progress().extent() != null
+                        && (voter.report().holdsBase() || voter.extent().installedViewId() < previous.viewId()));
+        return newest != null && isKnown
+                ? "server " + newest.source().serverId()
+                : "the one whose --dry-run shows the highest zxid";
+    }
+
+    /** A voter of another history will never report, and has nothing that this one could use. */
+    private List<Integer> missingIds() {
+        return previous.voters().stream()
+                .filter(Voter::hasDisk)
+                .map(Voter::serverId)
+                .filter(serverId -> !hasReported(serverId) && !context.histories.conflictsWith(serverId))
+                .toList();
+    }
+
+    private boolean allMembersReported() {
+        return previous.members().stream().allMatch(member -> hasReported(member.serverId()));
+    }
+
+    private boolean hasReported(int serverId) {
+        return reports.candidates().stream().anyMatch(voter -> voter.member().serverId() == serverId);
+    }
+}
