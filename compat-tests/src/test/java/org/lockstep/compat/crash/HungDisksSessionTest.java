@@ -2,10 +2,12 @@ package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -75,10 +77,26 @@ class HungDisksSessionTest {
             Files.createFile(hangs);
             assertThrows(KeeperException.ConnectionLossException.class, () -> client.setData("/instance", null, -1));
             client.getTestable().injectSessionExpiration();
-            for (int probe = 0; probe < 12; probe++) {
+            // A plain probe waits 5 s for the loop.
+            FutureTask<Integer> plain = new FutureTask<>(
+                    () -> AdminHttp.get(adminPort, "/health/ready").statusCode());
+            new Thread(plain).start();
+            int answered = 0;
+            Thread.sleep(500);
+            do {
                 assertEquals(
                         200,
                         AdminHttp.get(adminPort, "/health/ready?balancer=true").statusCode());
+                answered++;
+                Thread.sleep(100);
+            } while (!plain.isDone());
+            assertEquals(503, plain.get());
+            assertTrue(answered > 1, "the balancer's probe waited for the plain one");
+            for (int probe = 0; probe < 12; probe++) { // the balancer's own question times out meanwhile
+                assertEquals(
+                        200,
+                        AdminHttp.get(adminPort, "/health/ready?balancer=true").statusCode());
+                Thread.sleep(100);
             }
             Files.delete(hangs);
         }

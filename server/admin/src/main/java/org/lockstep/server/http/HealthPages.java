@@ -30,6 +30,8 @@ final class HealthPages {
     /** The last readiness for a balancer if this is the only voter, otherwise null. */
     private volatile Map<String, Object> ofSoleVoter;
     private CompletableFuture<Map<String, Object>> pending = CompletableFuture.completedFuture(null);
+    /** As {@link #pending}, but null once that is overdue. All probes share it, so their waits do not add up. */
+    private CompletableFuture<Map<String, Object>> timely = pending;
 
     HealthPages(Facts facts) {
         this.facts = facts;
@@ -39,11 +41,14 @@ final class HealthPages {
     Answer answer(Query query) {
         return switch (query.path()) {
             case LIVE -> live(facts.standsStillMillis());
-            case READY -> ready("true".equals(query.parameters().get("balancer")) ? forBalancer()
-                    : facts.ask(server -> readiness(server, false)));
+            case READY -> ready(isOfBalancer(query) ? forBalancer() : facts.ask(server -> readiness(server, false)));
             case STOPPABLE -> stoppable(facts.ask(HealthPages::stopAdvice));
             default -> null;
         };
+    }
+
+    static boolean isOfBalancer(Query query) {
+        return "true".equals(query.parameters().get("balancer"));
     }
 
     /** A sole voter may fsync on its main loop, which then cannot answer while the disk hangs. No other server is better. */
@@ -53,18 +58,25 @@ final class HealthPages {
         }
         if (pending.isDone()) {
             pending = CompletableFuture.supplyAsync(this::askForBalancer);
+            timely = pending.copy().completeOnTimeout(null, SOLE_VOTER_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
-        Map<String, Object> current = pending.copy().completeOnTimeout(null, SOLE_VOTER_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+        Map<String, Object> current = timely.join();
         return current != null ? current : ofSoleVoter;
     }
 
     private Map<String, Object> askForBalancer() {
-        return facts.ask(server -> {
+        long startNanos = System.nanoTime();
+        Map<String, Object> answer = facts.ask(server -> {
             Map<String, Object> readiness = readiness(server, true);
             EnsembleConfig config = server.config().ensemble();
             ofSoleVoter = config.voterIds().stream().allMatch(id -> id == config.myId()) ? readiness : null;
             return readiness;
         });
+        // A stalled loop lets the question time out. A server that is closing or reinitializing declines it at once.
+        if (answer == null && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < SOLE_VOTER_WAIT_MILLIS) {
+            ofSoleVoter = null;
+        }
+        return answer;
     }
 
     private static Answer live(long standsStillMillis) {

@@ -26,7 +26,7 @@ import org.lockstep.wire.MemoryShare;
 
 /**
  * HTTP for those who look at the server. One thread has the sockets and two make the answers: an answer may wait for the main event
- * loop, and another one must not wait for it. Probes for readiness have a thread of their own, and so have listings. Backups are
+ * loop, and another one must not wait for it. Probes for readiness have a thread of their own, and so have those of balancers, and listings. Backups are
  * made by one more, one after the other, that stands back behind all others of the process. All are daemons.
  */
 final class HttpPort {
@@ -39,6 +39,8 @@ final class HttpPort {
     private final ExecutorService answers = Executors.newFixedThreadPool(2, new DefaultThreadFactory("lockstep-admin", true));
     private final ExecutorService readiness =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-ready", true));
+    private final ExecutorService balancers =
+            Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-balancer", true));
     private final ExecutorService listings =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-listing", true));
     /** Not at a low priority: on a busy machine, backups would time out. */
@@ -63,7 +65,7 @@ final class HttpPort {
      */
     int open(String host, int port, int idleTimeoutMillis, Consumer<Channel> tls,
             Predicate<String> takesLarge, Function<Query, Answer> pages) throws IOException {
-        HttpExchange.Workers workers = new HttpExchange.Workers(answers, readiness, listings, downloads);
+        HttpExchange.Workers workers = new HttpExchange.Workers(answers, readiness, balancers, listings, downloads);
         ChannelFuture bound = new ServerBootstrap().group(sockets).channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childHandler(new ChannelInitializer<>() {

@@ -3,18 +3,25 @@ package org.lockstep.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.FakeServer;
 import org.lockstep.server.admin.ServerFacts;
 
 class HealthPagesTest {
     private long standsStillMillis;
+    /** Null while it starts or closes. */
+    private volatile FakeServer server;
+    private volatile CompletableFuture<Void> loopRuns = CompletableFuture.completedFuture(null);
     private final HealthPages pages = new HealthPages(new Facts() {
         @Override
         public <T> T ask(Function<ServerFacts, T> question) {
-            return null; // it starts
+            loopRuns.join();
+            return server == null ? null : question.apply(server);
         }
 
         @Override
@@ -30,6 +37,28 @@ class HealthPagesTest {
 
     private int status(String path) {
         return pages.answer(new Query("GET", path, Map.of(), null, null, null)).status();
+    }
+
+    private int balancerStatus() {
+        return pages.answer(new Query("GET", "/health/ready", Map.of("balancer", "true"), null, null, null)).status();
+    }
+
+    @Test
+    @Timeout(60) // the probes would take 500 s if each waited for itself
+    void aSoleVotersLastResultCountsOnlyWhileItsLoopIsStalled() throws InterruptedException {
+        server = new FakeServer();
+        assertEquals(200, balancerStatus());
+        loopRuns = new CompletableFuture<>();
+        for (int probe = 0; probe < 1000 && !Thread.currentThread().isInterrupted(); probe++) {
+            assertEquals(200, balancerStatus());
+        }
+
+        server = null;
+        loopRuns.complete(null);
+        while (balancerStatus() == 200) {
+            Thread.sleep(10); // the stalled question is still in flight
+        }
+        assertEquals(503, balancerStatus());
     }
 
     @Test
