@@ -64,7 +64,8 @@ public final class SettingsText {
     private static void settings(StringBuilder text, ServerConfig config, Set<Setting> shown, Collection<Setting> settings) {
         for (Setting setting : settings) {
             if (shown.add(setting)) {
-                line(text, setting.key(), config.text(setting));
+                // minView follows the membership in force, which may be another size than the list in the file.
+                line(text, setting.key(), setting == Setting.MIN_VIEW ? config.ensemble().minView() : config.text(setting));
             }
         }
     }
