@@ -1,8 +1,11 @@
 package org.lockstep.node;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
@@ -16,11 +19,11 @@ import org.slf4j.LoggerFactory;
  * Keeps two servers from running on copies of one data directory, which would give them the same disk id and the same
  * votes.
  *
- * <p>A directory that has been in a view is refused and left as it is: it may be the original, under a wrong {@code
- * myid}. One that has not holds nothing that the ensemble depends on, and is replaced.
+ * <p>A directory that has voted or been in a view is refused and left as it is: it may be the original, under a wrong
+ * {@code myid}. Any other holds nothing that the ensemble depends on, and is replaced.
  */
 @NullMarked
-final class DiskOwnership {
+public final class DiskOwnership {
     private static final Logger LOG = LoggerFactory.getLogger(DiskOwnership.class);
 
     private final EnsembleConfig configured;
@@ -35,12 +38,12 @@ final class DiskOwnership {
 
     /** The other server whose directory this is, if it may be replaced by an empty one. */
     OptionalInt replaceableOwner(Recovered found) {
-        return found.decided() == null && !configured.isAlone() ? otherOwner(found) : OptionalInt.empty();
+        return viewWithVote(found) == null && !configured.isAlone() ? otherOwner(found) : OptionalInt.empty();
     }
 
     /** Refuses the directory of another server, and records this server as the owner of any other. */
     void claim(Recovered found) {
-        ViewRecord view = found.decided();
+        ViewRecord view = viewWithVote(found);
         OptionalInt other = view == null ? OptionalInt.empty() : otherOwner(found);
         if (other.isPresent() && configured.standalone()) {
             throw StartRefusedException.foreign(
@@ -53,10 +56,7 @@ final class DiskOwnership {
             throw StartRefusedException.foreign(
                     storage.path() + " holds the identity and votes of server " + other.getAsInt()
                             + ", but this is server " + configured.myId()
-                            + "; nothing was changed. If it is a copy, delete "
-                            + directoriesToDelete()
-                            + " and start again: the server then gets the data from the ensemble."
-                            + " If it is the original, correct myid or the server.N lines");
+                            + "; nothing was changed. " + advice(storage.path(), storage.logPath()));
         }
         try {
             if (configured.standalone() && !owner.hasJoined()) {
@@ -69,13 +69,29 @@ final class DiskOwnership {
         }
     }
 
-    private String directoriesToDelete() {
-        return storage.path().equals(storage.logPath()) ? "it" : "it and " + storage.logPath();
+    /** What to do with another server's directories. A copy may be all that is left of the data. */
+    public static String advice(Path state, Path log) {
+        return "If it is the original, correct myid or the server.N lines."
+                + " If it is a copy, and the other servers in those lines are serving or each have their own data,"
+                + " move " + (state.equals(log) ? state : state + " and " + log)
+                + " away and start again: this server then gets the data from them."
+                + " If they have the same data directory as this one, or none, keep it: stop them, run zkServer.sh recover on this"
+                + " server only, and follow its instructions (docs/recovery.md)";
+    }
+
+    /** The newest decided view; null if this disk has only learned of it, as an observer or while catching up. */
+    private @Nullable ViewRecord viewWithVote(Recovered found) {
+        ViewRecord view = found.decided();
+        boolean onlyLearned = view != null
+                && found.installed() == null
+                && found.acceptor().equals(AcceptorRecord.after(view))
+                && view.voters().stream().noneMatch(voter -> storage.diskId().equals(voter.diskId()));
+        return onlyLearned ? null : view;
     }
 
     /** Asks the log as well as the file, which earlier releases did not write. */
     private OptionalInt otherOwner(Recovered found) {
-        ViewRecord view = found.decided();
+        ViewRecord view = viewWithVote(found);
         OptionalInt owning = owner.serverId();
         if (view != null && (view.listsDisk(configured.myId(), storage.diskId()) || isStandalones(view))) {
             return OptionalInt.empty();

@@ -9,6 +9,8 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.DirectoryOwner;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DirectoryFormat;
+import org.lockstep.node.DiskOwnership;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.MembersFile;
 import org.lockstep.server.config.MembersFile.Members;
@@ -22,11 +24,13 @@ final class MembershipCheck {
     private static final String SUBJECT = "membership";
 
     private final Path dataDir;
+    private final Path logDir;
     private final EnsembleConfig ensemble;
     private final Report report;
 
     private MembershipCheck(ServerConfig config, Report report) {
         this.dataDir = config.dataDir();
+        this.logDir = config.dataLogDir();
         this.ensemble = config.ensemble();
         this.report = report;
     }
@@ -64,7 +68,9 @@ final class MembershipCheck {
             report.fail(
                     SUBJECT,
                     dataDir + " belongs to server " + id.getAsInt() + ", but this is server " + ensemble.myId()
-                            + "; correct myid, or empty the directory if it is a copy");
+                            + "; it cannot start with that data. "
+                            + DiskOwnership.advice(
+                                    dataDir.resolve(DirectoryFormat.NAME), logDir.resolve(DirectoryFormat.NAME)));
         } else {
             report.ok(SUBJECT, dataDir + " belongs to server " + ensemble.myId());
         }
@@ -98,7 +104,9 @@ final class MembershipCheck {
             report.warn(
                     SUBJECT,
                     "the configuration lists the voters " + ensemble.voterIds() + ", but the ensemble last had "
-                            + members.voterIds() + "; update the server.N lines");
+                            + members.voterIds()
+                            + "; those still vote, so keep them running. If you are changing the list, lockstep status says"
+                            + " what it needs. Otherwise update the server.N lines");
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.ExitCode;
@@ -58,6 +59,22 @@ class CopiedDiskTest {
             assertRefused(ensemble.listing(2), 2, "zkServer.sh recover");
             ensemble.listing(2, 1, 2, 3).start(2);
             assertTrue(ensemble.has(2, "/data"));
+            assertEquals(List.of(), ensemble.failures);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anObserversCopyIsReplaced() throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4);
+                LogLines log = new LogLines()) {
+            ensemble.form();
+            ensemble.create(4, "/data");
+            ensemble.stop(4);
+            copy(ensemble.dataDir(4), ensemble.dataDir(5));
+            ensemble.listing(5, 1, 2, 3, 5).start(5);
+            assertTrue(log.has("was created by server 4"));
+            assertTrue(ensemble.has(5, "/data"));
             assertEquals(List.of(), ensemble.failures);
         }
     }
