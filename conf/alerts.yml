@@ -170,6 +170,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has expired {{ $value }} sessions that saw writes which no longer exist"
           description: "All servers lost power, or their volumes lost data. The alert lasts until this server restarts."
+      - alert: ServerListNotInForce
+        expr: lockstep_server_list_pending > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports a server list that is not in force; retire no server, and run lockstep status"
       - alert: ClockIsWrong
         expr: abs(lockstep_clock_skew_ms) >= 1000
         for: 5m

@@ -511,3 +511,15 @@ tests:
           - exp_labels: {severity: warning, job: zk, instance: a}
             exp_annotations:
               summary: "The disk of a is 80% of the way to rejecting writes; enlarge it or delete znodes"
+  - name: an edited server list outlasts a rolling restart
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_server_list_pending{job="zk", instance="a"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: ServerListNotInForce, exp_alerts: []}
+      - eval_time: 26m
+        alertname: ServerListNotInForce
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "a reports a server list that is not in force; retire no server, and run lockstep status"

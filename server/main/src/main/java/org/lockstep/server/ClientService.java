@@ -77,7 +77,7 @@ final class ClientService {
                 storage.directory(),
                 room,
                 storage.state().store(),
-                replica,
+                backend,
                 frontend,
                 peers,
                 host.metrics(),

@@ -17,6 +17,7 @@ import org.lockstep.frontend.Frontend;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.TrafficCounts;
+import org.lockstep.node.host.Backend;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.barriers.Exposure;
 import org.lockstep.replica.stats.ReplicaStats;
@@ -48,6 +49,7 @@ final class LiveServerFacts implements ServerFacts {
     private final DataDirectory directory;
     private final DiskRoom room;
     private final StateStore storedState;
+    private final Backend backend;
     private final Replica replica;
     private final StateMachine state;
     private final Frontend desk;
@@ -57,12 +59,13 @@ final class LiveServerFacts implements ServerFacts {
     private final long startedNanos = System.nanoTime();
 
     LiveServerFacts(Supplier<ServerConfig> config, DataDirectory directory, DiskRoom room, StateStore storedState,
-            Replica replica, Frontend desk, PeerPort peers, MetricRegistry metrics, IntSupplier clientPort) {
+            Backend backend, Frontend desk, PeerPort peers, MetricRegistry metrics, IntSupplier clientPort) {
         this.config = config;
         this.directory = directory;
         this.room = room;
         this.storedState = storedState;
-        this.replica = replica;
+        this.backend = backend;
+        this.replica = backend.replica();
         this.state = replica.state();
         this.desk = desk;
         this.peers = peers;
@@ -82,7 +85,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public RoleReport role() {
-        RoleReport report = peers.explain(replica.status().report());
+        RoleReport report = peers.explain(backend.role().get());
         // The membership keeps clients away from data that may be a copy of a running server's.
         return !report.ready() || desk.isServing() ? report : new RoleReport(Role.STARTING.label(),
                 "its data comes from a server with another id, and the other voters have not joined it yet", "Start the other voters.", false);
@@ -108,6 +111,11 @@ final class LiveServerFacts implements ServerFacts {
     @Override
     public SettingsStatus settings() {
         return SettingsWatch.status(config(), replica);
+    }
+
+    @Override
+    public String pendingList() {
+        return backend.pendingList().get();
     }
 
     @Override

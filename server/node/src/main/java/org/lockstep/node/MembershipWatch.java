@@ -1,16 +1,20 @@
 package org.lockstep.node;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
-import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.WaitReason;
+import org.lockstep.ensemble.core.following.ReachableVoters;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
+import org.lockstep.replica.view.RoleReport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +27,8 @@ final class MembershipWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
     private static final int GUARD_POLL_MILLIS = 25;
     private static final int MAJORITY_WAIT_TIMEOUTS = 10;
+    private static final String LAST_RESORT = "If too many disks are lost for good, stop all servers and run"
+            + " zkServer.sh recover on the one with the newest data (docs/recovery.md).";
 
     private final MainLoop loop;
     private final ServerMembership membership;
@@ -112,25 +118,51 @@ final class MembershipWatch implements AutoCloseable {
     private void checkMajority(EnsembleMember core, ViewRecord view) {
         long now = loop.nanoTime();
         boolean hasVote = view.listsDisk(core.self().serverId(), core.self().diskId());
-        if (!hasVote
-                || membership.isAlone()
-                || core.status().serves()
-                || core.standing().feederId() != Peers.NOBODY) {
+        if (!hasVote || membership.isAlone() || !lacksMajority(core)) {
             lastHelpedNanos = now;
             warned = false;
         } else if (!warned
                 && now - lastHelpedNanos
                         >= MAJORITY_WAIT_TIMEOUTS * membership.options().failureTimeoutNanos()) {
             warned = true;
+            String advice = unlistedAdvice(view);
             LOG.warn(
-                    "This server has waited {} s for a majority of the voters {}. Start"
-                            + " them with their data, or repair the"
-                            + " network. If a majority of the disks is lost for good, stop"
-                            + " all servers and run zkServer.sh"
-                            + " recover on the one with the newest data (docs/recovery.md)",
+                    "This server has waited {} s for a majority of the voters {}. {}",
                     TimeUnit.NANOSECONDS.toSeconds(now - lastHelpedNanos),
-                    view.voters().stream().map(Voter::serverId).toList());
+                    view.voters().stream().map(Voter::serverId).toList(),
+                    advice != null ? advice : "Start them with their data, or repair the network. " + LAST_RESORT);
         }
+    }
+
+    private static boolean lacksMajority(EnsembleMember core) {
+        return core.status().role() instanceof Role.Waiting waiting
+                && (waiting.reason() == WaitReason.NO_MAJORITY || waiting.reason() == WaitReason.CUT_OFF);
+    }
+
+    /** Gives a better next step if this server waits for voters that its operator may believe to be removed. */
+    RoleReport explain(RoleReport report) {
+        if (!started || report.ready()) {
+            return report;
+        }
+        ViewRecord view = cores.get().status().decided();
+        String advice = view != null && lacksMajority(cores.get()) ? unlistedAdvice(view) : null;
+        return advice == null
+                ? report
+                : new RoleReport(report.role(), report.cause(), advice, false, report.wantsClients());
+    }
+
+    /** Null unless a voter is missing that this server's configuration does not list as one. */
+    private @Nullable String unlistedAdvice(ViewRecord view) {
+        List<Integer> listed = membership.configured().voterIds();
+        List<Integer> missing = view.countedVoterIds().stream()
+                .filter(id -> !cores.get().standing().contacts().heard().contains(id))
+                .toList();
+        if (listed.containsAll(missing)) {
+            return null;
+        }
+        return "Its configured list of the voters " + listed + " is not in force. Start "
+                + ReachableVoters.servers(missing) + " with the same data and configuration as before, or repair the"
+                + " network. Then run lockstep status, which says what an edited list needs. " + LAST_RESORT;
     }
 
     /**

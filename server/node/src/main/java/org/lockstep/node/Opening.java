@@ -81,8 +81,14 @@ final class Opening {
         MainLoop loop = platform.loop();
         MembershipWatch watch = new MembershipWatch(
                 loop, membership, incarnations::core, host::ready, () -> reopen(CarryOver.NONE), host);
-        ViewListener clients = platform.attach(
-                new Backend(replica, disk.lostWrites(), membership.follows(), reconfig(), keeper::shownIn));
+        ViewListener clients = platform.attach(new Backend(
+                replica,
+                disk.lostWrites(),
+                membership.follows(),
+                reconfig(),
+                keeper::shownIn,
+                keeper::pendingList,
+                () -> watch.explain(replica.status().report())));
         PeriodicChecks checks = new PeriodicChecks(loop, () -> check(watch), this::isChanging);
         replica.setViewListener(new Views(watch, checks, clients));
         closer.add(replica.shutdown()::stop);

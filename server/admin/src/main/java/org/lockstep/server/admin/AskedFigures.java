@@ -82,6 +82,8 @@ final class AskedFigures {
                     server -> server.settings().inForce().featureLevel()),
             gauge("settings_differences", "settings", "[Replicated settings](operations.md#replicated-settings)"
                     + " that a reachable server configures differently", server -> server.settings().differences().size()),
+            gauge("lockstep_server_list_pending", "", "1 while a voter's [server list](operations.md#edit-the-server-lists) is not in force",
+                    server -> server.pendingList().isEmpty() ? 0 : 1),
             gauge("lockstep_unsynced_writes", "writes",
                     "Upper bound on the acknowledged writes that a total power loss would lose",
                     server -> server.exposure().writes()),

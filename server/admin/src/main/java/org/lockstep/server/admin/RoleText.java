@@ -10,6 +10,9 @@ import org.lockstep.wire.ClientText;
 /** Writes a {@link RoleReport} for {@code srvr} and HTTP, and reads it back for the command-line tools. */
 @NullMarked
 public final class RoleText {
+    /** Starts the line with {@link ServerFacts#pendingList}. */
+    public static final String PENDING_LIST = "Pending list: ";
+
     private static final String ROLE = "Role: ";
     private static final String CAUSE = "Cause: ";
     private static final String NEXT_STEP = "Next step: ";

@@ -65,6 +65,9 @@ public interface ServerFacts {
     /** The replicated settings in force, which may differ from {@link #config}. */
     SettingsStatus settings();
 
+    /** Sentences on a voter's server list that is not in force, and what it needs; empty if there is none. */
+    String pendingList();
+
     /** The running ZooKeeper that this ensemble copies; null when it has the say itself. */
     Following following();
 

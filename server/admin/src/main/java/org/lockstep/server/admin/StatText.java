@@ -92,6 +92,9 @@ final class StatText {
         if (!settings.differences().isEmpty()) {
             text.append("Settings differ: ").append(String.join("; ", settings.differences())).append('\n');
         }
+        if (!server.pendingList().isEmpty()) {
+            text.append(RoleText.PENDING_LIST).append(server.pendingList()).append('\n');
+        }
     }
 
     /** {@code View: 7 (members 1,2,3; rank 0; suspected 3; standby 4 stalled, 5 pinned)}. */

@@ -91,7 +91,7 @@ final class HealthPages {
             return null;
         }
         EnsembleConfig config = server.config().ensemble();
-        return RestartAdvice.beforeStop(server.ensemble(), config.voterIds().size(), config.minView());
+        return RestartAdvice.beforeStop(server.ensemble(), config.voterIds().size(), config.minView()).withNote(server.pendingList());
     }
 
     private static Answer stoppable(RestartAdvice advice) {

@@ -76,6 +76,11 @@ public record RestartAdvice(Answer answer, String why) {
                 : new RestartAdvice(Answer.YES, advice.why() + " A standby would take its place, which may slow writes down.");
     }
 
+    /** The same answer with more sentences, if {@code note} has any. */
+    RestartAdvice withNote(String note) {
+        return note.isEmpty() ? this : new RestartAdvice(answer, why + " " + note);
+    }
+
     /** As the pages have it. */
     Map<String, Object> toMap() {
         return Map.of("answer", answer.name().toLowerCase(Locale.ROOT), "why", why);

@@ -37,6 +37,7 @@ public final class FakeServer implements ServerFacts {
     final List<Map.Entry<String, Long>> watches = new ArrayList<>();
     final MetricRegistry metrics = new MetricRegistry();
     public boolean mayAdminister;
+    public String pendingList = "";
     boolean serving = true;
     /** Why no write can commit although the server keeps its clients; empty if writes can. */
     String stall = "";
@@ -96,6 +97,11 @@ public final class FakeServer implements ServerFacts {
     @Override
     public SettingsStatus settings() {
         return new SettingsStatus(config().sharedSettings(), List.of(), List.of(), config().maxUnsyncedMillis(), false);
+    }
+
+    @Override
+    public String pendingList() {
+        return pendingList;
     }
 
     @Override

@@ -1,7 +1,9 @@
 package org.lockstep.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -59,6 +61,15 @@ class HealthPagesTest {
             Thread.sleep(10); // the stalled question is still in flight
         }
         assertEquals(503, balancerStatus());
+    }
+
+    @Test
+    void aPendingServerListIsShownButDelaysNoStop() {
+        server = new FakeServer();
+        server.pendingList = "A list is not in force.";
+        Answer answer = pages.answer(new Query("GET", "/health/stoppable", Map.of(), null, null, null));
+        assertEquals(200, answer.status());
+        assertTrue(new String(answer.body(), StandardCharsets.UTF_8).contains(server.pendingList));
     }
 
     @Test

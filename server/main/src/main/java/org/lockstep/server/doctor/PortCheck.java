@@ -28,13 +28,16 @@ final class PortCheck {
         if (!answer.startsWith("Zookeeper version") || answer.contains("-lockstep-")) {
             check.look("clientPort", config.bindAddress());
             check.look("secureClientPort", config.secureBindAddress());
-            RoleText.parse(answer).ifPresent(role -> check.reportRole(role, config.clientPort()));
+            RoleText.parse(answer).ifPresent(role -> check.reportRole(role, RoleText.field(answer, RoleText.PENDING_LIST), config.clientPort()));
         } else if (config.clientPortUntilTakeover() > 0) {
             report.ok("ports", "Apache ZooKeeper holds clientPort " + config.clientPort() + " until the takeover");
         } else {
             report.fail("ports", "Apache ZooKeeper is running on clientPort " + config.clientPort()
                     + "; stop it before starting this server");
             check.look("secureClientPort", config.secureBindAddress());
+        }
+        if (config.bindAddress() == null && RunningServer.isUsing(config.dataDir())) {
+            report.ok("role", "not checked, because this server accepts only TLS; lockstep status shows it");
         }
         check.look("clientPortUntilTakeover", config.addressUntilTakeover());
         if (!config.ensemble().standalone()) {
@@ -50,9 +53,12 @@ final class PortCheck {
     }
 
     /** The server that answers at the client port may be another one, which {@link #look} has reported then. */
-    private void reportRole(RoleReport role, int clientPort) {
+    private void reportRole(RoleReport role, String pendingList, int clientPort) {
         if (server.ownerOf(clientPort) == RunningServer.Owner.OTHER) {
             return;
+        }
+        if (!pendingList.isEmpty()) {
+            report.warn("membership", pendingList);
         }
         if (role.ready()) {
             report.ok("role", role.sentences("This server"));

@@ -17,6 +17,16 @@ public record RestartAnswer(Verdict verdict, String reason) {
         REFUSED
     }
 
+    /**
+     * The same verdict with {@code note} before the reason. A pod's preStop hook matches the end of the reason, and
+     * times a wait without one.
+     */
+    RestartAnswer withNote(String note) {
+        return verdict == Verdict.WAITING && reason.isEmpty()
+                ? this
+                : new RestartAnswer(verdict, (note + " " + reason).strip());
+    }
+
     static RestartAnswer granted(String reason) {
         return new RestartAnswer(Verdict.GRANTED, reason);
     }

@@ -59,8 +59,8 @@ public final class RestartService implements AutoCloseable {
     private boolean step() {
         try {
             long requestId = files.poll(System.nanoTime());
-            RestartAnswer answer =
-                    loop.call(server -> turns.check(requestId, server.config().ensemble()));
+            RestartAnswer answer = loop.call(
+                    server -> turns.check(requestId, server.config().ensemble()).withNote(server.pendingList()));
             if (answer != null && requestId != RestartTurns.NO_REQUEST) {
                 files.answer(requestId, answer);
             }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.following.ReachableVoters;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerList;
@@ -120,13 +121,26 @@ final class ListSurvey {
         return list == null ? ListHistory.NEVER : history.since(serverId, list);
     }
 
+    /**
+     * The voters' list that differs from the membership and is nearest to being adopted. Files that a reconfig has left
+     * behind do not count, because many installations never update them.
+     */
+    Optional<ConfiguredList> pending() {
+        return countedIds.stream()
+                .filter(id -> since(id) >= reconfigVersion)
+                .flatMap(id -> Stream.ofNullable(lists.get(id)))
+                .filter(list -> !list.servers().isEmpty() && differs(list))
+                .max(Comparator.comparingLong(
+                        list -> holderIds(list).stream().filter(this::isEdited).count()));
+    }
+
     /** Decides on a list that {@link #differs}. */
     Verdict judge(ConfiguredList list) {
         List<Integer> holders = holderIds(list);
         List<Integer> supporters =
                 holders.stream().filter(id -> since(id) >= reconfigVersion).toList();
         ConfiguredList completed = list.completedFrom(lists.values());
-        String obstacle = lackOfSupport(holders, supporters);
+        String obstacle = lackOfSupport(list, holders, supporters);
         if (obstacle == null) {
             obstacle = completed.servers().stream()
                     .filter(ServerList::hasWildcardHost)
@@ -137,7 +151,7 @@ final class ListSurvey {
         return new Verdict(completed, supporters, obstacle);
     }
 
-    private @Nullable String lackOfSupport(List<Integer> holders, List<Integer> supporters) {
+    private @Nullable String lackOfSupport(ConfiguredList list, List<Integer> holders, List<Integer> supporters) {
         List<Integer> stale =
                 holders.stream().filter(id -> !supporters.contains(id)).toList();
         int majority = countedIds.size() / 2 + 1;
@@ -146,13 +160,40 @@ final class ListSurvey {
             return null;
         }
         if (!holders.isEmpty() && !isNew) {
-            return "it is older than that membership. Update the file";
+            return "it is older than that membership. Update the file to the list in force, and restart";
         }
         return supporters.size() + " of the voters " + countedIds + " have been restarted with it, and " + majority
                 + " are needed"
-                + (stale.isEmpty()
-                        ? ""
-                        : "; the files of " + stale + " are older than the membership and do not count");
+                + (stale.isEmpty() ? "" : "; the files of " + stale + " are older than the membership and do not count")
+                + ". " + nextStep(list, supporters, majority);
+    }
+
+    /** A server cannot start with a list that lacks it, so a list that drops half of the voters takes two steps. */
+    private String nextStep(ConfiguredList list, List<Integer> supporters, int majority) {
+        List<Integer> kept =
+                countedIds.stream().filter(id -> list.server(id).isPresent()).toList();
+        if (kept.size() >= majority) {
+            List<Integer> others =
+                    kept.stream().filter(id -> !supporters.contains(id)).toList();
+            boolean anyStale = others.stream().anyMatch(holderIds(list)::contains);
+            return "Restart " + ReachableVoters.servers(others) + (anyStale ? " with the list in force, and then" : "")
+                    + " with it";
+        }
+        if (list.voterIds().size() == 1) {
+            return "To shrink to one voter, use reconfig or zkServer.sh recover";
+        }
+        List<Integer> added = countedIds.stream()
+                .filter(id -> !kept.contains(id))
+                .sorted(Comparator.comparing(id -> !lists.containsKey(id))) // running servers first
+                .limit(majority - kept.size())
+                .toList();
+        List<Integer> between = Stream.concat(
+                        added.stream(), list.servers().stream().map(EnsembleServer::id))
+                .sorted()
+                .toList();
+        return "It keeps too few of them, so take two steps. Restart servers " + between
+                + " one by one with a list of just those servers. Once that is in force, restart servers "
+                + list.servers().stream().map(EnsembleServer::id).toList() + " with the final list";
     }
 
     /** Lines from several files may clash. Every server must be able to read what is stored. */

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
+import org.lockstep.ensemble.core.following.ReachableVoters;
 import org.lockstep.node.membership.ListSurvey.Verdict;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.view.EnsembleView;
@@ -55,6 +57,7 @@ public final class MembershipKeeper {
     private boolean requestInFlight;
     private long pendingVersion;
     private long absentSinceNanos;
+    private String pendingList = "";
 
     /** @param formerId see {@link StandaloneGrowth#formerId} */
     public MembershipKeeper(Replica replica, LongSupplier nanoTime, MembershipReporter reporter, int formerId) {
@@ -79,6 +82,11 @@ public final class MembershipKeeper {
     public EnsembleConfig shownIn(EnsembleConfig ensemble) {
         refresh();
         return ensemble.standalone() ? ensemble : ensemble.with(current.servers(), current.fileVersion());
+    }
+
+    /** Sentences on a voter's list that is not in force, and what it needs; empty if there is none. */
+    public String pendingList() {
+        return pendingList;
     }
 
     public void viewBegan(EnsembleView next) {
@@ -210,6 +218,10 @@ public final class MembershipKeeper {
         ListSurvey survey =
                 new ListSurvey(voterIds, decided.countedVoterIds(), lists, published, now.reconfigVersion(), history);
         boolean replicating = isReplicating(replica);
+        pendingList = survey.pending()
+                .filter(list -> published == null || !list.matches(published))
+                .map(list -> describe(survey.judge(list), voterIds))
+                .orElse("");
         if (now.publishedVersion() > 0) {
             reporter.inForce(current, replicating && survey.isEdited(configured.myId()));
         }
@@ -244,12 +256,27 @@ public final class MembershipKeeper {
         }
     }
 
+    private String describe(Verdict verdict, List<Integer> voterIds) {
+        List<Integer> leaving = voterIds.stream()
+                .filter(id -> !verdict.list().voterIds().contains(id))
+                .toList();
+        return "The server list of " + ReachableVoters.servers(verdict.supporterIds())
+                + " differs from the membership, and is not in force: "
+                + Objects.requireNonNullElse(
+                        obstacle(verdict, voterIds), "enough voters have it. If this lasts, see their logs")
+                + "."
+                + (leaving.isEmpty()
+                        ? ""
+                        : " Do not retire " + ReachableVoters.servers(leaving) + " yet, or writes may stop.");
+    }
+
     private @Nullable String obstacle(Verdict verdict, List<Integer> voterIds) {
         List<Integer> next = own.voterIds();
         if (!isReplicating(replica)) {
             return "that needs feature level 2. To activate it now, set featureLevel=2 and run zkServer.sh reload";
         }
-        if (verdict.obstacle() != null) {
+        // The remaining checks need connections to the servers in the list.
+        if (verdict.obstacle() != null || !own.matches(verdict.list())) {
             return verdict.obstacle();
         }
         if (next.stream().noneMatch(voterIds::contains)) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -72,6 +73,33 @@ class ListSurveyTest {
         assertEquals(
                 parse("server.1=zk1:2888:3888;2181,server.2=zk2:2888:3888;2182,server.4=zk4:2888:3888;2184"),
                 verdict.list());
+    }
+
+    @Test
+    void anEditIsPendingButAFileThatAReconfigOutdatedIsNot() throws Exception {
+        restart(list(1, 2, 3), 1, 2, 3);
+        assertEquals(Optional.empty(), survey().pending());
+        reconfig(list(1, 2, 3, 4));
+        assertEquals(Optional.empty(), survey().pending());
+        assertTrue(restart(list(1, 2, 4), 2).endsWith("Restart servers [1, 4] with it"));
+        assertEquals(Optional.of(list(1, 2, 4)), survey().pending());
+    }
+
+    @Test
+    void aListThatNewServersHadBeforeTheyVotedIsPending() throws Exception {
+        restart(list(1, 2, 3), 1, 2, 3);
+        restart(list(4, 5, 6), 4, 5, 6);
+        assertNull(restart(list(1, 2, 3, 4, 5, 6), 1, 2, 3));
+        adopt(list(1, 2, 3, 4, 5, 6));
+        assertEquals(Optional.of(list(4, 5, 6)), survey().pending());
+    }
+
+    @Test
+    void theStepBetweenTwoListsPrefersRunningServers() throws Exception {
+        voterIds = List.of(1, 2, 3, 4, 5, 6);
+        restart(list(1, 2, 3, 4, 5, 6), 3, 4, 5, 6);
+        assertTrue(restart(list(4, 5, 6), 4, 5, 6).contains("Restart servers [3, 4, 5, 6] one by one"));
+        assertTrue(restart(list(4), 4).endsWith("use reconfig or zkServer.sh recover"));
     }
 
     @Test

@@ -138,6 +138,7 @@ public final class StatusReport {
             }
         }
         lines.addAll(notes(servers));
+        lines.addAll(pendingLists()); // not part of the last line, which the scripts of rolling restarts wait for
         if (!complete) {
             lines.add("The ensemble's servers could not be listed, so this table may lack some: " + warning());
         } else if (voters != 1) {
@@ -146,6 +147,17 @@ public final class StatusReport {
                     + (oneMayBeRestarted() ? "one server may be restarted." : warning()));
         }
         return lines;
+    }
+
+    /** Only members of the view are sure to hear from every voter. */
+    private List<String> pendingLists() {
+        boolean anyMember = servers.stream().anyMatch(ServerStatus::isViewMember);
+        return servers.stream()
+                .filter(server -> server.isViewMember() || !anyMember)
+                .map(server -> RoleText.field(server.response(), RoleText.PENDING_LIST))
+                .filter(text -> !text.isEmpty())
+                .distinct()
+                .toList();
     }
 
     private String warning() {
@@ -198,12 +210,14 @@ public final class StatusReport {
         for (int i = 0; i < servers.size(); i++) {
             lines.add("  {" + json(servers.get(i)) + (i + 1 < servers.size() ? "}," : "}"));
         }
+        String pending = String.join(" ", pendingLists());
         lines.add("], "
                 + String.join(
                         ", ",
                         member("voters", voters),
                         member("in_place", servingVoters()),
                         member("one_may_be_restarted", oneMayBeRestarted()))
+                + (pending.isEmpty() ? "" : ", " + member("pending_list", pending))
                 + (complete ? "}" : ", " + member("complete", false) + "}"));
         return lines;
     }
