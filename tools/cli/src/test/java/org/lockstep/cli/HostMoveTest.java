@@ -1,6 +1,7 @@
 package org.lockstep.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -195,6 +197,34 @@ class HostMoveTest {
         Files.move(copy, directory.resolve("away"));
         start(4);
         assertHaveTheData(List.of(4));
+    }
+
+    @Test
+    void aMajorityOfOutdatedCopiesDoesNotClaimToLackAMajority() throws Exception {
+        List<Integer> copied = List.of(1, 2);
+        for (int id : copied) {
+            stop(List.of(id));
+            copy(id, id + 3);
+            start(id);
+            await("members .,.,.;", () -> word(id, "srvr"));
+        }
+        stop(OLD);
+        for (int id : copied) {
+            Files.move(dataDir(id), directory.resolve("away" + id));
+            Files.move(dataDir(id + 3), dataDir(id));
+            Files.writeString(zooCfg(id), "failureTimeout=400\nrestartGrace=0\n", StandardOpenOption.APPEND);
+            start(id);
+        }
+        for (int id : copied) {
+            Matcher role =
+                    await("Cause: (?!writes need)(?=(?s:.*)recover)(.*)\nNext step: (.*)", () -> word(id, "srvr"));
+            String sentences = role.group(1) + ". " + role.group(2);
+            awaitText("Server " + id + " is waiting: " + sentences, () -> status(id));
+            awaitText(sentences, () -> DoctorOutput.of(zooCfg(id)));
+        }
+        log.clear();
+        Thread.sleep(4500); // the warning takes ten failure timeouts
+        assertFalse(log.toString().contains("for a majority"), log::toString);
     }
 
     /** The doctor must give the same advice. */
