@@ -62,9 +62,11 @@ public final class Handshakes {
     }
 
     public void connect(Connection connection, ConnectRequest request) {
-        if (request.lastZxidSeen() <= state.lastZxid()) {
+        boolean isAhead = request.lastZxidSeen() > state.lastZxid();
+        // An attach takes no zxid, so this server may have the client's zxid and still lack its last attach.
+        if (!isAhead && request.lastZxidSeen() <= state.highestVisibleZxid(request.sessionId())) {
             admit(connection, request);
-        } else if (sessions.isAlone() && !mayExpire(request)) {
+        } else if (isAhead && sessions.isAlone() && !mayExpire(request)) {
             refuseAsBehind(connection, request);
         } else {
             // Another server may be ahead: wait until what was ordered before now is applied here, then there is no doubt.
