@@ -22,8 +22,6 @@ class BrokenLinkTest {
     private static final double SHARE_MIN = 0.95;
     /** A link that seems to be mended is trusted twice before it is not. */
     private static final double SHARE_MIN_SELDOM_CUT = 0.9;
-    /** An end of a flapping link may have to copy the state after each demotion, and serves nobody meanwhile. */
-    private static final double SHARE_MIN_COPYING = 0.9;
     private static final int VIEWS_MAX = 16;
     private static final long REJOIN_NANOS_MAX = 15 * SimConfig.SECOND;
     /** A standby waits twice as long after each demotion, up to this. */
@@ -70,8 +68,7 @@ class BrokenLinkTest {
         text.append(views).append(" views; the link ").append(a).append('-').append(b);
         boolean enough = views <= VIEWS_MAX;
         for (int i = 1; i < served.length; i++) {
-            boolean mayCopy = trouble == LinkTrouble.FLAPPING && (i == a || i == b);
-            enough &= served[i] >= (mayCopy ? SHARE_MIN_COPYING : trouble == LinkTrouble.SELDOM_CUT ? SHARE_MIN_SELDOM_CUT : SHARE_MIN);
+            enough &= served[i] >= (trouble == LinkTrouble.SELDOM_CUT ? SHARE_MIN_SELDOM_CUT : SHARE_MIN);
         }
         boolean demotesOften = trouble == LinkTrouble.FLAPPING || trouble == LinkTrouble.SELDOM_CUT;
         // Probation begins only when the server has caught up.

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -168,7 +169,7 @@ class LivenessTest {
 
         boolean areAllSlow = random.nextBoolean();
         // Until others fail, the fastest majority does without the slow server.
-        long gapNanos = gapNanos(areAllSlow ? fsyncNanos : 0, 0);
+        long gapNanos = gapNanos(outage, areAllSlow ? fsyncNanos : 0, 0);
         if (areAllSlow) {
             slowDownDisks(outage, voters, fsyncNanos);
         }
@@ -183,7 +184,9 @@ class LivenessTest {
         }
         if (fault != SecondFault.NONE) {
             // The slow server is needed now, and no demotion can anticipate the timeouts.
-            gapNanos = 3 * FAILURE_TIMEOUT_NANOS + gapNanos(fsyncNanos, roundTripNanos);
+            gapNanos = 3 * FAILURE_TIMEOUT_NANOS + gapNanos(outage, fsyncNanos, roundTripNanos);
+            // Of two members that stop at once, one may have to stay until the spare is ready: one more view change.
+            gapNanos += fault == SecondFault.PLANNED_STOP && voters == 5 ? 6 * fsyncNanos : 0;
             gapNanos += fault == SecondFault.HUNG_DISK ? 4 * fsyncNanos : 0; // until it differs from a slow one
         }
         outage.requireWrites(gapNanos, 4 * FAILURE_TIMEOUT_NANOS + 4 * fsyncNanos);
@@ -191,10 +194,12 @@ class LivenessTest {
 
     /**
      * The longest wait for a write, given the fsync and round trip times of the fastest majority. At worst a standby
-     * finishes a probe and commits a promise, the base, an acceptance and the view, before a write's commit.
+     * finishes a probe and commits a promise, the base, an acceptance and the view, before a write's commit. Below
+     * feature level 4, the members also commit their promises first.
      */
-    private static long gapNanos(long fsyncNanos, long roundTripNanos) {
-        return FAILURE_TIMEOUT_NANOS + 13 * fsyncNanos + 8 * roundTripNanos;
+    private static long gapNanos(Outage outage, long fsyncNanos, long roundTripNanos) {
+        int fsyncs = ViewRecord.allowsQuickChange(outage.simulation.checker().lastDecided()) ? 13 : 15;
+        return FAILURE_TIMEOUT_NANOS + fsyncs * fsyncNanos + 8 * roundTripNanos;
     }
 
     private static void inflict(SecondFault fault, Outage outage, SimNode node) {

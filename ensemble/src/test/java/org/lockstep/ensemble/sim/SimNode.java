@@ -693,7 +693,8 @@ final class SimNode {
         if (simulation.now() < config.calmNanos() && simulation.random().nextInt(3) == 0) {
             return at.count;
         }
-        if (config.hasStandby() && core.status().view().members().size() < core.status().view().voters().size()) {
+        boolean hasRoom = config.hasStandby() || config.endNanos() == 0;
+        if (hasRoom && core.status().view().members().size() < core.status().view().voters().size()) {
             return 0; // for the voters that are away
         }
         Position needed = core.neededByFollowers();

@@ -208,6 +208,11 @@ public final class Peers {
         return member.equals(self) || peer != null && member.equals(peer.member) && isFresh(peer.heardAt);
     }
 
+    /** The same, unless its connection has closed since. */
+    public boolean isReachable(MemberId member) {
+        return member.equals(self) || hears(member) && !of(member.serverId()).isDisconnected;
+    }
+
     /** Whether this server is running, and can be admitted once it has caught up. */
     boolean mayCatchUp(int serverId) {
         return hears(serverId) && !context.clones.isClone(serverId == self.serverId() ? self : of(serverId).member);

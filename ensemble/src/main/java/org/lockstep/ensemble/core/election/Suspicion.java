@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.election;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Order;
@@ -111,10 +112,16 @@ public final class Suspicion {
     /** A suspicion that could not lead to a next view is ignored: wedging the view would help nobody. */
     private boolean canDoWithout(long mask) {
         // Who is to begin this view is among the ranks already.
-        long outsiders = context.peers.outsiders().stream()
+        long outsiders = (areAllReachable(mask) ? context.peers.spares() : context.peers.outsiders()).stream()
                 .filter(member -> view.record().rankOf(member) < 0 && !context.lagReports.isStopping(member.serverId())).count();
         long remaining = ranks - Long.bitCount(mask) + outsiders;
         return context.peers.hearsMajority() && remaining >= context.electorate.minView();
+    }
+
+    /** Members that are only slow give way only to servers that are ready. Otherwise the next view would have the same members. */
+    private boolean areAllReachable(long mask) {
+        return (mask & gone) == 0 && IntStream.range(0, ranks).filter(rank -> (mask >> rank & 1) != 0)
+                .allMatch(rank -> context.peers.isReachable(view.record().members().get(rank)));
     }
 
     private long spread() {

@@ -150,7 +150,7 @@ public final class ViewChoice {
         List<MemberId> outside = active == null ? context.peers.outsiders()
                 : context.peers.joinCandidates(previous.viewId(), true);
         return Stream.concat(outside.stream(), votes.stream().filter(this::livedInPrevious).map(Vote::from))
-                .anyMatch(member -> value.memberOn(member.serverId()) == null && context.peers.hears(member)
+                .anyMatch(member -> value.memberOn(member.serverId()) == null && context.peers.isReachable(member)
                         && !isStopping(member) && value.voters().stream().anyMatch(voter -> voter.serverId() == member.serverId()));
     }
 
@@ -283,11 +283,12 @@ public final class ViewChoice {
         return survivors.stream().map(Vote::from).toList();
     }
 
-    /** The unsuspected members that have not promised. */
+    /** The unsuspected members that may still promise. A dead one is not always suspected, if others already are. */
     private List<MemberId> missing(List<Vote> live) {
         List<MemberId> promised = live(live);
         return previous.members().stream()
-                .filter(member -> !suspicion.isSuspected(previous.rankOf(member)) && !promised.contains(member)).toList();
+                .filter(member -> !suspicion.isSuspected(previous.rankOf(member)) && !promised.contains(member))
+                .filter(context.peers::hears).toList();
     }
 
     private boolean isSuspected(Vote vote) {
