@@ -551,7 +551,7 @@ public final class StateMachine {
         store.forEachSession(sessionId -> {
             Session session = store.sessions.get(sessionId);
             if (hasEnded.test(session.owner)) {
-                session.highestVisibleZxid = Math.min(session.highestVisibleZxid, ordered.lastZxid);
+                store.limitVisibleZxid(session, ordered.lastZxid);
             }
         });
     }

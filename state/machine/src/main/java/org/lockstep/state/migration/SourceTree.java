@@ -125,6 +125,7 @@ final class SourceTree implements TransactionTarget {
         } else {
             known.timeoutMillis = timeoutMillis;
             known.owner = SessionOwner.NOBODY;
+            known.highestVisibleZxid = Long.MAX_VALUE;
             known.attach++;
             store.sessionChanged(known);
         }

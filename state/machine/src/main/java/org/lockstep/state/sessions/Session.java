@@ -18,7 +18,7 @@ public final class Session {
      * no digest, because an older release drops it from its checkpoints.
      */
     public long eventPosition;
-    /** See {@code StateMachine.highestVisibleZxid}. It is neither stored nor in a digest. */
+    /** See {@code StateMachine.highestVisibleZxid}. It is in no digest. */
     public long highestVisibleZxid = Long.MAX_VALUE;
 
     /** What this session adds to the {@code ContentDigest}. */

@@ -23,8 +23,8 @@ public final class TableChanges {
     private static final int PATH_KEY_BYTES = 16;
 
     /** A session's record. */
-    private record SessionRecord(int timeoutMillis, int attach, SessionOwner owner, long eventPosition) {
-        static final SessionRecord REMOVED = new SessionRecord(-1, 0, null, 0);
+    private record SessionRecord(int timeoutMillis, int attach, SessionOwner owner, long eventPosition, long highestVisibleZxid) {
+        static final SessionRecord REMOVED = new SessionRecord(-1, 0, null, 0, 0);
     }
 
     private final Map<Long, SessionRecord> sessions = new HashMap<>();
@@ -34,7 +34,8 @@ public final class TableChanges {
     private JournalChanges journal;
 
     public void session(Session session) {
-        sessions.put(session.id, new SessionRecord(session.timeoutMillis, session.attach, session.owner, session.eventPosition));
+        sessions.put(session.id, new SessionRecord(session.timeoutMillis, session.attach, session.owner, session.eventPosition,
+                session.highestVisibleZxid));
     }
 
     public void sessionRemoved(long sessionId) {
@@ -87,6 +88,9 @@ public final class TableChanges {
         }
         session.owner.writeTo(out.reset().writeInt(session.timeoutMillis).writeInt(session.attach));
         // Older releases ignore what follows the owner.
+        if (session.highestVisibleZxid != Long.MAX_VALUE) {
+            return out.writeLong(session.eventPosition).writeLong(session.highestVisibleZxid).toByteArray();
+        }
         return (session.eventPosition == 0 ? out : out.writeLong(session.eventPosition)).toByteArray();
     }
 
@@ -102,6 +106,7 @@ public final class TableChanges {
         JuteReader in = new JuteReader(value);
         Session session = new Session(new JuteReader(key).readLong(), in.readInt(), in.readInt(), SessionOwner.read(in));
         session.eventPosition = in.remaining() == 0 ? 0 : in.readLong();
+        session.highestVisibleZxid = in.remaining() == 0 ? Long.MAX_VALUE : in.readLong();
         return session;
     }
 

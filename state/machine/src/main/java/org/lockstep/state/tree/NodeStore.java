@@ -225,6 +225,13 @@ public final class NodeStore {
         addToDigest(session);
     }
 
+    public void limitVisibleZxid(Session session, long zxid) {
+        if (zxid < session.highestVisibleZxid) {
+            session.highestVisibleZxid = zxid;
+            changes.session(session);
+        }
+    }
+
     public void advanceEventPosition(Session session, long zxid) {
         if (zxid > session.eventPosition) {
             session.eventPosition = zxid;
