@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.clients.RestartableServer.Takeover;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.server.handover.Step;
 import org.lockstep.wire.door.FreePorts;
 
@@ -502,7 +503,8 @@ class KeepClientsTest {
         }
         for (RestartableServer server : servers) {
             Await.until("a session that can write", () -> canWrite(server.port));
-            Await.until("the event journal", () -> server.current().log().contains("Feature level 4 is active"));
+            String active = "Feature level " + SharedSettings.LEVEL_MAX + " is active";
+            Await.until("the event journal", () -> server.current().log().contains(active));
             server.awaitStarted();
         }
         return servers;

@@ -1,6 +1,7 @@
 package org.lockstep.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.lockstep.compat.servers.ServerProcess;
 /** A client that only listens hears each event once, however its standalone server is restarted. */
 @Tag("slow")
 class ListenerRestartTest {
+    private static final String KEPT = "serving kept=1 reconnecting=0";
     private static final String WORKER = "/worker";
 
     @TempDir
@@ -90,9 +92,18 @@ class ListenerRestartTest {
     }
 
     @Test
-    void theLastReleaseHandsItsClientsOver() throws Exception {
-        takeOverFrom(Release.latest());
+    void theLastReleaseHandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
+        Release old = Release.latest();
+        takeOverFrom(old);
+        assertEquals(KEPT, server.finish(server.takeOver(old::install)));
+        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "5"))));
+        Await.until("the new level", () -> server.current().log().contains("Feature level 5 is active"));
         assertKeptAndNothingRepeats();
+
+        String refusal = server.takeOver(old::install).awaitStatus();
+        assertTrue(refusal.contains("lockstep-7 was written by another version"), refusal);
+        workerComesAndGoes();
+        assertEquals(2, connections.get());
     }
 
     @Tag("release")
@@ -114,7 +125,7 @@ class ListenerRestartTest {
         });
         startAndListen();
         workerComesAndGoes();
-        assertEquals("serving kept=1 reconnecting=0", server.finish(server.takeOver()));
+        assertEquals(KEPT, server.finish(server.takeOver()));
     }
 
     private void assertKeptAndNothingRepeats() throws Exception {

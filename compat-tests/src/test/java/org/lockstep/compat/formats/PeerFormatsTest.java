@@ -110,7 +110,7 @@ class PeerFormatsTest {
                 new Message.ClockReading(1000, 1_700_000_000_000L, Message.ClockReading.NOT_AGREED));
     }
 
-    private static Message promise(Progress progress) {
+    static Message promise(Progress progress) {
         return new Message.Promise(8, BALLOT, Report.withoutBase(7), Ballot.NONE, null, progress);
     }
 
@@ -162,6 +162,7 @@ class PeerFormatsTest {
         messagesOfLevel2().forEach(message -> missing.remove(message.getClass()));
         clockMessages().forEach(message -> missing.remove(message.getClass()));
         missing.remove(COMMIT_LIMIT.getClass());
+        missing.remove(Level5FormatsTest.OBSTACLE.getClass());
         assertEquals(Set.of(), missing);
     }
 
@@ -203,19 +204,19 @@ class PeerFormatsTest {
         assertEquals(TRIM, RecordCodec.decodeTrim(ByteBuffer.wrap(golden.stored("trim"))));
     }
 
-    private static void add(GoldenFile golden, String name, ViewRecord view) throws MalformedMessageException {
+    static void add(GoldenFile golden, String name, ViewRecord view) throws MalformedMessageException {
         byte[] bytes = RecordCodec.encode(view);
         golden.add(name, bytes);
         assertEquals(view, RecordCodec.decodeView(ByteBuffer.wrap(bytes)));
     }
 
-    private static void add(GoldenFile golden, String name, AcceptorRecord record) throws MalformedMessageException {
+    static void add(GoldenFile golden, String name, AcceptorRecord record) throws MalformedMessageException {
         byte[] bytes = RecordCodec.encode(record);
         golden.add(name, bytes);
         assertEquals(record, RecordCodec.decodeAcceptor(ByteBuffer.wrap(bytes)));
     }
 
-    private static void verify(GoldenFile golden, List<Message> messages) throws Exception {
+    static void verify(GoldenFile golden, List<Message> messages) throws Exception {
         for (Message message : messages) {
             byte[] bytes = encode(message);
             golden.add(message.getClass().getSimpleName(), bytes);
@@ -224,7 +225,7 @@ class PeerFormatsTest {
         golden.verify();
     }
 
-    private static byte[] encode(Message message) {
+    static byte[] encode(Message message) {
         WireWriter out = new WireWriter();
         MessageCodec.encode(message, out);
         byte[] payload = MessageCodec.payload(message);

@@ -169,8 +169,16 @@ class EnsembleUpgradeTest {
         writeThroughEveryServer();
         replace(2, Stop.CLEAN, Build.NEW);
         replace(0, Stop.KILL, Build.OLD);
+        for (ServerProcess server : ensemble.servers()) {
+            assertFalse(Files.exists(server.dataDir().resolve("lockstep-7")), "activated too early");
+        }
 
+        options.get(0).set("featureLevel", "5");
+        replace(0, Stop.CLEAN, Build.NEW);
+        awaitFeatureLevel(5);
+        assertWorking();
         assertNothingLost();
+        assertOldReleaseIsShutOut(5);
     }
 
     /** The releases feed a session's end into the rolling digest in different orders, and server 1 applies it late. */

@@ -4,6 +4,7 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.ensemble.core.SharedSettings.LEVEL_MAX;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -131,10 +132,10 @@ class StandaloneUpgradeTest {
         options.set("featureLevelDelay", "0").set("checkpointMillis", "200");
         restart(true);
         Release.awaitTables(server);
-        TwoEnsembles.until("feature level 4 is active", () -> Release.metric(server, "zk_feature_level") == 4);
+        TwoEnsembles.until("the newest level is active", () -> Release.metric(server, "zk_feature_level") == LEVEL_MAX);
         restart(true);
         TreeText.assertSame(before, TreeText.of(client));
-        assertEquals(4, Release.metric(server, "zk_feature_level"));
+        assertEquals(LEVEL_MAX, Release.metric(server, "zk_feature_level"));
     }
 
     private static void addLinesThatTheFirstReleaseIgnored(ServerOptions options) {
@@ -306,7 +307,7 @@ class StandaloneUpgradeTest {
             killServer();
             start(options(name));
             TreeText.assertSame(expected, TreeText.of(client));
-            assertEquals(4, Release.metric(server, "zk_feature_level"));
+            assertEquals(LEVEL_MAX, Release.metric(server, "zk_feature_level"));
             assertFalse(Files.exists(server.dataDir().resolve("lockstep-3/state.mdb")));
         }
     }

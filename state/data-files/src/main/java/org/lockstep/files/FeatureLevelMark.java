@@ -8,7 +8,7 @@ import org.lockstep.ensemble.core.SharedSettings;
 
 /**
  * The files that raise a data directory's format: {@code lockstep-4} for feature level 2, {@code lockstep-5} for
- * level 3, and {@code lockstep-6} for level 4.
+ * level 3, and so on.
  *
  * <p>The other files stay in {@code lockstep-3}, so the format can be raised while the server runs. Older releases
  * refuse any entry named after a newer format, and change nothing. They would treat a higher number in {@code FORMAT}

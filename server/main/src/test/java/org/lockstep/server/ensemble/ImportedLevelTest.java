@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.zkfiles.Exporter;
@@ -83,7 +84,7 @@ class ImportedLevelTest {
         startAll();
 
         for (int id = 1; id <= 4; id++) {
-            assertEquals(4, FeatureLevelMark.read(ensemble.dataDir(id)));
+            assertEquals(SharedSettings.LEVEL_MAX, FeatureLevelMark.read(ensemble.dataDir(id)));
             assertFalse(hasFile(id, "state.mdb"), "server " + id);
             // Received tables have a generation above 0, whereas migrated ones do not.
             assertEquals(id == 3, hasFile(id, "state.0."), "server " + id);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.directory.DataDirectory;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.StorageOptions;
 
 /** A new data directory gets the state format of its ensemble's feature level, and never the other one. */
@@ -77,7 +78,7 @@ class NewDirectoryTest {
 
     /** Older releases need that file, so it cannot wait for the first checkpoint. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 3, 4})
+    @ValueSource(ints = {1, 3, SharedSettings.LEVEL_MAX})
     void aStandaloneServerHasItsStateBeforeItsFirstWrite(int level) throws Exception {
         ensemble = new EmbeddedEnsemble(temp, "no-sync", 1)
                 .listing(1)
@@ -93,7 +94,7 @@ class NewDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 4})
+    @ValueSource(ints = {2, SharedSettings.LEVEL_MAX})
     void foundersAnObserverAndAWipedMemberFollowTheEnsemble(int level) throws Exception {
         ensemble = new EmbeddedEnsemble(temp, "no-sync", 4)
                 .withObserver(4)

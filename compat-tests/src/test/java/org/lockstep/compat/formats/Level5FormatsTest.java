@@ -1,0 +1,109 @@
+package org.lockstep.compat.formats;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.lockstep.compat.formats.PeerFormatsTest.promise;
+import static org.lockstep.ensemble.codec.ProtocolVersions.translate;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.directory.DataDirectory;
+import org.lockstep.ensemble.core.AcceptorRecord;
+import org.lockstep.ensemble.core.Extent;
+import org.lockstep.ensemble.core.Lineage;
+import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Progress;
+import org.lockstep.ensemble.core.Report;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.fsync.FsyncPolicy;
+
+/** The records of feature level 5, the messages of protocol version 6, and what older peers receive instead. */
+class Level5FormatsTest {
+    static final Message OBSTACLE = new Message.Obstacle(8, "server 3 is missing");
+
+    private static final Lineage LINEAGE = new Lineage(List.of(
+            new Lineage.History(2, 0xa1, Position.beginOf(1), Lineage.Loss.NONE),
+            new Lineage.History(4, -0xa2, new Position(3, 17, 1), Lineage.Loss.UNSYNCED),
+            new Lineage.History(8, 0xa3, new Position(5, 200, 0), Lineage.Loss.RESTORE)));
+    private static final ViewRecord VIEW = view(8, ViewRecord.Origin.RESTART, LINEAGE);
+    private static final Message STATUS = new Message.Status(7, 8, false, true, false, LINEAGE);
+    private static final Message CLOSED =
+            promise(new Progress(513, OptionalLong.of(256), true, new Extent(5, Samples.POSITION, false)));
+    private static final Message ONLY_EXTENT =
+            promise(new Progress(-1, OptionalLong.empty(), false, new Extent(0, Samples.POSITION, true)));
+
+    private static ViewRecord view(long viewId, ViewRecord.Origin origin, Lineage lineage) {
+        return new ViewRecord(
+                viewId,
+                Samples.ENSEMBLE,
+                Samples.MEMBERS,
+                Samples.VOTERS,
+                origin,
+                Samples.SECOND,
+                Samples.TRIM,
+                Samples.ROSTER,
+                SharedSettings.of(5, FsyncPolicy.DURABLE),
+                lineage);
+    }
+
+    @Test
+    void records(@TempDir Path dataDir) throws Exception {
+        GoldenFile golden = GoldenFile.of("feature-level", 5);
+        ViewRecord previous = view(7, ViewRecord.Origin.SURVIVORS, Lineage.NONE);
+        PeerFormatsTest.add(golden, "view without a history", previous);
+        PeerFormatsTest.add(golden, "view with a lineage", VIEW);
+        PeerFormatsTest.add(
+                golden, "accepted view", AcceptorRecord.after(previous).accept(Samples.BALLOT, VIEW));
+        PeerFormatsTest.add(golden, "followed view", AcceptorRecord.after(VIEW));
+        try (DataDirectory directory = Samples.newDirectory(dataDir)) {
+            directory.markFeatureLevel(5);
+        }
+        golden.add("lockstep-7");
+        Files.readAllLines(dataDir.resolve("lockstep-7")).forEach(golden::add);
+        golden.verify();
+    }
+
+    @Test
+    void messages() throws Exception {
+        GoldenFile golden = GoldenFile.of("peer-messages", 6);
+        for (Message message : List.of(STATUS, CLOSED, ONLY_EXTENT)) {
+            golden.add(
+                    message.getClass().getSimpleName() + " for version 5",
+                    PeerFormatsTest.encode(translate(message, 5)));
+        }
+        PeerFormatsTest.verify(golden, List.of(STATUS, CLOSED, ONLY_EXTENT, OBSTACLE, new Message.Decided(VIEW)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5})
+    void anOlderPeerReceivesNoLineageAndNoExtent(int version) {
+        assertEquals(new Message.Status(7, 8, false, true, false), translate(STATUS, version));
+        assertEquals(promise(Progress.NONE), translate(ONLY_EXTENT, version));
+        Progress known = version < 4 ? Progress.NONE : new Progress(513, OptionalLong.of(256), version == 5);
+        assertEquals(promise(known), translate(CLOSED, version));
+    }
+
+    @Test
+    void anOlderPeerReceivesNoObstacleAndNoViewOfThisLevel() {
+        List<Message> messages = List.of(
+                OBSTACLE,
+                new Message.Prepare(9, Samples.BALLOT, VIEW),
+                new Message.Promise(8, Samples.BALLOT, Report.withoutBase(7), Samples.BALLOT, VIEW),
+                new Message.Accept(8, Samples.BALLOT, VIEW),
+                new Message.Decided(VIEW),
+                new Message.TransferRequest(Samples.BALLOT, 3, VIEW, 2),
+                new Message.Feed(5, Samples.POSITION, List.of(VIEW), List.of(), true, Position.START));
+        for (Message message : messages) {
+            assertEquals(message, translate(message, 6));
+            assertNull(translate(message, 5));
+        }
+    }
+}
