@@ -142,7 +142,12 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
             if (!member || !e.isDamage()) {
                 throw e;
             }
-            replaceDisk(options, e.getMessage());
+            if (diskId != null && Files.notExists(logDirectory)
+                    && MissingVolume.wasMovedAside(lock.dataLogDir(), SetAside.OTHER_HISTORY, diskId)) {
+                replaceHistory(options);
+            } else {
+                replaceDisk(options, e.getMessage());
+            }
         } catch (IOException e) {
             throw unusable("cannot use dataDir " + held, e);
         }
@@ -193,14 +198,15 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     public void replaceHistory(StorageOptions options) {
         LOG.error("The data of this server is from another history than the ensemble's, because other disks were restored from older "
                 + "copies. It was moved to {}, and this server rejoins with an empty data directory. That folder may have writes that "
-                + "the ensemble lacks. To go back to them, stop all servers, put its lockstep-3 in place of the new one, and run "
-                + "zkServer.sh recover here. Otherwise delete it (docs/backup.md)", moveAside(options, SetAside.OTHER_HISTORY));
+                + "the ensemble lacks. To go back to them, stop all servers, put its lockstep-3 in place of the new one (in dataLogDir "
+                + "too), and run zkServer.sh recover here. Otherwise delete it (docs/backup.md)",
+                moveAside(options, SetAside.OTHER_HISTORY));
     }
 
     private Path moveAside(StorageOptions options, String prefix) {
         requireStateClosed();
         try {
-            if (hasOwnLogDirectory()) { // first: who dies in between finds the log missing, and goes on here
+            if (hasOwnLogDirectory() && Files.exists(logDirectory)) { // first: who dies in between finds the log missing, and goes on here
                 LOG.info("The log of {} was moved to {}", directory, SetAside.move(lock.dataLogDir(), prefix, logDirectory));
             }
             Path folder = SetAside.move(held, prefix, directory);

@@ -36,7 +36,7 @@ public final class MissingVolume {
         if (stateDisk == null) {
             return;
         }
-        if (Files.notExists(log) && !wasMovedAside(dataLogDir, stateDisk)) {
+        if (Files.notExists(log) && !wasMovedAside(dataLogDir, "{damaged,other-history,server}-", stateDisk)) {
             throw ofLog(dataDir, dataLogDir);
         }
         String logDisk = diskIdOf(log);
@@ -70,11 +70,11 @@ public final class MissingVolume {
     }
 
     /** A server that replaces its disk moves the log first, and may crash before it moves the state. */
-    private static boolean wasMovedAside(Path dataLogDir, String diskId) {
+    static boolean wasMovedAside(Path dataLogDir, String prefixGlob, String diskId) {
         if (!Files.isDirectory(dataLogDir)) {
             return false;
         }
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(dataLogDir, "{damaged,other-history,server}-*")) {
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(dataLogDir, prefixGlob + "*")) {
             for (Path folder : folders) {
                 if (diskId.equals(diskIdOf(folder)) || diskId.equals(diskIdOf(folder.resolve(DirectoryFormat.NAME)))) {
                     return true;
