@@ -122,10 +122,10 @@ public final class LogSalvage implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** The decided view that continues the log after {@code viewId}. After a restore, that can skip some. */
-    public @Nullable ViewRecord viewAfter(long viewId) {
+    /** The last decided view up to {@code upTo} that continues {@code viewId}. After a restore, it can skip some. */
+    public @Nullable ViewRecord viewAfter(long viewId, long upTo) {
         return decidedViews()
-                .filter(view -> view.baseViewId() == viewId)
+                .filter(view -> view.baseViewId() == viewId && view.viewId() <= upTo)
                 .max(Comparator.comparingLong(ViewRecord::viewId))
                 .orElse(null);
     }

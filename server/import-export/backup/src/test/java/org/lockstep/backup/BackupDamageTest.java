@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,6 +23,21 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.ensemble.core.Lineage;
+import org.lockstep.ensemble.core.LogRange;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.Slot;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.state.BatchWriter;
+import org.lockstep.state.acl.Identities;
+import org.lockstep.state.sessions.SessionOwner;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.io.Progress;
 
@@ -134,6 +150,39 @@ class BackupDamageTest {
                 output.get(0).matches(".*intact, restorable from zxid 0x100000000 .* to zxid 0x100000007 .*"),
                 output::toString);
         assertEquals(snapshot + ": intact, restorable at zxid 0x100000007", output.get(1));
+    }
+
+    @Test
+    void aReplayContinuesAcrossViewsThatARestoreHasSkipped() throws IOException {
+        KeptOrder last = segments.get(segments.size() - 1);
+        Position end = last.range().last();
+        MemberId member = new MemberId(1, new UUID(1, 1), 1);
+        ViewRecord restore = new ViewRecord(
+                5,
+                new UUID(7, 7),
+                List.of(member),
+                List.of(new Voter(1, member.diskId())),
+                ViewRecord.Origin.RESTART,
+                member,
+                Trim.of(end.index()),
+                null,
+                SharedSettings.of(SharedSettings.LEVEL_HISTORIES, FsyncPolicy.DURABLE),
+                Lineage.NONE.with(new Lineage.History(5, 7, end, Lineage.Loss.RESTORE)));
+        BatchWriter batch = new BatchWriter();
+        batch.begin(last.timeMillis() + 1);
+        JuteWriter session = new SessionOwner(1, 1).writeTo(new JuteWriter().writeInt(9000));
+        batch.add(OpCode.CREATE_SESSION, 7, 0, 1, Identities.NONE.encoded(), session.array(), 0, session.length());
+        LogRange range =
+                new LogRange(end, List.of(restore), List.of(new Slot(new Position(5, 0, 0), batch.toByteArray())));
+        segments.add(new KeptOrder(last.timeMillis() + 2, 0, 0, false, range));
+        rewriteInVersion2(UnaryOperator.identity());
+
+        assertEquals(List.of(), verify());
+        assertEquals(
+                "snapshot.500000001",
+                restore(state, Restore.Point.LATEST).getFileName().toString());
+        Restore.Point inSkippedView = new Restore.Point(0x3_0000_0001L, Long.MAX_VALUE);
+        assertArrayEquals(Files.readAllBytes(snapshot), Files.readAllBytes(restore(state, inSkippedView)));
     }
 
     @Test

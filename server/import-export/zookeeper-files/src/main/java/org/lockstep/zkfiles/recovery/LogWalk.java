@@ -2,6 +2,7 @@ package org.lockstep.zkfiles.recovery;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.AcceptorRecord;
@@ -94,11 +95,32 @@ final class LogWalk {
     /**
      * Any proposed trim covers all that its view delivered. If the proposal was decided, the members dropped the slots
      * above the trim, and replaying those could change the results of acknowledged writes.
+     *
+     * <p>But a restart that was only accepted may come from restored disks, and drop acknowledged writes. Its trim
+     * only limits the zxids that are trusted.
      */
     private void readOwn(ViewRecord installed) {
-        ViewRecord next = decidedOrAccepted(installed.viewId() + 1);
-        Trim trim = next == null || next.baseViewId() != installed.viewId() ? null : next.trim();
-        read(Source.OWN, within(installed.viewId(), trim == null ? found.last() : trim), firstGap(installed, trim));
+        long viewId = installed.viewId();
+        ViewRecord decided = log.viewAfter(viewId, Long.MAX_VALUE);
+        ViewRecord next = decided != null ? decided : decidedOrAccepted(viewId + 1);
+        if (next == null || next.baseViewId() != viewId) {
+            read(Source.OWN, within(viewId, found.last()), firstGap(installed, null));
+        } else if (decided == null && next.newHistory() != null && next.origin() != ViewRecord.Origin.SURVIVORS) {
+            Position gap = firstGap(installed, next.trim());
+            Position cut = firstCutOff(viewId, next.trim());
+            read(Source.OWN, within(viewId, found.last()), cut.compareTo(gap) < 0 ? cut : gap);
+        } else {
+            read(Source.OWN, within(viewId, next.trim()), firstGap(installed, next.trim()));
+        }
+    }
+
+    /** The first position of the installed view at which the log may have a slot that {@code trim} does not cover. */
+    private Position firstCutOff(long viewId, Trim trim) {
+        return IntStream.range(0, found.last().ranks())
+                .filter(rank -> found.last().lastIndex(rank) > trim.lastIndex(rank))
+                .mapToObj(rank -> new Position(viewId, trim.lastIndex(rank) + 1, rank))
+                .min(Position::compareTo)
+                .orElse(NEVER);
     }
 
     private @Nullable ViewRecord decidedOrAccepted(long viewId) {
@@ -166,7 +188,7 @@ final class LogWalk {
 
     private boolean beginViewsUpTo(long viewId) {
         while (at.viewId() < viewId) {
-            ViewRecord next = log.viewAfter(at.viewId());
+            ViewRecord next = log.viewAfter(at.viewId(), viewId);
             if (next == null || !next.continues(at)) {
                 stop("the state is at " + at + ", and the log's view " + (at.viewId() + 1)
                         + " does not continue from there");
@@ -179,10 +201,10 @@ final class LogWalk {
 
     /** Begins the views that have no slot here. Clients that saw nothing but their start then keep their sessions. */
     private void beginCompleteViews() {
-        ViewRecord next = log.viewAfter(at.viewId());
+        ViewRecord next = log.viewAfter(at.viewId(), Long.MAX_VALUE);
         while (!stopped && next != null && next.continues(at) && isComplete(next)) {
             begin(next);
-            next = log.viewAfter(at.viewId());
+            next = log.viewAfter(at.viewId(), Long.MAX_VALUE);
         }
     }
 

@@ -20,12 +20,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.StoppedDirectory;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
@@ -397,6 +399,114 @@ class SurvivorTest {
         assertEquals(zxid(1, 3), result.zxid());
         assertTrue(Files.readString(result.file(), StandardCharsets.ISO_8859_1).contains("data of /b"));
         assertFalse(Files.exists(target.resolve("export.tmp")));
+    }
+
+    /** A restart that begins a history, and whose trim ends view 1. */
+    private static ViewRecord restart(long id, Trim trim, Lineage.Loss loss) {
+        Lineage lineage = Lineage.NONE.with(new Lineage.History(id, 7, Position.of(1, trim.lastOrder()), loss));
+        SharedSettings settings = DEFAULTS.withFeatureLevel(SharedSettings.LEVEL_HISTORIES);
+        return new ViewRecord(
+                id,
+                ENSEMBLE,
+                MEMBERS,
+                FIRST.voters(),
+                ViewRecord.Origin.RESTART,
+                MEMBERS.get(0),
+                trim,
+                null,
+                settings,
+                lineage);
+    }
+
+    private Findings recover() throws IOException {
+        try (Recovery recovery = Recovery.open(data(), data())) {
+            Findings findings =
+                    recovery.prepareFromSurvivor(1, null, new Survivor.Settings(DEFAULTS, skipped), Instant.EPOCH);
+            recovery.commit();
+            return findings;
+        }
+    }
+
+    @Test
+    void exportAndRecoveryReplayAcrossSkippedViews() throws IOException {
+        writeFirstView(create(1, 0, 1, "/a"), create(1, 0, 2, "/b"), create(1, 1, 1, "/c"));
+        checkpoint(create(1, 0, 1, "/a"));
+        install(restart(5, Trim.of(0, 1, -1), Lineage.Loss.RESTORE), create(5, 0, 0, "/d"));
+
+        Exporter.Result export = Exporter.write(
+                data(),
+                data(),
+                temp.resolve("export"),
+                () -> new Survivor.Settings(DEFAULTS, skipped),
+                Progress.lines(line -> {}));
+        String snapshot = Files.readString(export.file(), StandardCharsets.ISO_8859_1);
+        assertEquals(zxid(5, 1), export.zxid());
+        for (String path : List.of("/a", "/b", "/c", "/d")) {
+            assertEquals(!path.equals("/b"), snapshot.contains("data of " + path), path);
+        }
+
+        Findings findings = recover();
+        assertEquals(Coverage.COMPLETE, findings.coverage());
+        assertEquals(zxid(5, 1), findings.safeZxid());
+        Replayed recovered = replay();
+        assertEquals(List.of("/a", "/c", "/d"), recovered.znodes());
+        assertTrue(recovered.lost().includes(zxid(3, 1)));
+        assertFalse(recovered.lost().includes(zxid(1, 3)));
+    }
+
+    @Test
+    void aStagedRestoreIsReplayedUpToItsTrim() throws IOException {
+        LogRange base = new LogRange(
+                Position.START, List.of(FIRST), List.of(session(), create(1, 0, 1, "/a"), create(1, 0, 2, "/b")));
+        write(log -> {
+            log.beginCopy(Position.START);
+            log.stage(restart(5, Trim.of(0, 0, -1), Lineage.Loss.RESTORE), base, true);
+        });
+
+        assertEquals(List.of("/a"), replay().znodes());
+    }
+
+    @Test
+    void theTrimOfADecidedRestoreEndsTheLog() throws IOException {
+        writeFirstView(create(1, 0, 1, "/a"), create(1, 0, 2, "/b"), create(1, 1, 1, "/c"));
+        write(log -> log.store(AcceptorRecord.after(restart(5, Trim.of(0, 1, -1), Lineage.Loss.RESTORE))));
+
+        assertEquals(List.of("/a", "/c"), replay().znodes());
+    }
+
+    @Test
+    void theSlotsOfASkippedViewKeepTheirOwnZxids() throws IOException {
+        writeFirstView(create(1, 0, 1, "/a"));
+        install(view(2, Trim.of(0, 0, -1), null), create(2, 0, 0, "/b"));
+        write(log -> log.store(AcceptorRecord.after(restart(5, Trim.of(0, 0, -1), Lineage.Loss.RESTORE))));
+
+        Replayed result = replay();
+
+        assertEquals(List.of("/a", "/b"), result.znodes());
+        assertEquals(zxid(2, 1), result.findings().lastZxid());
+    }
+
+    /** A voter that comes late can accept the restart of restored disks, although that drops its writes. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "RESTORE"})
+    void anotherHistoryThatIsPutBackIsRecoveredWhole(Lineage.Loss loss) throws IOException {
+        writeFirstView(create(1, 0, 1, "/a"), create(1, 0, 2, "/b"), create(1, 1, 1, "/c"));
+        ViewRecord restart = restart(2, Trim.of(0, 0, -1), loss);
+        write(log -> log.store(AcceptorRecord.after(FIRST).accept(new Ballot(1, 1, 1), restart)));
+        checkpoint(create(1, 0, 1, "/a"));
+        try (DataDirectory directory = directory()) {
+            directory.replaceHistory(SMALL);
+        }
+        Files.move(file(""), temp.resolve("blank"));
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(data(), "other-history-*")) {
+            Files.move(folders.iterator().next().resolve("lockstep-3"), file(""));
+        }
+
+        Findings findings = recover();
+
+        assertEquals(List.of(), findings.problems());
+        assertEquals(List.of("/a", "/b", "/c"), replay().znodes());
+        assertEquals(zxid(1, 2), findings.safeZxid(), "the restart may have given later zxids to other writes");
     }
 
     @Test
