@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.UUID;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -39,6 +41,14 @@ public final class Views {
     public static ViewRecord atLevel2(ViewRecord view, FsyncPolicy policy) {
         return new ViewRecord(view.viewId(), view.ensembleId(), view.members(), view.voters(), view.origin(), view.source(), view.trim(),
                 view.roster(), SharedSettings.of(SharedSettings.LEVEL_REPLICATED, policy));
+    }
+
+    /** The same view at feature level 5, as a restart from restored disks: its trim ends the view {@code baseViewId}. */
+    public static ViewRecord asRestore(ViewRecord view, long baseViewId, FsyncPolicy policy) {
+        Position after = Position.of(baseViewId, view.trim().lastOrder());
+        return new ViewRecord(view.viewId(), view.ensembleId(), view.members(), view.voters(), Origin.RESTART, view.source(), view.trim(),
+                view.roster(), SharedSettings.of(SharedSettings.LEVEL_HISTORIES, policy),
+                Lineage.NONE.with(new Lineage.History(view.viewId(), 1, after, Lineage.Loss.RESTORE)));
     }
 
     public static AcceptorRecord promise(ViewRecord previous, long round) {

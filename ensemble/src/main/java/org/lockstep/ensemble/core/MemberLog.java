@@ -109,7 +109,7 @@ public interface MemberLog extends AutoCloseable {
      * {@link Effect.Stage}: puts the rest of the base of {@code value} behind the copy: slots that are final if {@code value} is
      * decided. May come in several parts, each continuing the one before; with the last, {@code value} is recorded as staged
      * and all of it is on the medium on return. What was staged for other values of the same view stays, since they share their
-     * slots and differ in the trim only; what was staged for views before is gone.
+     * slots and differ in the trim only; what was staged for views before, or with another base view, is gone.
      *
      * @param whole whether this is the last part
      * @throws IllegalArgumentException when {@code range} leaves a gap behind the copy and the parts before

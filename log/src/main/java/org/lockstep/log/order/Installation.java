@@ -85,7 +85,7 @@ final class Installation {
 
     private void shorten(Txn<ByteBuffer> txn, SlotArea order) {
         order.cut(txn, view.baseViewId(), cut);
-        if (view.isRestore()) { // an earlier proposal may have staged slots of the views that this one skips
+        if (view.isRestore()) { // the copy may have followed the views that this one skips
             order.cutBehind(txn, view.newHistory().after());
         }
         end = order.table().last(txn);

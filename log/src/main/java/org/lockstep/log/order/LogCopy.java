@@ -14,6 +14,9 @@ import org.lockstep.ensemble.core.ViewRecord;
  *
  * <p>What was staged goes when that view is decided to be another (something of it or a later one is copied), when a later view
  * is staged, and at an install. Until then it stays: a value that only one voter accepted may come back.
+ *
+ * <p>After a restore, the bases of two values can end in different views. They cannot share their slots, because the later base
+ * may have cut off slots of the earlier one. So each replaces the other.
  */
 final class LogCopy {
     private final DiskLog disk;
@@ -42,7 +45,7 @@ final class LogCopy {
     void begin(Position from) {
         SlotArea area = disk.copy();
         MemberRecords.Changes changes = disk.member().changes().copiedUpTo(from);
-        boolean keeps = upTo() != null && disk.member().stagedFor() > from.viewId()
+        boolean keeps = upTo() != null && stagedBase() >= from.viewId()
                 && from.compareTo(area.floor().position()) >= 0;
         if (keeps) {
             disk.change("start a copy in", changes, txn -> area.drop(txn, from));
@@ -53,6 +56,12 @@ final class LogCopy {
         }
         usable = true;
         partsOf = null;
+    }
+
+    /** The view in which the bases of the staged values end; -1 if nothing is staged. */
+    private long stagedBase() {
+        List<ViewRecord> staged = disk.member().staged();
+        return staged.isEmpty() ? -1 : staged.get(0).baseViewId();
     }
 
     private Position requireBegun() {
@@ -89,8 +98,8 @@ final class LogCopy {
         for (ViewRecord view : range.views()) {
             newestView = Math.max(newestView, view.viewId());
         }
-        long heldFor = partsOf == null ? disk.member().stagedFor() : partsOf.viewId();
-        if (heldFor <= newestView) {
+        long heldBase = partsOf == null ? stagedBase() : partsOf.baseViewId();
+        if (heldBase < newestView) {
             cutStaged(end);
         }
         Position newEnd = range.end().compareTo(end) > 0 ? range.end() : end;
@@ -107,7 +116,7 @@ final class LogCopy {
         boolean continues = value.equals(partsOf);
         requireNoGap(range, continues ? partsEnd : end);
         MemberRecords.Changes changes = addViews(range);
-        if (!continues && stagedFor != value.viewId()) {
+        if (!continues && (stagedFor != value.viewId() || stagedBase() != value.baseViewId())) {
             cutStaged(end);
         }
         disk.append(disk.copy(), missing(range.slots(), end), whole ? changes.stage(value) : changes);

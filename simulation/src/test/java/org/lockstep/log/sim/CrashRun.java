@@ -16,11 +16,13 @@ import org.lockstep.files.DiskSpace;
 
 /**
  * One seed of the crash test: a series of processes on one data directory. Each ends in a kill or a power loss, some
- * while they recover. The last few try to stop in an orderly way first.
+ * while they recover. A few later ones try to stop in an orderly way first, and the last ones install views that
+ * skip others.
  */
 public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
     private static final int PROCESSES = 12;
     private static final int STOPPING_PROCESSES = 3;
+    private static final int RESTORING_PROCESSES = 2;
     private static final Path MEMORY = Path.of("/dev/shm");
 
     /** Work that needs a directory. */
@@ -64,17 +66,23 @@ public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
         disk.fsyncAll();
         int boots = 0;
         long recoveries = 0;
-        for (int i = 0; i < PROCESSES + STOPPING_PROCESSES; i++) {
-            boolean last = i == PROCESSES + STOPPING_PROCESSES - 1;
-            long earlyCrash = !last && random.nextInt(4) == 0 ? 1 + random.nextInt(40) : Long.MAX_VALUE;
-            scheduler.reset(earlyCrash, !last && random.nextBoolean());
-            disk.setFreeBytes(last ? Long.MAX_VALUE : workload.freeBytes());
+        int firstRestoring = PROCESSES + STOPPING_PROCESSES - 1;
+        int lastProcess =
+                firstRestoring + (plan.lastLevel() >= SharedSettings.LEVEL_HISTORIES ? RESTORING_PROCESSES : 0);
+        for (int i = 0; i <= lastProcess; i++) {
+            boolean last = i == lastProcess;
+            boolean mustRecover = last || i == firstRestoring; // checks the last orderly stop
+            long earlyCrash = !mustRecover && random.nextInt(4) == 0 ? 1 + random.nextInt(40) : Long.MAX_VALUE;
+            scheduler.reset(earlyCrash, !mustRecover && random.nextBoolean());
+            disk.setFreeBytes(mustRecover ? Long.MAX_VALUE : workload.freeBytes());
             try (StorageProcess process = new StorageProcess(random, workload, disk, scheduler, history)) {
                 try {
                     process.recover(dataDir, "boot-" + boots);
                     recoveries++;
                     scheduler.crashAt(last ? 1 : lifetime(random));
-                    if (i >= PROCESSES - 1 && !last) {
+                    if (i >= firstRestoring && !last) {
+                        process.runRestores();
+                    } else if (i >= PROCESSES - 1 && !last) {
                         process.runUntilStop();
                     } else {
                         process.runUntilCrash();

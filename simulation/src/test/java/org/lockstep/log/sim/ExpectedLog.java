@@ -74,10 +74,10 @@ final class ExpectedLog {
         return slots.floorKey(limit);
     }
 
-    /** The slots that a view with this cut begins with. */
+    /** The slots that remain if this view ends at {@code cut}. */
     List<Slot> baseOf(long viewId, Trim cut) {
         return slots.values().stream()
-                .filter(slot -> !isCutOff(slot.position(), viewId - 1, cut))
+                .filter(slot -> !isCutOff(slot.position(), viewId, cut))
                 .toList();
     }
 

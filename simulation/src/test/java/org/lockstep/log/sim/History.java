@@ -72,7 +72,7 @@ final class History {
         if (copiedBase != null) {
             log.add(copiedBase); // the server's own log may have lost some of them meanwhile
         }
-        log.endView(nextView.viewId() - 1, nextView.trim());
+        log.endView(nextView.baseViewId(), nextView.trim());
         view = nextView;
         isClosing = false;
         isClosed = false;

@@ -46,6 +46,15 @@ enum PlantedStorageFault {
     /** Releases up to 0.5.0 had this one. */
     COPY_KEEPS_A_LOST_SLOT(
             "was cut off or dropped, and is back", edit("log/order/LogCopy", "!range.cutsOff(end)", "true")),
+    RESTORE_OVERLOOKS_THE_WRITE_AHEAD_FILES(
+            "acknowledged slot .* is lost",
+            edit("log/order/LmdbLog", "startOf(view.baseViewId())", "startOf(view.viewId() - 1)")),
+    SKIPPED_VIEW_STAYS_IN_THE_LOG(
+            "does not continue view",
+            edit("log/order/MemberRecords", "bytes.put(viewName(skipped.viewId()), null)", "{}")),
+    PROPOSALS_WITH_DIFFERENT_BASES_SHARE_SLOTS(
+            "acknowledged slot .* is lost|is back",
+            edit("log/order/LogCopy", " || stagedBase() != value.baseViewId()", "")),
     LOG_MARKED_WITHOUT_AN_FSYNC(
             "acknowledged slot .* is lost",
             edit("log/order/LmdbLog", "flushAll();\n                ViewRecord", "ViewRecord")),

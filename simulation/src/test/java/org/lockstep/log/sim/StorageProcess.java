@@ -21,6 +21,7 @@ import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -47,6 +48,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     private long[] lastIndexes;
 
     private int idleSteps;
+    private boolean skipsViews;
 
     StorageProcess(Random random, Workload workload, VolatileDisk disk, Scheduler scheduler, History history) {
         this.random = random;
@@ -70,8 +72,24 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         state.recover(directory);
         List<Slot> found = readLog();
         history.log.verify(found);
+        verifyViews();
         verifyClosingMark();
         history.log.keepOnly(found, isLazy() ? Promise.SURVIVES_KILL : Promise.SURVIVES_POWER_LOSS);
+    }
+
+    /** Each view must continue the one before it in the log. */
+    private void verifyViews() {
+        if (history.view == null || !history.view.isRestore()) {
+            return;
+        }
+        long previous = history.deletable.viewId();
+        LogRange all = log.read(history.deletable, history.view.viewId(), Trim.nothing(0), Integer.MAX_VALUE);
+        for (ViewRecord view : all.views()) {
+            Violation.require(
+                    view.baseViewId() == previous, "view %s does not continue view %s", view.viewId(), previous);
+            previous = view.viewId();
+        }
+        Violation.require(previous == history.view.viewId(), "the log lacks the installed view");
     }
 
     private void verifyClosingMark() {
@@ -102,10 +120,24 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         }
     }
 
+    /** Installs views as after restarts from restored disks, and writes in them, unless it crashes first. */
+    void runRestores() {
+        log.onFailure(scheduler::fail);
+        skipsViews = workload.level() >= SharedSettings.LEVEL_HISTORIES;
+        scheduler.crashAt(1 + random.nextInt(60));
+        for (int views = 0; views < 2; views++) {
+            installView();
+            append();
+        }
+        scheduler.crashAt(1);
+        fsyncAll(log::flushAll);
+    }
+
     /** A view that counts as staged must have all of its base in the copy. */
     private void verifyStagedView() {
         List<ViewRecord> staged = log.recovered().staged();
-        if (staged.isEmpty()) {
+        boolean hasOnlyRivals = staged.stream().allMatch(view -> view.baseViewId() > history.view.viewId());
+        if (hasOnlyRivals) {
             Violation.require(!history.isStaged, "a staged view is lost");
             history.forgetNextView();
             return;
@@ -244,7 +276,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     private void installView() {
         if (!history.isStaged) {
             history.nextView = nextView();
-            if (history.view != null && random.nextInt(5) == 0) {
+            if (history.view != null && random.nextInt(skipsViews ? 2 : 5) == 0) {
                 copyAndStage(history.nextView);
             }
         }
@@ -257,7 +289,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
 
     /** As a standby does: it copies the stable slots from a member, and stages the rest with the view. */
     private void copyAndStage(ViewRecord view) {
-        List<Slot> base = history.log.baseOf(view.viewId(), view.trim());
+        List<Slot> base = history.log.baseOf(view.baseViewId(), view.trim());
         history.copiedBase = base;
         log.beginCopy(history.deletable);
         Position after = history.deletable;
@@ -267,6 +299,9 @@ final class StorageProcess implements TailMedium, AutoCloseable {
             Slot lost = new Slot(new Position(after.viewId(), Integer.MAX_VALUE, 0), new byte[1]);
             log.copy(new LogRange(after, List.of(), List.of(lost)));
             views = List.of(history.view);
+        }
+        if (view.isRestore() && random.nextBoolean()) {
+            stageRival(view, views);
         }
         int from = 0;
         boolean staging = false;
@@ -286,8 +321,26 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         history.isStaged = true;
     }
 
-    /** The new view may cut off slots, but none that a state has applied. */
+    /** An earlier proposal for the same view id, whose base has a slot of a view that {@code view} skips. */
+    private void stageRival(ViewRecord view, List<ViewRecord> earlierViews) {
+        ViewRecord skipped = successor();
+        List<ViewRecord> views = new ArrayList<>(earlierViews);
+        views.add(skipped);
+        List<Slot> slots = new ArrayList<>(history.log.baseOf(skipped.baseViewId(), skipped.trim()));
+        slots.add(new Slot(new Position(skipped.viewId(), 0, 0), new byte[1]));
+        ViewRecord rival = Workload.restore(view, view.viewId(), skipped.viewId(), Trim.of(0));
+        log.stage(rival, new LogRange(history.deletable, views, slots), true);
+    }
+
     private ViewRecord nextView() {
+        ViewRecord next = successor();
+        return skipsViews && history.view != null
+                ? Workload.restore(next, next.viewId() + 2, next.baseViewId(), next.trim())
+                : next;
+    }
+
+    /** The new view may cut off slots, but none that a state has applied. */
+    private ViewRecord successor() {
         ViewRecord old = history.view;
         Trim cut = Trim.nothing(0);
         if (old != null) {

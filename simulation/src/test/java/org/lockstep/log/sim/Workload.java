@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -173,5 +175,22 @@ final class Workload {
         return level > LEVEL_MIN
                 ? new ViewRecord(viewId, ensemble, members, voters, origin, source, cut, view.roster(), settings)
                 : view;
+    }
+
+    /** A restart from restored disks, with the members and settings of {@code view}. Its trim ends the base view. */
+    static ViewRecord restore(ViewRecord view, long viewId, long baseViewId, Trim cut) {
+        Position after = Position.of(baseViewId, cut.lastOrder());
+        Lineage lineage = Lineage.NONE.with(new Lineage.History(viewId, viewId, after, Lineage.Loss.RESTORE));
+        return new ViewRecord(
+                viewId,
+                view.ensembleId(),
+                view.members(),
+                view.voters(),
+                ViewRecord.Origin.RESTART,
+                view.source(),
+                cut,
+                view.roster(),
+                view.settings(),
+                lineage);
     }
 }
